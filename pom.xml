@@ -48,6 +48,7 @@
     <logback.version>1.5.38</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.22.4</jackson.version>
+    <jose4j.version>0.9.6</jose4j.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -166,6 +167,11 @@
         <version>${ratis.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.bitbucket.b_c</groupId>
+        <artifactId>jose4j</artifactId>
+        <version>${jose4j.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.pcollections</groupId>
         <artifactId>pcollections</artifactId>
         <version>4.0.2</version>
@@ -184,6 +190,11 @@
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.hdrhistogram</groupId>
+        <artifactId>HdrHistogram</artifactId>
+        <version>2.2.2</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
@@ -430,6 +441,62 @@
               <annotationProcessorPaths combine.self="override"/>
               <proc>none</proc>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The formatter and Checkstyle run inside Maven's own JVM and need JDK 25 there. Where Maven runs on an older one,
+           a second Maven on JDK 25 does their checks, once for all modules, before anything is compiled. -->
+      <id>older-java</id>
+      <activation>
+        <jdk>(,25)</jdk>
+      </activation>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- an older Java cannot even load it to skip it -->
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>3.6.4</version>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <id>checks-on-jdk-25</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>bash</executable>
+                  <arguments>
+                    <argument>-c</argument>
+                    <argument>JAVA_HOME=$(bin/find-jdk) &amp;&amp; export JAVA_HOME &amp;&amp; exec "$0" "$@"</argument>
+                    <argument>${maven.home}/bin/mvn</argument>
+                    <argument>-q</argument>
+                    <argument>-B</argument>
+                    <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
+                    <argument>spotless:check</argument>
+                    <argument>checkstyle:check</argument>
+                  </arguments>
+                  <environmentVariables>
+                    <MAVEN_OPTS>--sun-misc-unsafe-memory-access=allow</MAVEN_OPTS>
+                  </environmentVariables>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

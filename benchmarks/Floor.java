@@ -17,19 +17,28 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 
-/// What the machine itself takes: the least that a broker must do with each byte, and nothing else. A server process reads batches from
-/// sockets, checksums them, writes each with one call to a file and answers with 64 bytes; or it sends a cached file, a mebibyte for
-/// each request, by sendfile; or each batch goes on from its file to two followers, which are in the same process and do with it as the
-/// leader did, before the answer. One thread per connection, blocking calls, no protocol. The load is as the bench kit's: 4 connections, 5
-/// batches in flight (2 of a mebibyte), 16 files. Prints JSON lines as `Load.java` does, which its `table` reads.
-///
-///     java benchmarks/Floor.java DIR [ROUNDS=3] [SECONDS=4]
+/**
+ * Measures the minimal cost of a broker's work on this machine, as a lower limit to compare brokers with. A server
+ * process does only what no broker can avoid, with blocking calls, one thread per connection and no protocol:
+ *
+ * <ul>
+ *   <li>produce: reads batches from sockets, computes their checksums, writes them to files, and responds with 64 bytes.
+ *   <li>produce with 3 copies: also sends each batch from its file to two followers in the same process, which do the
+ *       same.
+ *   <li>fetch: sends a cached file with sendfile, 1 MiB for each request.
+ * </ul>
+ *
+ * <p>The load is that of {@code Load.java}: 4 connections, 5 batches in flight (2 of 1 MiB) and 16 files. Prints the
+ * same JSON lines, which its mode {@code table} reads.
+ *
+ * <pre>java benchmarks/Floor.java DIR [ROUNDS=3] [SECONDS=4]</pre>
+ */
 final class Floor {
-    private static final int ANSWER = 64;
+    private static final int RESPONSE_BYTES = 64;
     private static final int MIB = 1 << 20;
-    private static final int FILES_EACH = 4; // of a connection
-    private static final int PIECE = 128 << 10; // the most one call writes, as the broker's
-    private static final int CRC_FROM = 21; // of a batch: what lies before is not under its checksum
+    private static final int FILES_PER_CONNECTION = 4;
+    private static final int WRITE_BYTES_MAX = 128 << 10; // for one call, as in the broker
+    private static final int CRC_START = 21; // the checksum does not cover the first fields of a batch
 
     public static void main(String[] args) throws Exception {
         if (args.length == 0) {
@@ -44,20 +53,26 @@ final class Floor {
         int rounds = args.length > 1 ? Integer.parseInt(args[1]) : 3;
         int seconds = args.length > 2 ? Integer.parseInt(args[2]) : 4;
         Process server = new ProcessBuilder(
-                        ProcessHandle.current().info().command().orElseThrow(), "-XX:+UseSerialGC", "-Xmx256m", "-cp",
-                        System.getProperty("java.class.path"), source(), directory.toString(), "serve")
+                        ProcessHandle.current().info().command().orElseThrow(),
+                        "-XX:+UseSerialGC",
+                        "-Xmx256m",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        source(),
+                        directory.toString(),
+                        "serve")
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (var out = server.inputReader()) {
             int port = Integer.parseInt(out.readLine());
             Load copied = new Load(MIB, 2, 2);
-            point(server, port, "warm", new Load(16 << 10, 0, 5), 5);
-            point(server, port, "warm", copied, 3);
+            measure(server, port, "warm", new Load(16 << 10, 0, 5), 5);
+            measure(server, port, "warm", copied, 3);
             for (int i = 0; i < rounds; i++) {
-                System.out.println(point(server, port, "floor:produce 16KB 16p", new Load(16 << 10, 0, 5), seconds));
-                System.out.println(point(server, port, "floor:produce 1MB 16p", new Load(MIB, 0, 2), seconds));
-                System.out.println(point(server, port, "floor:produce 1MB 16p, 3 copies", copied, seconds));
-                System.out.println(point(server, port, "floor:fetch x1", new Load(0, 0, 1), seconds));
+                System.out.println(measure(server, port, "floor:produce 16KB 16p", new Load(16 << 10, 0, 5), seconds));
+                System.out.println(measure(server, port, "floor:produce 1MB 16p", new Load(MIB, 0, 2), seconds));
+                System.out.println(measure(server, port, "floor:produce 1MB 16p, 3 copies", copied, seconds));
+                System.out.println(measure(server, port, "floor:fetch x1", new Load(0, 0, 1), seconds));
             }
         } finally {
             server.destroy();
@@ -65,19 +80,16 @@ final class Floor {
         }
     }
 
-    /** This file, for the process that runs the server. */
+    /** Path of this file, to run the server in another process. */
     private static String source() {
-        return Path.of(System.getProperty("jdk.launcher.sourcefile", "benchmarks/Floor.java")).toString();
+        return Path.of(System.getProperty("jdk.launcher.sourcefile", "benchmarks/Floor.java"))
+                .toString();
     }
 
-    /**
-     * What clients do.
-     *
-     * @param batch bytes sent in each request, 0 for fetching
-     */
+    /** @param batch bytes of each batch; 0 to fetch */
     private record Load(int batch, int followers, int inFlight) {}
 
-    private static String point(Process server, int port, String label, Load load, int seconds) throws Exception {
+    private static String measure(Process server, int port, String label, Load load, int seconds) throws Exception {
         AtomicLong moved = new AtomicLong();
         List<Client> clients = new ArrayList<>();
         for (int i = 0; i < (load.batch == 0 ? 1 : 4); i++) {
@@ -88,10 +100,10 @@ final class Floor {
         Thread.sleep(1000);
         double cpu = cpuSeconds(server.pid());
         long bytes = moved.get();
-        long began = System.nanoTime();
+        long start = System.nanoTime();
         Thread.sleep(seconds * 1000L);
         bytes = moved.get() - bytes;
-        double took = (System.nanoTime() - began) / 1e9;
+        double elapsed = (System.nanoTime() - start) / 1e9;
         cpu = cpuSeconds(server.pid()) - cpu;
         for (Client client : clients) {
             client.stopping = true;
@@ -102,7 +114,9 @@ final class Floor {
         return String.format(
                 Locale.ROOT,
                 "{\"mode\": \"floor\", \"label\": \"%s\", \"mb_per_s\": %.1f, \"broker_cpu_s_per_gb\": %.3f}",
-                label, bytes / 1e6 / took, cpu / (bytes / 1e9));
+                label,
+                bytes / 1e6 / elapsed,
+                cpu / (bytes / 1e9));
     }
 
     private static double cpuSeconds(long pid) throws IOException {
@@ -132,7 +146,7 @@ final class Floor {
         }
     }
 
-    /** Keeps so many requests on their way. */
+    /** Keeps a fixed number of requests in flight. */
     private static final class Client extends Thread {
         private final SocketChannel channel;
         private final int batch;
@@ -149,20 +163,20 @@ final class Floor {
 
         @Override
         public void run() {
-            ByteBuffer request = ByteBuffer.allocateDirect(batch == 0 ? ANSWER : batch);
-            byte[] noise = new byte[request.capacity()];
-            RandomGenerator.getDefault().nextBytes(noise);
-            request.put(noise);
-            ByteBuffer answer = ByteBuffer.allocateDirect(batch == 0 ? MIB : ANSWER);
+            ByteBuffer request = ByteBuffer.allocateDirect(batch == 0 ? RESPONSE_BYTES : batch);
+            byte[] random = new byte[request.capacity()];
+            RandomGenerator.getDefault().nextBytes(random);
+            request.put(random);
+            ByteBuffer response = ByteBuffer.allocateDirect(batch == 0 ? MIB : RESPONSE_BYTES);
             try (channel) {
-                int out = 0;
-                while (!stopping || out > 0) {
-                    while (!stopping && out < inFlight) {
+                int pending = 0;
+                while (!stopping || pending > 0) {
+                    while (!stopping && pending < inFlight) {
                         drain(channel, request.rewind());
-                        out++;
+                        pending++;
                     }
-                    fill(channel, answer.clear());
-                    out--;
+                    fill(channel, response.clear());
+                    pending--;
                     moved.addAndGet(batch == 0 ? MIB : batch);
                 }
             } catch (IOException e) {
@@ -171,16 +185,17 @@ final class Floor {
         }
     }
 
-    /** The part that is measured. */
+    /** The measured process. */
     private record Server(Path directory, AtomicInteger files) {
         void run() throws IOException {
-            prepare();
-            try (ServerSocketChannel listener = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0))) {
+            writeFetchedFile();
+            try (ServerSocketChannel listener =
+                    ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0))) {
                 System.out.println(listener.socket().getLocalPort());
                 while (true) {
                     SocketChannel channel = listener.accept();
                     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-                    channel.setOption(StandardSocketOptions.SO_SNDBUF, 256 << 10); // as the broker's
+                    channel.setOption(StandardSocketOptions.SO_SNDBUF, 256 << 10); // as in the broker
                     Thread.ofPlatform().daemon().start(() -> serve(channel));
                 }
             }
@@ -188,16 +203,16 @@ final class Floor {
 
         private void serve(SocketChannel channel) {
             try (channel) {
-                ByteBuffer hello = ByteBuffer.allocate(8);
-                fill(channel, hello);
-                int batch = hello.getInt(0);
+                ByteBuffer handshake = ByteBuffer.allocate(8);
+                fill(channel, handshake);
+                int batch = handshake.getInt(0);
                 if (batch == 0) {
                     send(channel);
                 } else {
-                    receive(channel, batch, hello.getInt(4));
+                    receive(channel, batch, handshake.getInt(4));
                 }
             } catch (EOFException e) {
-                // the client is done
+                // the client has closed the connection
             } catch (IOException e) {
                 e.printStackTrace();
             }
@@ -205,32 +220,34 @@ final class Floor {
 
         private void receive(SocketChannel channel, int batch, int followers) throws IOException {
             ByteBuffer in = ByteBuffer.allocateDirect(batch);
-            ByteBuffer answer = ByteBuffer.allocateDirect(ANSWER);
+            ByteBuffer response = ByteBuffer.allocateDirect(RESPONSE_BYTES);
             CRC32C crc = new CRC32C();
             List<FileChannel> logs = new ArrayList<>();
             List<SocketChannel> copies = new ArrayList<>();
             try {
-                for (int i = 0; i < FILES_EACH; i++) {
+                for (int i = 0; i < FILES_PER_CONNECTION; i++) {
                     logs.add(FileChannel.open(
                             directory.resolve("floor-" + files.getAndIncrement() + ".log"),
-                            StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE,
+                            StandardOpenOption.CREATE,
+                            StandardOpenOption.READ,
+                            StandardOpenOption.WRITE,
                             StandardOpenOption.DELETE_ON_CLOSE));
                 }
                 for (int i = 0; i < followers; i++) {
                     copies.add(connect(((InetSocketAddress) channel.getLocalAddress()).getPort(), batch, 0));
                 }
-                for (int next = 0; ; next = (next + 1) % FILES_EACH) {
+                for (int next = 0; ; next = (next + 1) % FILES_PER_CONNECTION) {
                     fill(channel, in.clear());
                     crc.reset();
-                    crc.update(in.flip().position(CRC_FROM));
+                    crc.update(in.flip().position(CRC_START));
                     append(logs.get(next), in.rewind());
                     for (SocketChannel copy : copies) {
                         send(logs.get(next), logs.get(next).position() - batch, batch, copy);
                     }
                     for (SocketChannel copy : copies) {
-                        fill(copy, answer.clear());
+                        fill(copy, response.clear());
                     }
-                    drain(channel, answer.clear().putLong(0, crc.getValue()));
+                    drain(channel, response.clear().putLong(0, crc.getValue()));
                 }
             } finally {
                 for (FileChannel log : logs) {
@@ -245,7 +262,7 @@ final class Floor {
         private static void append(FileChannel log, ByteBuffer batch) throws IOException {
             int end = batch.limit();
             while (batch.position() < end) {
-                log.write(batch.limit(Math.min(end, batch.position() + PIECE)));
+                log.write(batch.limit(Math.min(end, batch.position() + WRITE_BYTES_MAX)));
             }
         }
 
@@ -256,8 +273,8 @@ final class Floor {
         }
 
         private void send(SocketChannel channel) throws IOException {
-            try (FileChannel file = FileChannel.open(fetched(), StandardOpenOption.READ)) {
-                ByteBuffer request = ByteBuffer.allocateDirect(ANSWER);
+            try (FileChannel file = FileChannel.open(fetchedFile(), StandardOpenOption.READ)) {
+                ByteBuffer request = ByteBuffer.allocateDirect(RESPONSE_BYTES);
                 for (long at = 0; ; at = (at + MIB) % file.size()) {
                     fill(channel, request.clear());
                     send(file, at, MIB, channel);
@@ -265,15 +282,18 @@ final class Floor {
             }
         }
 
-        private Path fetched() {
+        private Path fetchedFile() {
             return directory.resolve("floor-fetched.log");
         }
 
-        /** 512 MiB, in the page cache. */
-        private void prepare() throws IOException {
-            fetched().toFile().deleteOnExit();
+        /** Writes the file for fetches, 512 MiB, which then is in the page cache. */
+        private void writeFetchedFile() throws IOException {
+            fetchedFile().toFile().deleteOnExit();
             try (FileChannel file = FileChannel.open(
-                    fetched(), StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+                    fetchedFile(),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.WRITE)) {
                 ByteBuffer zeros = ByteBuffer.allocateDirect(MIB);
                 for (int i = 0; i < 512; i++) {
                     for (zeros.rewind(); zeros.hasRemaining(); ) {

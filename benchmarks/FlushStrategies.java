@@ -14,20 +14,20 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 /**
- * What one group commit costs when many logs have become dirty: an {@code fdatasync} for each file, one after the other or side by
- * side; one {@code syncfs} of the file system; or a copy of all that is new in one journal file, with one {@code fdatasync}.
+ * Compares ways to flush many changed log files: one {@code fdatasync} for each file, sequentially or in parallel; one
+ * {@code syncfs} for the whole file system; or a copy of the new data in one journal file with one {@code fdatasync}.
  *
  * <pre>java FlushStrategies.java DIR [ROUNDS=30]</pre>
  *
- * DIR: an empty directory on the disk to be measured. Prints, for each strategy, number of dirty files and bytes appended to each, the
- * median and 95th percentile of a round in ms, from the first write to everything being durable. Needs no other code; bounded to a
- * few GB written, which it removes.
+ * <p>DIR is an empty directory on the disk to measure. Prints the median and 95th percentile of the time from the first
+ * write until all data is durable. Writes a few GB, which it deletes.
  */
 final class FlushStrategies {
     private static final int[] DIRTY_FILES = {1, 16, 100, 1000};
     private static final int[] APPEND_BYTES = {1 << 10, 16 << 10, 256 << 10};
     private static final long ROUND_BYTES_MAX = 64L << 20;
-    private static final int SIDE_BY_SIDE = 16;
+    private static final int PARALLEL_FLUSHES = 16;
+    private static final int WARM_UP_ROUNDS = 3;
 
     private final Path directory;
     private final int rounds;
@@ -37,14 +37,14 @@ final class FlushStrategies {
         this.rounds = rounds;
     }
 
-    /** Makes durable what the round has appended. */
+    /** Makes the data durable that was appended to the files. */
     interface Flush {
         void run(List<FileChannel> dirty, ByteBuffer appended) throws Exception;
     }
 
     public static void main(String[] arguments) throws Exception {
         if (arguments.length < 1) {
-            System.err.println("usage: java FlushStrategies.java DIR [ROUNDS]");
+            System.err.println("usage: java FlushStrategies.java DIR [ROUNDS=30]");
             System.exit(2);
         }
         int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 30;
@@ -63,15 +63,15 @@ final class FlushStrategies {
     }
 
     private void compare(int files, int bytes) throws Exception {
-        measure("each", files, bytes, FlushStrategies::forceEach);
-        try (ExecutorService helpers = Executors.newFixedThreadPool(SIDE_BY_SIDE)) {
-            measure("side-by-side", files, bytes, (dirty, _) -> forceSideBySide(helpers, dirty));
+        measure("sequential", files, bytes, FlushStrategies::forceEach);
+        try (ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_FLUSHES)) {
+            measure("parallel", files, bytes, (dirty, _) -> forceInParallel(threads, dirty));
         }
         measure("syncfs", files, bytes, (_, _) -> syncFileSystem());
         Path file = directory.resolve("journal");
         try (FileChannel journal = open(file)) {
             measure("journal", files, bytes, (dirty, appended) -> {
-                writeJournal(journal, dirty.size(), appended);
+                writeCopies(journal, dirty.size(), appended);
                 journal.force(false);
             });
         }
@@ -84,12 +84,12 @@ final class FlushStrategies {
         }
     }
 
-    private static void forceSideBySide(ExecutorService helpers, List<FileChannel> dirty) throws Exception {
+    private static void forceInParallel(ExecutorService threads, List<FileChannel> dirty) throws Exception {
         List<Future<?>> results = new ArrayList<>();
-        for (int i = 0; i < SIDE_BY_SIDE; i++) {
+        for (int i = 0; i < PARALLEL_FLUSHES; i++) {
             int first = i;
-            results.add(helpers.submit(() -> {
-                for (int at = first; at < dirty.size(); at += SIDE_BY_SIDE) {
+            results.add(threads.submit(() -> {
+                for (int at = first; at < dirty.size(); at += PARALLEL_FLUSHES) {
                     dirty.get(at).force(false);
                 }
                 return null;
@@ -107,12 +107,12 @@ final class FlushStrategies {
         }
     }
 
-    private static void writeJournal(FileChannel journal, int files, ByteBuffer appended) throws IOException {
-        ByteBuffer[] all = new ByteBuffer[files];
+    private static void writeCopies(FileChannel file, int copies, ByteBuffer appended) throws IOException {
+        ByteBuffer[] all = new ByteBuffer[copies];
         Arrays.setAll(all, _ -> appended.duplicate());
-        long left = (long) files * appended.remaining();
-        while (left > 0) {
-            left -= journal.write(all);
+        long remaining = (long) copies * appended.remaining();
+        while (remaining > 0) {
+            remaining -= file.write(all);
         }
     }
 
@@ -124,14 +124,14 @@ final class FlushStrategies {
         }
         ByteBuffer append = ByteBuffer.allocateDirect(bytes);
         double[] ms = new double[rounds];
-        for (int round = -3; round < rounds; round++) {
-            long begun = System.nanoTime();
+        for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
+            long start = System.nanoTime();
             for (FileChannel file : open) {
-                writeJournal(file, 1, append);
+                writeCopies(file, 1, append);
             }
             flush.run(open, append);
             if (round >= 0) {
-                ms[round] = (System.nanoTime() - begun) / 1e6;
+                ms[round] = (System.nanoTime() - start) / 1e6;
             }
         }
         Arrays.sort(ms);

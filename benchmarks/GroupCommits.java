@@ -1,15 +1,14 @@
-import io.millrace.protocol.RequestFrame;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -20,153 +19,168 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What benchmarks/group-commits measures; any broker will do that has one partition of __consumer_offsets. */
-public class GroupCommits {
-    static final String TOPIC = "committed";
-    static final int PARTITIONS = 100;
-    static final short COMMIT = 9;
-    static final short FETCH = 9;
+/** Measures offset commits, for benchmarks/group-commits. The broker's __consumer_offsets must have one partition. */
+public final class GroupCommits {
+    private static final String USAGE = """
+        usage: java -cp 'LIBS/*' GroupCommits.java MODE
+
+          commit HOST:PORT CLIENTS SECONDS   throughput and latency of clients that commit the offset of one partition in a loop
+          fill HOST:PORT COMMITS             commit this many offsets
+          load HOST:PORT                     wait for the broker, and measure until it has loaded the committed offsets
+        """;
+    private static final String TOPIC = "committed";
+    private static final int PARTITIONS = 100;
+    private static final int FILLED_GROUPS = 1_000;
+    private static final short COMMIT_VERSION = 9;
+    private static final short FETCH_VERSION = 9;
+    private static final int COMMITS_PER_CLIENT_MAX = 2_000_000;
+
+    private GroupCommits() {}
 
     public static void main(String[] args) throws Exception {
-        String host = args[1].substring(0, args[1].lastIndexOf(':'));
-        int port = Integer.parseInt(args[1].substring(host.length() + 1));
-        switch (args[0]) {
-            case "commit" -> commit(host, port, Integer.parseInt(args[2]), Integer.parseInt(args[3]));
-            case "fill" -> fill(host, port, Integer.parseInt(args[2]));
-            case "load" -> load(host, port);
-            default -> throw new IllegalArgumentException("commit HOST:PORT CLIENTS SECONDS | fill HOST:PORT COMMITS | load HOST:PORT");
+        switch (args.length == 0 ? "" : args[0]) {
+            case "commit" -> commit(args[1], Integer.parseInt(args[2]), Integer.parseInt(args[3]));
+            case "fill" -> fill(args[1], Integer.parseInt(args[2]));
+            case "load" -> load(args[1]);
+            default -> {
+                System.err.print(USAGE);
+                System.exit(2);
+            }
         }
     }
 
-    /** Clients of a group each, which commit one partition and wait for the answer before the next. */
-    static void commit(String host, int port, int clients, int seconds) throws Exception {
-        ready(host, port);
-        run(host, port, clients, 3);
-        List<long[]> taken = run(host, port, clients, seconds);
-        long[] all = taken.stream().flatMapToLong(Arrays::stream).sorted().toArray();
+    private static void commit(String address, int clients, int seconds) throws Exception {
+        createTopics(address);
+        runClients(address, clients, 3); // warm-up
+        long[] nanos = runClients(address, clients, seconds);
         System.out.printf(
                 "%d clients: %.0f commits/s, p50 %.2f ms, p99 %.2f ms%n",
-                clients, (double) all.length / seconds, all[all.length / 2] / 1e6, all[all.length * 99 / 100] / 1e6);
+                clients,
+                (double) nanos.length / seconds,
+                nanos[nanos.length / 2] / 1e6,
+                nanos[nanos.length * 99 / 100] / 1e6);
     }
 
-    static List<long[]> run(String host, int port, int clients, int seconds) throws Exception {
-        List<long[]> taken = new ArrayList<>();
+    /** Returns the sorted latencies. Each client has a group of its own. */
+    private static long[] runClients(String address, int clients, int seconds) throws InterruptedException {
+        List<long[]> latencies = new ArrayList<>();
         List<Thread> threads = new ArrayList<>();
         long end = System.nanoTime() + seconds * 1_000_000_000L;
         for (int i = 0; i < clients; i++) {
             String group = "g" + i;
             threads.add(Thread.ofVirtual().start(() -> {
-                long[] times = new long[2_000_000];
-                int count = 0;
-                try (Client client = new Client(host, port)) {
-                    for (long now = System.nanoTime(); now < end; count++) {
-                        client.commit(group, count, 1);
-                        long after = System.nanoTime();
-                        times[count] = after - now;
-                        now = after;
-                    }
-                } catch (IOException e) {
-                    throw new IllegalStateException(e);
-                }
-                synchronized (taken) {
-                    taken.add(Arrays.copyOf(times, count));
+                long[] nanos = commitUntil(end, address, group);
+                synchronized (latencies) {
+                    latencies.add(nanos);
                 }
             }));
         }
-        for (Thread thread : threads) thread.join();
-        return taken;
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        return latencies.stream().flatMapToLong(Arrays::stream).sorted().toArray();
     }
 
-    static void fill(String host, int port, int commits) throws Exception {
-        ready(host, port);
-        try (Client client = new Client(host, port)) {
-            for (int i = 0; i < commits / PARTITIONS; i++) client.commit("big" + i % 1000, i, PARTITIONS);
+    private static long[] commitUntil(long end, String address, String group) {
+        long[] nanos = new long[COMMITS_PER_CLIENT_MAX];
+        int count = 0;
+        try (KafkaConnection connection = new KafkaConnection(address)) {
+            long start = System.nanoTime();
+            while (start < end && count < nanos.length) {
+                commit(connection, group, count, 1);
+                long now = System.nanoTime();
+                nanos[count++] = now - start;
+                start = now;
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException("A client of " + address + " failed", e);
+        }
+        return Arrays.copyOf(nanos, count);
+    }
+
+    private static void fill(String address, int commits) throws Exception {
+        createTopics(address);
+        try (KafkaConnection connection = new KafkaConnection(address)) {
+            for (int i = 0; i < commits / PARTITIONS; i++) {
+                commit(connection, "filled" + i % FILLED_GROUPS, i, PARTITIONS);
+            }
         }
     }
 
-    /** From the first connection that is taken until the offsets of a group can be read. */
-    static void load(String host, int port) throws Exception {
-        long began = 0;
-        System.out.println("waiting for " + host + ":" + port);
+    /** Measures from the first accepted connection until the offsets of a group can be fetched. */
+    private static void load(String address) throws Exception {
+        System.out.println("waiting for " + address);
+        long start = 0;
         while (true) {
-            try (Client client = new Client(host, port)) {
-                began = began == 0 ? System.nanoTime() : began;
-                while (client.fetch("big1") != Errors.NONE.code()) Thread.sleep(2);
-                System.out.printf("offsets readable %d ms after the first connection%n", (System.nanoTime() - began) / 1_000_000);
+            try (KafkaConnection connection = new KafkaConnection(address)) {
+                start = start == 0 ? System.nanoTime() : start;
+                while (fetchError(connection, "filled1") != Errors.NONE) {
+                    Thread.sleep(2);
+                }
+                System.out.printf(
+                        "offsets available %d ms after the first connection%n",
+                        (System.nanoTime() - start) / 1_000_000);
                 return;
-            } catch (IOException notYet) {
+            } catch (IOException notReady) {
                 Thread.sleep(5);
             }
         }
     }
 
-    static void ready(String host, int port) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", host + ":" + port))) {
-            admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1))).all().get();
-        } catch (java.util.concurrent.ExecutionException e) {
-            if (!(e.getCause() instanceof TopicExistsException)) throw e;
-        }
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", host + ":" + port))) {
-            admin.describeConsumerGroups(List.of("g0")).all().get(); // makes __consumer_offsets
-        } catch (java.util.concurrent.ExecutionException unknownGroup) {
-            // it need not be there
+    private static void createTopics(String address) throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
+            try {
+                admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1)))
+                        .all()
+                        .get();
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof TopicExistsException)) {
+                    throw e;
+                }
+            }
+            try {
+                admin.describeConsumerGroups(List.of("g0")).all().get(); // creates __consumer_offsets
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof GroupIdNotFoundException)) {
+                    throw e;
+                }
+            }
         }
     }
 
-    record Client(Socket socket, DataInputStream in) implements AutoCloseable {
-        Client(String host, int port) throws IOException {
-            this(new Socket(host, port));
+    private static void commit(KafkaConnection connection, String group, long offset, int partitions)
+            throws IOException {
+        OffsetCommitRequestTopic topic = new OffsetCommitRequestTopic()
+                .setName(TOPIC)
+                .setPartitions(IntStream.range(0, partitions)
+                        .mapToObj(index -> new OffsetCommitRequestPartition()
+                                .setPartitionIndex(index)
+                                .setCommittedOffset(offset))
+                        .toList());
+        OffsetCommitRequestData request =
+                new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic));
+        Errors error;
+        do {
+            OffsetCommitResponseData response =
+                    (OffsetCommitResponseData) connection.send(ApiKeys.OFFSET_COMMIT, COMMIT_VERSION, request);
+            error = Errors.forCode(
+                    response.topics().getFirst().partitions().getFirst().errorCode());
+        } while (error.exception() instanceof RetriableException);
+        if (error != Errors.NONE) {
+            throw new IOException("The broker rejected an offset commit: " + error);
         }
+    }
 
-        Client(Socket socket) throws IOException {
-            this(socket, new DataInputStream(new java.io.BufferedInputStream(socket.getInputStream())));
-            socket.setTcpNoDelay(true);
-        }
-
-        void commit(String group, long offset, int partitions) throws IOException {
-            var request = new OffsetCommitRequestData()
-                    .setGroupId(group)
-                    .setTopics(List.of(new OffsetCommitRequestTopic()
-                            .setName(TOPIC)
-                            .setPartitions(IntStream.range(0, partitions)
-                                    .mapToObj(i -> new OffsetCommitRequestPartition().setPartitionIndex(i).setCommittedOffset(offset))
-                                    .toList())));
-            short error;
-            do {
-                var response = new OffsetCommitResponseData();
-                ask(ApiKeys.OFFSET_COMMIT, COMMIT, request, response);
-                error = response.topics().getFirst().partitions().getFirst().errorCode();
-            } while (Errors.forCode(error).exception() instanceof org.apache.kafka.common.errors.RetriableException);
-            if (error != 0) throw new IOException(Errors.forCode(error).toString());
-        }
-
-        short fetch(String group) throws IOException {
-            var response = new OffsetFetchResponseData();
-            ask(
-                    ApiKeys.OFFSET_FETCH,
-                    FETCH,
-                    new OffsetFetchRequestData()
-                            .setGroups(List.of(new OffsetFetchRequestGroup()
-                                    .setGroupId(group)
-                                    .setTopics(List.of(new OffsetFetchRequestTopics().setName(TOPIC).setPartitionIndexes(List.of(0)))))),
-                    response);
-            return response.groups().getFirst().errorCode();
-        }
-
-        void ask(ApiKeys key, short version, ApiMessage request, ApiMessage response) throws IOException {
-            ByteBuffer frame = RequestFrame.encode(key, version, 1, "bench", request);
-            socket.getOutputStream().write(frame.array(), frame.position(), frame.remaining());
-            byte[] answer = new byte[in.readInt()];
-            in.readFully(answer);
-            RequestFrame.decode(key, version, ByteBuffer.wrap(answer), response);
-        }
-
-        @Override
-        public void close() throws IOException {
-            socket.close();
-        }
+    private static Errors fetchError(KafkaConnection connection, String group) throws IOException {
+        OffsetFetchRequestTopics topic =
+                new OffsetFetchRequestTopics().setName(TOPIC).setPartitionIndexes(List.of(0));
+        OffsetFetchRequestData request = new OffsetFetchRequestData()
+                .setGroups(
+                        List.of(new OffsetFetchRequestGroup().setGroupId(group).setTopics(List.of(topic))));
+        OffsetFetchResponseData response =
+                (OffsetFetchResponseData) connection.send(ApiKeys.OFFSET_FETCH, FETCH_VERSION, request);
+        return Errors.forCode(response.groups().getFirst().errorCode());
     }
 }

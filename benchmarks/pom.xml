@@ -10,7 +10,7 @@
   </parent>
   <artifactId>millrace-benchmarks</artifactId>
   <name>Millrace benchmarks</name>
-  <description>JMH benchmarks of the hot pieces; benchmarks/jmh runs them.</description>
+  <description>JMH benchmarks of performance-critical code, run by benchmarks/jmh.</description>
 
   <properties>
     <jmh.version>1.37</jmh.version>

@@ -1,4 +1,4 @@
-<!-- The driver's own log: what goes wrong, on stderr. -->
+<!-- Logging of the benchmark programs: warnings and errors, to stderr. -->
 <configuration>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>

@@ -34,10 +34,14 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
-    <!-- The oracle: Kafka's own records, for tests alone. -->
+    <!-- Kafka's formats of internal topics, to create test data -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-group-coordinator</artifactId>
@@ -55,7 +59,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- the version that the command shows -->
+        <!-- for the command's version option -->
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
@@ -66,7 +70,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- picocli's processor refuses wrong option declarations while compiling; its files for native images are not wanted -->
+        <!-- picocli's annotation processor checks the declarations of options. Its files for native images are not needed -->
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>

@@ -41,7 +41,7 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only for the order of the build: these write the classpath files that forked programs run with. -->
+    <!-- These modules write the classpath files for programs that the tests start. The dependencies only set the build order. -->
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-classpath-apache-kafka</artifactId>
@@ -110,14 +110,14 @@
   </dependencies>
 
   <properties>
-    <!-- millrace, or kafka: the same suites against Apache Kafka show that the tests are right. -->
+    <!-- The broker under test: millrace or kafka. Running the tests against Apache Kafka shows that they are correct. -->
     <compat.target>millrace</compat.target>
-    <!-- One of them is the fault campaign's, which mostly waits. -->
+    <!-- ClusterFaultsIT occupies one of the threads, but mostly waits. -->
     <compat.parallelism>3</compat.parallelism>
   </properties>
 
   <build>
-    <!-- All sources are tests; javac wants the folder of the main classes to exist all the same. -->
+    <!-- The module has only tests, but javac requires the folder of the main classes. -->
     <resources>
       <resource>
         <directory>${maven.multiModuleProjectDirectory}</directory>

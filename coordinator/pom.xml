@@ -10,7 +10,7 @@
   </parent>
   <artifactId>millrace-coordinator</artifactId>
   <name>Millrace coordinator</name>
-  <description>State machines on internal topics: consumer groups.</description>
+  <description>The group coordinator and the transaction coordinator, and the runtime they share.</description>
 
   <dependencies>
     <dependency>

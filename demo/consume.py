@@ -1,9 +1,9 @@
-"""A member of a consumer group; ends on SIGTERM, having left the group.
+"""Consumes a topic as a member of a group. Leaves the group and ends on SIGTERM.
 
-    consume.py BOOTSTRAP TOPIC GROUP LEDGER
+    consume.py BOOTSTRAP TOPIC GROUP OUTPUT
 
-LEDGER gets a line of JSON per record read: [partition, offset, key, line, value]. A record is committed after its line
-is written, so that a record may be read twice but none is missed.
+Writes one line of JSON to OUTPUT for each record: [partition, offset, key, line, value]. Offsets are committed after
+that, so a record may be read twice, but none is skipped.
 """
 import json
 import signal
@@ -13,11 +13,11 @@ import threading
 STOPPING = threading.Event()
 
 
-def joined(partitions):
+def print_assignment(partitions):
     print("assigned", *sorted(partitions), flush=True)
 
 
-def with_confluent_kafka(bootstrap, topic, group, received):
+def with_confluent_kafka(bootstrap, topic, group, write):
     import confluent_kafka
 
     consumer = confluent_kafka.Consumer(
@@ -30,20 +30,20 @@ def with_confluent_kafka(bootstrap, topic, group, received):
             "reconnect.backoff.max.ms": 500,
         }
     )
-    consumer.subscribe([topic], on_assign=lambda _, partitions: joined(p.partition for p in partitions))
+    consumer.subscribe([topic], on_assign=lambda _, partitions: print_assignment(p.partition for p in partitions))
     while not STOPPING.is_set():
         batch = [m for m in consumer.consume(200, 0.1) if m.error() is None]
         for m in batch:
-            received(m.partition(), m.offset(), m.key(), m.headers(), m.value())
+            write(m.partition(), m.offset(), m.key(), m.headers(), m.value())
         if batch:
             try:
                 consumer.commit(asynchronous=False)
             except confluent_kafka.KafkaException as failure:
-                print(f"commit failed, these records may be read again: {failure}", flush=True)
+                print(f"commit failed, so these records may be read again: {failure}", flush=True)
     consumer.close()
 
 
-def with_kafka_python(bootstrap, topic, group, received):
+def with_kafka_python(bootstrap, topic, group, write):
     import kafka
 
     class Assignment(kafka.ConsumerRebalanceListener):
@@ -51,7 +51,7 @@ def with_kafka_python(bootstrap, topic, group, received):
             pass
 
         def on_partitions_assigned(self, assigned):
-            joined(p.partition for p in assigned)
+            print_assignment(p.partition for p in assigned)
 
     consumer = kafka.KafkaConsumer(
         bootstrap_servers=bootstrap,
@@ -65,31 +65,31 @@ def with_kafka_python(bootstrap, topic, group, received):
     while not STOPPING.is_set():
         batch = [m for messages in consumer.poll(timeout_ms=100).values() for m in messages]
         for m in batch:
-            received(m.partition, m.offset, m.key, m.headers, m.value)
+            write(m.partition, m.offset, m.key, m.headers, m.value)
         if batch:
             try:
                 consumer.commit()
             except kafka.errors.KafkaError as failure:
-                print(f"commit failed, these records may be read again: {failure}", flush=True)
+                print(f"commit failed, so these records may be read again: {failure}", flush=True)
     consumer.close()
 
 
 def main():
-    bootstrap, topic, group, ledger_name = sys.argv[1:]
+    bootstrap, topic, group, output_name = sys.argv[1:]
     signal.signal(signal.SIGTERM, lambda *_: STOPPING.set())
-    with open(ledger_name, "w", encoding="utf-8") as ledger:
+    with open(output_name, "w", encoding="utf-8") as output:
 
-        def received(partition, offset, key, headers, value):
+        def write(partition, offset, key, headers, value):
             entry = [partition, offset, key.decode(), int(dict(headers)["line"]), value.decode()]
-            ledger.write(json.dumps(entry) + "\n")
-            ledger.flush()
+            output.write(json.dumps(entry) + "\n")
+            output.flush()
 
         try:
             import confluent_kafka  # noqa: F401
         except ImportError:
-            with_kafka_python(bootstrap, topic, group, received)
+            with_kafka_python(bootstrap, topic, group, write)
         else:
-            with_confluent_kafka(bootstrap, topic, group, received)
+            with_confluent_kafka(bootstrap, topic, group, write)
 
 
 main()

@@ -1,16 +1,16 @@
-// Streams a data set, one record at a time, each sent when the one before it is acknowledged.
+// Produces a data set, one record after the other. Each waits for the acknowledgement of the previous one.
 //
-//     produce.js BOOTSTRAP TOPIC DATASET LEDGER
+//     produce.js BOOTSTRAP TOPIC DATASET OUTPUT
 //
-// The key is the airport of departure; the header "line" is the record's place in the data set. LEDGER gets a line per
-// acknowledged record: line, partition, offset. When the broker goes away the producer tries again until it is back; it
-// is idempotent, so that what it sends twice is stored once.
+// The key is the airport of departure, and the header "line" is the index in the data set. Writes one line to OUTPUT for
+// each acknowledged record: index, partition, offset. The producer retries while the broker is down. It is idempotent,
+// so retries create no duplicates.
 import { createWriteStream, readFileSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'
 import kafkajs from 'kafkajs'
 
-const [bootstrap, topic, dataset, ledger] = process.argv.slice(2)
-// A live source is not endlessly fast; this leaves some seconds for the kill to fall into the middle.
+const [bootstrap, topic, dataset, output] = process.argv.slice(2)
+// Slows down the producer, so that it is still running when the broker is killed.
 const PAUSE_MS = 3
 const { Kafka, Partitioners, logLevel } = kafkajs
 
@@ -27,7 +27,7 @@ const producer = kafka.producer({
   createPartitioner: Partitioners.DefaultPartitioner
 })
 await producer.connect()
-const acknowledged = createWriteStream(ledger)
+const acknowledged = createWriteStream(output)
 const records = JSON.parse(readFileSync(dataset, 'utf8'))
 for (const [line, record] of records.entries()) {
   const message = { key: record.origin, value: JSON.stringify(record), headers: { line: String(line) } }

@@ -10,10 +10,10 @@
   </parent>
   <artifactId>millrace-distribution</artifactId>
   <name>Millrace distribution</name>
-  <description>The installable program, and the test that holds the layers apart.</description>
+  <description>The installable package, and tests for the launcher and the module structure.</description>
 
   <properties>
-    <!-- the launcher in a clone needs the directory only -->
+    <!-- the launcher of a clone skips the archive -->
     <archive.skip>false</archive.skip>
   </properties>
 
@@ -32,7 +32,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- jars of an earlier version must not stay beside the new ones -->
+        <!-- deletes jars of earlier versions -->
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>millrace-protocol</artifactId>
   <name>Millrace protocol</name>
-  <description>The Kafka wire protocol: framing, headers, record batch access, the table of errors.</description>
+  <description>Kafka's wire protocol: frames, headers, record batch headers, error codes.</description>
 
   <dependencies>
     <dependency>

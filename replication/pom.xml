@@ -10,7 +10,7 @@
   </parent>
   <artifactId>millrace-replication</artifactId>
   <name>Millrace replication</name>
-  <description>One partition as leader: append, high watermark, waiting produces and fetches.</description>
+  <description>Partitions as leader and as follower: appends, in-sync replicas, high watermark.</description>
 
   <dependencies>
     <dependency>
@@ -22,7 +22,7 @@
       <artifactId>millrace-metadata</artifactId>
     </dependency>
 
-    <!-- The oracle: Kafka's own code, for tests alone. -->
+    <!-- Kafka's own log, with which tests compare ours. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>

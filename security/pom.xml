@@ -10,12 +10,18 @@
   </parent>
   <artifactId>millrace-security</artifactId>
   <name>Millrace security</name>
-  <description>Who is at the other end of a connection, and what they may do.</description>
+  <description>Authentication of brokers and clients: cluster key, TLS and SASL.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-metadata</artifactId>
+    </dependency>
+    <dependency>
+      <!-- kafka-clients verifies JSON Web Tokens with it, but does not bring it along -->
+      <groupId>org.bitbucket.b_c</groupId>
+      <artifactId>jose4j</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

@@ -10,11 +10,11 @@
   </parent>
   <artifactId>millrace-simulation</artifactId>
   <name>Millrace simulation</name>
-  <description>A whole cluster in one thread, from one seed. Tests alone.</description>
+  <description>Simulates whole clusters in one thread. Contains only tests.</description>
 
   <properties>
     <seeds>1000</seeds>
-    <!-- Lives are short: the second compiler and a parallel collector cost twice the time they save. -->
+    <!-- Each run is short: C2 and a parallel collector would cost twice the time they save. -->
     <surefire.args>-Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</surefire.args>
   </properties>
 

@@ -1,10 +1,10 @@
-// Runs operations that a test asks for with one of the Node clients.
+// Runs the operations of a test with one of the Node clients.
 //
 //     driver.js CLIENT BOOTSTRAP     CLIENT: kafkajs or platformatic
 //
 // Reads one operation per line of standard input, as JSON with its name under "op", and prints one line of JSON for
-// each. A refusal by the broker is a result ({"error": CODE}); everything else that goes wrong ends the program with a
-// trace. The operation "member" prints a line per event and runs until SIGTERM.
+// each. An error code from the broker is a result ({"error": CODE}). Any other error ends the program with a stack trace.
+// The operation "member" prints one line per event and runs until SIGTERM.
 import { readFileSync } from 'node:fs'
 
 const [client, bootstrap] = process.argv.slice(2)

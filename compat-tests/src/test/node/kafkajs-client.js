@@ -1,4 +1,4 @@
-// kafkajs: pure JavaScript. Codecs other than gzip are plugged in, as its users do.
+// kafkajs, a client in pure JavaScript. Users have to register codecs other than gzip themselves.
 import { randomUUID } from 'node:crypto'
 import { compress as zstdCompress, decompress as zstdDecompress, init as zstdInit } from '@bokuweb/zstd-wasm'
 import { lz4Compress, lz4Decompress } from '@platformatic/wasm-utils'
@@ -7,7 +7,7 @@ import snappy from 'snappyjs'
 
 const { CompressionTypes, CompressionCodecs, ConfigResourceTypes, Kafka, logLevel } = kafkajs
 
-// Java's snappy writes blocks in a frame of its own; everyone else one plain block.
+// Java clients write Snappy blocks with their own framing. Other clients write one plain block.
 const FRAME = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0])
 
 function unsnappy (data) {
@@ -48,11 +48,11 @@ export class Client {
       logLevel: logLevel.NOTHING,
       retry: { initialRetryTime: 50, maxRetryTime: 500, retries: 60 }
     })
-    this.once = new Kafka({ brokers: bootstrap.split(','), logLevel: logLevel.NOTHING, retry: { initialRetryTime: 50, retries: 2 } })
+    this.failFast = new Kafka({ brokers: bootstrap.split(','), logLevel: logLevel.NOTHING, retry: { initialRetryTime: 50, retries: 2 } })
   }
 
   async admin (task) {
-    const admin = this.once.admin()
+    const admin = this.failFast.admin()
     await admin.connect()
     try {
       return await task(admin)
@@ -102,7 +102,7 @@ export class Client {
         })
         if (first + records.length === end) resolve()
       }
-      // What it calls a crash it mostly gets over by itself: a coordinator that is still loading, for one.
+      // kafkajs recovers from most errors that it reports as a crash, for example from a coordinator that is loading.
       consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || reject(payload.error))
       consumer.on(consumer.events.GROUP_JOIN, () => consumer.seek({ topic, partition, offset: String(first) }))
       consumer.run({ autoCommit: false, eachMessage: async message => take(message) }).catch(reject)
@@ -114,6 +114,11 @@ export class Client {
   // --- groups
 
   async member (stop, emit, { group, topic, session }) {
+    // kafkajs also rejects promises that no caller has when a connection is reset, and recovers.
+    process.on('unhandledRejection', failure => {
+      if (!failure.retriable) throw failure
+      console.error(failure)
+    })
     const consumer = this.kafka.consumer({
       groupId: group,
       sessionTimeout: session,
@@ -148,7 +153,7 @@ export class Client {
     return { groups: groups.map(g => g.groupId) }
   }
 
-  // Values into partition 0, and its offset for the group.
+  // Produces the values to partition 0, and commits the offset for the group.
   async transaction ({ id, topic, values, group, offset, commit }) {
     const producer = this.kafka.producer({ transactionalId: id, idempotent: true, maxInFlightRequests: 1 })
     await producer.connect()
@@ -167,7 +172,7 @@ export class Client {
     const configEntries = Object.entries(config).map(([name, value]) => ({ name, value }))
     const topics = [{ topic, numPartitions, configEntries }]
     const created = await this.admin(admin => admin.createTopics({ topics, waitForLeaders: false }))
-    // It reports this one refusal as a plain false.
+    // createTopics returns false instead of the error TOPIC_ALREADY_EXISTS (36).
     return created ? {} : { error: 36 }
   }
 

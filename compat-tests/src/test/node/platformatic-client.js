@@ -1,4 +1,4 @@
-// @platformatic/kafka: a young JavaScript client on the newest versions of the protocol.
+// @platformatic/kafka, a JavaScript client that uses the latest versions of the protocol.
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
@@ -7,7 +7,7 @@ import { Admin, Consumer, Producer, stringDeserializers, stringSerializers } fro
 const TOPIC = 2
 const SET = 0
 
-// The code of the first failure that came from the broker, however deep it is wrapped.
+// Returns the first error code from the broker, also from nested errors.
 export function errorCode (failure) {
   if (failure?.apiCode !== undefined) return failure.apiCode
   for (const inner of [...(failure?.errors ?? []), failure?.cause]) {
@@ -16,12 +16,12 @@ export function errorCode (failure) {
   }
 }
 
-// Where partitions of a dead broker have got different leaders, a stream goes on asking the dead one, which soon has no address any more.
+// A stream may continue to fetch from a dead broker after its partitions have new leaders. Soon the client has no address for it.
 const brokerIsGone = failure =>
   failure.findBy?.('code', 'PLT_KFK_NETWORK') || failure.message.startsWith('Cannot find broker')
 
-// This client leaves it to its user to repeat a commit whose coordinator has gone.
-async function committed (message) {
+// Retries the commit, because this client does not when the coordinator has stopped.
+async function commit (message) {
   for (let attempt = 0; ; attempt++) {
     try {
       return await message.commit()
@@ -105,7 +105,7 @@ export class Client {
     await consumer.close(true)
   }
 
-  // When a broker has died, a stream may end with an error, but the consumer lives on: the next stream begins where the group has committed.
+  // A stream may end with an error when a broker stops. The consumer still works, and the next stream starts at the committed offsets.
   async #read (consumer, topic, emit) {
     const stream = await consumer.consume({
       topics: [topic],
@@ -114,7 +114,7 @@ export class Client {
       autocommit: false
     })
     stream.on('data', async message => {
-      await committed(message)
+      await commit(message)
       emit({ committed: [message.value] })
     })
     try {

@@ -1,23 +1,23 @@
-"""confluent-kafka: the Python client on librdkafka."""
+"""confluent-kafka, a Python client based on librdkafka."""
 import time
 
 import confluent_kafka
 from confluent_kafka import OFFSET_BEGINNING, OFFSET_END, TIMESTAMP_CREATE_TIME, KafkaError, TopicPartition
-from confluent_kafka import KafkaException as Refused
+from confluent_kafka import KafkaException as BrokerError
 from confluent_kafka.admin import AdminClient, ConfigResource, NewPartitions, NewTopic
 
 LIMIT = 30.0
 
 
-def error_code(refusal):
-    return refusal.args[0].code()
+def error_code(error):
+    return error.args[0].code()
 
 
 def text(data):
     return None if data is None else data.decode()
 
 
-def finished(futures):
+def results_of(futures):
     return [future.result(LIMIT) for future in futures.values()]
 
 
@@ -44,24 +44,24 @@ class Client:
                 on_delivery=lambda error, message: outcomes.append((error, message.offset())),
                 **optional,
             )
-        left = producer.flush(LIMIT)
+        pending = producer.flush(LIMIT)
         errors = [str(error) for error, _ in outcomes if error is not None]
-        if left or errors:
-            raise RuntimeError(f"{left} not delivered, {errors}")
+        if pending or errors:
+            raise RuntimeError(f"{pending} not delivered, {errors}")
         return {"offsets": [offset for _, offset in outcomes]}
 
     def consume(self, topic, start, partition=0):
         consumer = confluent_kafka.Consumer({"bootstrap.servers": self.bootstrap, "group.id": "unused"})
-        where = TopicPartition(topic, partition)
-        low, end = consumer.get_watermark_offsets(where, LIMIT)
+        position = TopicPartition(topic, partition)
+        low, end = consumer.get_watermark_offsets(position, LIMIT)
         if start == "earliest":
-            first, where.offset = low, OFFSET_BEGINNING
+            first, position.offset = low, OFFSET_BEGINNING
         elif start == "latest":
-            first, where.offset = end, OFFSET_END
+            first, position.offset = end, OFFSET_END
         else:
-            where = consumer.offsets_for_times([TopicPartition(topic, partition, start)], LIMIT)[0]
-            first = where.offset
-        consumer.assign([where])
+            position = consumer.offsets_for_times([TopicPartition(topic, partition, start)], LIMIT)[0]
+            first = position.offset
+        consumer.assign([position])
         records = []
         deadline = time.monotonic() + LIMIT
         while first + len(records) < end:
@@ -104,30 +104,49 @@ class Client:
         while not stopping.is_set():
             messages = [m for m in consumer.consume(500, 0.1) if self.is_record(m)]
             if messages:
-                self.commit(consumer)
+                self.commit(consumer, stopping)
                 emit({"committed": [text(m.value()) for m in messages]})
         consumer.close()
 
     @staticmethod
-    def is_record(message):
-        """While the broker is away librdkafka says so in messages of their own, and goes on by itself."""
-        error = message.error()
-        if error is not None and not error.retriable() and error.code() not in (
+    def is_temporary(error):
+        """Returns whether librdkafka reconnects, or finds the new coordinator, by itself."""
+        return error.retriable() or error.code() in (
             KafkaError._ALL_BROKERS_DOWN,
             KafkaError._TRANSPORT,
-        ):
+            KafkaError._TIMED_OUT,
+            KafkaError._WAIT_COORD,
+            KafkaError.REQUEST_TIMED_OUT,
+            KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
+            KafkaError.COORDINATOR_NOT_AVAILABLE,
+            KafkaError.NOT_COORDINATOR,
+        )
+
+    def is_record(self, message):
+        """Returns whether this is a record. librdkafka also reports lost connections as messages."""
+        error = message.error()
+        if error is not None and not self.is_temporary(error):
             raise confluent_kafka.KafkaException(error)
         return error is None
 
-    @staticmethod
-    def commit(consumer):
-        """What was read before a rebalance is read again by its next owner: a commit that comes too late is no error."""
-        try:
-            consumer.commit(asynchronous=False)
-        except confluent_kafka.KafkaException as failure:
-            late = (KafkaError.ILLEGAL_GENERATION, KafkaError.REBALANCE_IN_PROGRESS, KafkaError.UNKNOWN_MEMBER_ID)
-            if error_code(failure) not in late:
-                raise
+    def commit(self, consumer, stopping):
+        """Ignores commits that fail after a rebalance. The next owner of the partition reads the records again."""
+        late = (
+            KafkaError.ILLEGAL_GENERATION,
+            KafkaError.REBALANCE_IN_PROGRESS,
+            KafkaError.UNKNOWN_MEMBER_ID,
+            KafkaError._ASSIGNMENT_LOST,
+            KafkaError._NO_OFFSET,
+        )
+        while not stopping.is_set():
+            try:
+                consumer.commit(asynchronous=False)
+                return
+            except confluent_kafka.KafkaException as failure:
+                if error_code(failure) in late:
+                    return
+                if not self.is_temporary(failure.args[0]):
+                    raise
 
     def committed(self, group, topic, partitions):
         consumer = confluent_kafka.Consumer({"bootstrap.servers": self.bootstrap, "group.id": group})
@@ -138,7 +157,7 @@ class Client:
         return {"groups": [g.id for g in self.admin.list_groups(timeout=LIMIT)]}
 
     def transaction(self, id, topic, values, group, offset, commit):
-        """Values into partition 0, and its offset for the group."""
+        """Produces the values to partition 0, and commits the offset for the group."""
         producer = confluent_kafka.Producer({"bootstrap.servers": self.bootstrap, "transactional.id": id})
         consumer = confluent_kafka.Consumer({"bootstrap.servers": self.bootstrap, "group.id": group})
         producer.init_transactions(LIMIT)
@@ -158,11 +177,11 @@ class Client:
     # --- administration
 
     def create(self, topic, partitions, config):
-        finished(self.admin.create_topics([NewTopic(topic, partitions, 1, config=config)]))
+        results_of(self.admin.create_topics([NewTopic(topic, partitions, 1, config=config)]))
         return {}
 
     def grow(self, topic, partitions):
-        finished(self.admin.create_partitions([NewPartitions(topic, partitions)]))
+        results_of(self.admin.create_partitions([NewPartitions(topic, partitions)]))
         return {}
 
     def describe(self, topic):
@@ -172,15 +191,15 @@ class Client:
         return {"leaders": [p.leader for _, p in sorted(found.partitions.items())]}
 
     def configs(self, topic, names):
-        entries = finished(self.admin.describe_configs([ConfigResource("topic", topic)]))[0]
+        entries = results_of(self.admin.describe_configs([ConfigResource("topic", topic)]))[0]
         return {"values": {name: entries[name].value for name in names}}
 
     def alter(self, topic, config):
-        finished(self.admin.alter_configs([ConfigResource("topic", topic, set_config=config)]))
+        results_of(self.admin.alter_configs([ConfigResource("topic", topic, set_config=config)]))
         return {}
 
     def delete(self, topic):
-        finished(self.admin.delete_topics([topic]))
+        results_of(self.admin.delete_topics([topic]))
         return {}
 
     def topics(self):

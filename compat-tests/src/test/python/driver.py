@@ -1,10 +1,10 @@
-"""Runs operations that a test asks for with one of the Python clients.
+"""Runs the operations of a test with one of the Python clients.
 
     driver.py CLIENT BOOTSTRAP     CLIENT: kafka_python or confluent
 
 Reads one operation per line of standard input, as JSON with its name under "op", and prints one line of JSON for each.
-A refusal by the broker is a result ({"error": CODE}); everything else that goes wrong ends the program with a trace.
-The operation "member" prints a line per event and runs until SIGTERM.
+An error code from the broker is a result ({"error": CODE}). Any other error ends the program with a stack trace.
+The operation "member" prints one line per event and runs until SIGTERM.
 """
 import importlib
 import json
@@ -30,8 +30,8 @@ def main():
         else:
             try:
                 emit(getattr(broker, name)(**operation))
-            except client.Refused as refusal:
-                emit({"error": client.error_code(refusal)})
+            except client.BrokerError as error:
+                emit({"error": client.error_code(error)})
 
 
 main()

@@ -1,14 +1,14 @@
-"""kafka-python: the pure Python client."""
+"""kafka-python, a client in pure Python."""
 import kafka
 from kafka.admin import ConfigResource, ConfigResourceType, NewPartitions, NewTopic
-from kafka.errors import BrokerResponseError as Refused
+from kafka.errors import BrokerResponseError as BrokerError
 from kafka.errors import for_code
 
 LIMIT_MS = 30_000
 
 
-def error_code(refusal):
-    return refusal.errno
+def error_code(error):
+    return error.errno
 
 
 def text(data):
@@ -107,7 +107,7 @@ class Client:
 
     @staticmethod
     def commit(consumer):
-        """What was read before a rebalance is read again by its next owner: a commit that comes too late is no error."""
+        """Ignores commits that fail after a rebalance. The next owner of the partition reads the records again."""
         try:
             consumer.commit()
         except kafka.errors.CommitFailedError:
@@ -145,8 +145,8 @@ class Client:
         return {"values": {entry[0]: entry[1] for entry in entries}}
 
     def alter(self, topic, config):
-        answer = self.admin().alter_configs([ConfigResource(ConfigResourceType.TOPIC, topic, config)])
-        code = answer.resources[0][0]
+        response = self.admin().alter_configs([ConfigResource(ConfigResourceType.TOPIC, topic, config)])
+        code = response.resources[0][0]
         if code:
             raise for_code(code)()
         return {}

@@ -4,8 +4,8 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{24} %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- The clients of the tests meet refusals and broken connections on purpose: their failures are asserted, not read.
-       -Dcompat.log=DEBUG shows them, also those of started programs. -->
+  <!-- Client logging is off, because many tests cause errors and lost connections on purpose.
+       -Dcompat.log=DEBUG enables it, also for client processes. -->
   <root level="${compat.log:-OFF}">
     <appender-ref ref="out"/>
   </root>

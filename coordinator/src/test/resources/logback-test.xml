@@ -1,9 +1,9 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The tests make the log fail on purpose: only what must not happen is shown. -->
+<!-- Tests make appends and loads fail on purpose, so that only errors are logged, with one line of their stack trace. -->
 <configuration>
   <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
-      <pattern>%level %logger{0} %msg%n</pattern>
+      <pattern>%level %logger{0} %msg%n%ex{short}</pattern>
     </encoder>
   </appender>
   <root level="ERROR">

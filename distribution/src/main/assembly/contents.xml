@@ -1,4 +1,4 @@
-<!-- What an installation consists of; the AOT cache is made on the machine it runs on, for the JVM that is there. -->
+<!-- The files of an installation. The launcher creates the AOT cache later, because it fits only one JVM build. -->
 <component xmlns="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0"
            xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
            xsi:schemaLocation="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0 https://maven.apache.org/xsd/assembly-component-2.2.0.xsd">
@@ -13,6 +13,12 @@
       </excludes>
     </dependencySet>
   </dependencySets>
+  <fileSets>
+    <fileSet>
+      <directory>${project.basedir}/src/main/monitoring</directory>
+      <outputDirectory>monitoring</outputDirectory>
+    </fileSet>
+  </fileSets>
   <files>
     <file>
       <source>${project.build.directory}/ratis-thirdparty-trimmed.jar</source>

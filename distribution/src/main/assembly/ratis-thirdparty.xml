@@ -1,5 +1,5 @@
-<!-- What Ratis needs of its shaded libraries: without gRPC, Netty's transports and their native code, as our peers talk over
-     sockets of their own (docs/decisions/0012): 7 MB instead of 18. -->
+<!-- The shaded libraries of Ratis without gRPC and Netty's transports, which Millrace does not use (docs/decisions/0012). This reduces them
+     from 18 MB to 7 MB. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">

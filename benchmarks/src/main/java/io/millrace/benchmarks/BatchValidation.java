@@ -1,8 +1,8 @@
 package io.millrace.benchmarks;
 
-import io.millrace.replication.RecordBatchValidation;
-import io.millrace.replication.RefusedBatch;
-import io.millrace.replication.TopicSettings;
+import io.millrace.replication.partition.TopicSettings;
+import io.millrace.replication.validation.RecordBatchValidation;
+import io.millrace.replication.validation.RejectedBatch;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What a produced batch is checked for before its append: checksum, header, and, where it is not compressed, each record. */
+/** Measures the checks of a produced batch: checksum, header, and the records of an uncompressed one. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -37,19 +37,17 @@ public class BatchValidation {
     private long nowMs;
     private ByteBuffer batch = ByteBuffer.allocate(0);
 
-    /** Makes the batch. */
     @Setup
-    public void make() {
+    public void createBatch() {
         nowMs = System.currentTimeMillis();
-        batch = Batches.batch(codec, records, nowMs);
+        batch = BenchmarkBatches.batch(codec, records, nowMs);
         if (check() != null) {
-            throw new IllegalStateException("the batch is refused: " + check());
+            throw new IllegalStateException("The benchmark's batch is invalid: " + check());
         }
     }
 
-    /** One batch. */
     @Benchmark
-    public @Nullable RefusedBatch check() {
+    public @Nullable RejectedBatch check() {
         return RecordBatchValidation.check(batch.duplicate(), TopicSettings.DEFAULTS, PRODUCE_VERSION, nowMs);
     }
 }

@@ -1,6 +1,6 @@
 package io.millrace.benchmarks;
 
-import io.millrace.broker.api.FetchHandler;
+import io.millrace.broker.api.records.FetchHandler;
 import io.millrace.protocol.RequestHeader;
 import io.millrace.protocol.ResponseFrame;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** From a decoded fetch to the bytes of its reply, its slices retained and given back: all but the socket. */
+/** Measures the handling of a fetch without the network: from the decoded request to the encoded response. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -38,45 +38,42 @@ public class FetchAssembly {
     @Param({"1", "100"})
     private int partitions;
 
-    private final ByteBuffer reply = ByteBuffer.allocateDirect(64 << 10);
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(64 << 10);
     private final RequestHeader header = new RequestHeader(ApiKeys.FETCH, VERSION, VERSION, 1, "benchmark");
     private final FetchRequestData request =
             new FetchRequestData().setMaxWaitMs(0).setSessionEpoch(-1);
-    private @Nullable SmallCluster cluster;
+    private @Nullable SingleBroker singleBroker;
     private @Nullable FetchHandler handler;
 
-    /** Writes 16 KB to each partition. */
     @Setup
-    public void write() throws IOException {
-        SmallCluster founded = new SmallCluster(partitions);
-        cluster = founded;
-        handler = founded.fetches();
-        FetchTopic topic = new FetchTopic().setTopicId(founded.topicId());
+    public void createTopic() throws IOException {
+        SingleBroker broker = new SingleBroker(partitions);
+        singleBroker = broker;
+        handler = broker.fetchHandler();
+        FetchTopic topic = new FetchTopic().setTopicId(broker.topicId());
         for (int i = 0; i < partitions; i++) {
             topic.partitions().add(new FetchPartition().setPartition(i).setPartitionMaxBytes(1 << 20));
         }
         request.topics().add(topic);
     }
 
-    /** One fetch of all partitions. */
     @Benchmark
     public int assemble() {
-        if (handler == null || cluster == null) {
-            throw new IllegalStateException("not set up yet");
+        if (handler == null || singleBroker == null) {
+            throw new IllegalStateException("The benchmark is not set up");
         }
-        FetchResponseData response = handler.handle(cluster.context(VERSION), request)
+        FetchResponseData response = handler.handle(singleBroker.context(VERSION), request)
                 .toCompletableFuture()
                 .join();
         ResponseFrame frame = new ResponseFrame(header, response);
-        frame.writeTo(new SliceReleasing(reply.clear()));
+        frame.writeTo(new SliceReleasingWriter(buffer.clear()));
         return frame.totalSize();
     }
 
-    /** Removes all. */
     @TearDown
-    public void remove() {
-        if (cluster != null) {
-            cluster.close();
+    public void close() {
+        if (singleBroker != null) {
+            singleBroker.close();
         }
     }
 }

@@ -29,7 +29,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Where a consumer's offset, or a moment, lies in a log of 256 MB: the index, then headers of batches of a kilobyte. */
+/** Measures the search for an offset and for a timestamp, in a log of 256 MB with batches of 1 KB. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -39,29 +39,31 @@ import org.openjdk.jmh.annotations.Warmup;
 public class IndexLookUp {
     private static final int BATCHES = 256_000;
     private static final int RECORDS = 9;
-    private static final int AT_ONCE = 1_000;
+    private static final int BATCHES_IN_FLIGHT = 1_000;
 
     private final SplittableRandom random = new SplittableRandom(1);
-    private @Nullable Scratch scratch;
+    private @Nullable TemporaryDirectory temporary;
     private @Nullable LogStore store;
     private @Nullable PartitionLog log;
     private long end;
 
-    /** Writes the log. */
     @Setup
-    public void write() throws IOException {
-        Scratch directory = new Scratch();
-        scratch = directory;
+    public void writeLog() throws IOException {
+        TemporaryDirectory directory = new TemporaryDirectory();
+        temporary = directory;
         LogStore opened = LogDirectories.open(LogStoreConfig.of(directory.path()));
         store = opened;
         PartitionLog written = opened.open(new TopicIdPartition(Uuid.randomUuid(), 0, "t"), LogConfig.DEFAULTS)
                 .join();
-        for (int i = 0; i < BATCHES; i += AT_ONCE) {
+        for (int i = 0; i < BATCHES; i += BATCHES_IN_FLIGHT) {
             CompletableFuture<AppendOutcome> last = new CompletableFuture<>();
-            for (int k = i; k < i + AT_ONCE; k++) {
-                boolean isLast = k == i + AT_ONCE - 1;
+            for (int k = i; k < i + BATCHES_IN_FLIGHT; k++) {
+                boolean isLast = k == i + BATCHES_IN_FLIGHT - 1;
                 written.append(new LogAppend(
-                        Batches.batch("none", RECORDS, 1_000_000L + k), 0, LogAppend.Origin.CLIENT, outcome -> {
+                        BenchmarkBatches.batch("none", RECORDS, 1_000_000L + k),
+                        0,
+                        LogAppend.Origin.CLIENT,
+                        outcome -> {
                             if (isLast) {
                                 last.complete(outcome);
                             }
@@ -73,7 +75,6 @@ public class IndexLookUp {
         end = written.end().offset();
     }
 
-    /** By an offset anywhere. */
     @Benchmark
     public int offset() {
         LogSlice slice = log().read(random.nextLong(end), 1, log().end(), true);
@@ -81,7 +82,6 @@ public class IndexLookUp {
         return slice.sizeInBytes();
     }
 
-    /** By a moment anywhere. */
     @Benchmark
     public Optional<TimestampedOffset> time() {
         return log().firstAtOrAfter(1_000_000L + random.nextInt(BATCHES), end);
@@ -89,17 +89,16 @@ public class IndexLookUp {
 
     private PartitionLog log() {
         if (log == null) {
-            throw new IllegalStateException("not written yet");
+            throw new IllegalStateException("The benchmark is not set up");
         }
         return log;
     }
 
-    /** Removes it. */
     @TearDown
-    public void remove() {
-        if (store != null && scratch != null) {
+    public void close() {
+        if (store != null && temporary != null) {
             store.close();
-            scratch.close();
+            temporary.close();
         }
     }
 }

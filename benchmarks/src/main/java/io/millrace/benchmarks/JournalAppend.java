@@ -24,7 +24,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What a flush of many logs with a kilobyte of news each writes into the journal, and what it takes until that is on disk. */
+/**
+ * Measures the flush of many logs with 1 KB of new records each: writing them to the journal, and forcing that to disk.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -32,32 +34,31 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 1)
 @Fork(1)
 public class JournalAppend {
-    private static final int NEWS_BYTES = 1_024;
+    private static final int NEW_BYTES = 1_024;
     private static final long FILE_BYTES = 32 << 20;
 
     @Param({"16", "100", "1000"})
     private int logs;
 
-    private final ByteBuffer news = ByteBuffer.allocateDirect(NEWS_BYTES);
+    private final ByteBuffer newRecords = ByteBuffer.allocateDirect(NEW_BYTES);
     private final ByteBuffer buffer = JournalFile.buffer();
-    private JournalEntry[] places = {};
-    private @Nullable Scratch scratch;
+    private JournalEntry[] entries = {};
+    private @Nullable TemporaryDirectory temporary;
     private @Nullable JournalFile file;
     private long generation;
 
-    /** Names the logs. */
     @Setup
-    public void name() throws IOException {
-        scratch = new Scratch();
+    public void createEntries() throws IOException {
+        temporary = new TemporaryDirectory();
         Uuid id = Uuid.randomUuid();
-        places = new JournalEntry[logs];
+        entries = new JournalEntry[logs];
         for (int i = 0; i < logs; i++) {
-            places[i] = new JournalEntry(
+            entries[i] = new JournalEntry(
                     new TopicIdPartition(id, i, "some-topic"), 0, 4_096, 1_000, ByteBuffer.allocate(0));
         }
     }
 
-    /** As far as the page cache. */
+    /** Writes to the page cache. */
     @Benchmark
     public long written() throws IOException {
         JournalFile journal = file();
@@ -66,7 +67,7 @@ public class JournalAppend {
         return journal.size();
     }
 
-    /** As far as the disk. */
+    /** Also forces the data to disk. */
     @Benchmark
     public long forced() throws IOException {
         JournalFile journal = file();
@@ -76,12 +77,12 @@ public class JournalAppend {
     }
 
     private void add(JournalFile journal) throws IOException {
-        for (JournalEntry place : places) {
-            journal.add(place, NEWS_BYTES, (into, from) -> into.put(news.duplicate()));
+        for (JournalEntry entry : entries) {
+            journal.add(entry, NEW_BYTES, (into, from) -> into.put(newRecords.duplicate()));
         }
     }
 
-    /** A new one where the last is as large as they get. */
+    /** Starts a new file when the present one has its full size, like the broker. */
     private JournalFile file() throws IOException {
         JournalFile open = file;
         if (open != null && open.size() < FILE_BYTES) {
@@ -96,21 +97,20 @@ public class JournalAppend {
         return open;
     }
 
-    private Path path(long of) {
-        if (scratch == null) {
-            throw new IllegalStateException("not set up yet");
+    private Path path(long fileGeneration) {
+        if (temporary == null) {
+            throw new IllegalStateException("The benchmark is not set up");
         }
-        return scratch.path().resolve("journal-" + of);
+        return temporary.path().resolve("journal-" + fileGeneration);
     }
 
-    /** Removes it. */
     @TearDown
-    public void remove() throws IOException {
+    public void close() throws IOException {
         if (file != null) {
             file.close();
         }
-        if (scratch != null) {
-            scratch.close();
+        if (temporary != null) {
+            temporary.close();
         }
     }
 }

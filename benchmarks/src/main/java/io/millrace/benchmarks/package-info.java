@@ -1,6 +1,6 @@
 /**
- * The hot pieces by themselves, each a JMH benchmark: {@code benchmarks/jmh} runs them. What a broker does as a whole is measured by the
- * programs beside this module.
+ * JMH benchmarks of performance-critical code. Run them with {@code benchmarks/jmh}. The other programs in that
+ * directory measure whole brokers.
  */
 @NullMarked
 package io.millrace.benchmarks;

@@ -1,37 +1,39 @@
 package io.millrace.broker;
 
 import io.millrace.metadata.BrokerRegistration.Endpoint;
-import java.net.InetAddress;
+import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The addresses a broker tells clients. */
+/** Determines the addresses that this broker advertises to clients and other brokers. */
 final class AdvertisedEndpoints {
     private AdvertisedEndpoints() {}
 
     /**
-     * @param bound what is listened on already, by listener name; needed where a port is any free one
-     * @throws UnknownHostException if a listener on all addresses says nothing of what to tell, and the machine has no name
+     * @param bound addresses of the open listeners, by name. Needed for listeners on port 0
+     * @throws IOException if a listener on all addresses has no address to advertise
      */
-    static List<Endpoint> of(BrokerConfig config, Map<String, InetSocketAddress> bound) throws UnknownHostException {
+    static List<Endpoint> of(BrokerConfig config, Map<String, InetSocketAddress> bound) throws IOException {
         List<Endpoint> endpoints = new ArrayList<>();
         for (ListenerConfig listener : config.listeners()) {
-            ListenerConfig told = config.advertised().getOrDefault(listener.name(), listener);
+            ListenerConfig advertised = config.advertised().getOrDefault(listener.name(), listener);
             endpoints.add(new Endpoint(
-                    listener.name(), host(told), port(told, bound.get(listener.name())), listener.protocol()));
+                    listener.name(),
+                    host(advertised),
+                    port(advertised, bound.get(listener.name())),
+                    listener.protocol()));
         }
         return endpoints;
     }
 
-    private static String host(ListenerConfig told) throws UnknownHostException {
-        return told.isWildcard() ? InetAddress.getLocalHost().getCanonicalHostName() : told.host();
+    private static String host(ListenerConfig advertised) throws IOException {
+        return advertised.isWildcard() ? LocalAddress.advertised(advertised.name()) : advertised.host();
     }
 
-    private static int port(ListenerConfig told, @Nullable InetSocketAddress bound) {
-        return told.port() == 0 && bound != null ? bound.getPort() : told.port();
+    private static int port(ListenerConfig advertised, @Nullable InetSocketAddress bound) {
+        return advertised.port() == 0 && bound != null ? bound.getPort() : advertised.port();
     }
 }

@@ -10,22 +10,22 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * Where brokers listen for each other. Others where they say; this one where it does, since what it tells clients may lead there only
- * from outside.
+ * Finds the address at which a broker accepts connections of other brokers. For this broker that is its listener: the
+ * advertised address may work only from outside.
  *
- * @param own empty before it listens
+ * @param ownListener empty before it is open
  */
-record BrokerAddresses(int brokerId, Supplier<ClusterImage> image, Supplier<Optional<InetSocketAddress>> own)
+record BrokerAddresses(int brokerId, Supplier<ClusterImage> image, Supplier<Optional<InetSocketAddress>> ownListener)
         implements IntFunction<Optional<InetSocketAddress>> {
     @Override
     public Optional<InetSocketAddress> apply(int broker) {
-        return broker == brokerId ? own.get().map(BrokerAddresses::reachable) : registered(broker);
+        return broker == brokerId ? ownListener.get().map(BrokerAddresses::connectable) : registered(broker);
     }
 
-    private static InetSocketAddress reachable(InetSocketAddress bound) {
-        return bound.getAddress().isAnyLocalAddress()
-                ? new InetSocketAddress(InetAddress.getLoopbackAddress(), bound.getPort())
-                : bound;
+    private static InetSocketAddress connectable(InetSocketAddress listener) {
+        return listener.getAddress().isAnyLocalAddress()
+                ? new InetSocketAddress(InetAddress.getLoopbackAddress(), listener.getPort())
+                : listener;
     }
 
     private Optional<InetSocketAddress> registered(int broker) {

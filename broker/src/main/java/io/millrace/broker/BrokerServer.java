@@ -8,40 +8,26 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 
-/**
- * A running broker: opens what is below it, registers, and listens last. Closing goes the other way round. {@link #start} and
- * {@link #close} on one thread; the rest on any.
- */
+/** A running broker. {@link #start} and {@link #close} are called on one thread, the other methods on any. */
 public final class BrokerServer implements AutoCloseable {
-    private final Opened opened;
-    private final BrokerStart start;
-    private final int brokerId;
-    private final Uuid clusterId;
-    private final Map<String, InetSocketAddress> addresses;
-    private final CompletableFuture<String> broken;
-    private final Optional<InetSocketAddress> metricsAddress;
-    private final Optional<Path> clientProperties;
+    private final OpenedResources opened;
+    private final BrokerStartup.Started broker;
 
-    private BrokerServer(Opened opened, BrokerStart start) throws IOException {
+    private BrokerServer(OpenedResources opened, BrokerStartup.Started broker) {
         this.opened = opened;
-        this.start = start;
-        this.brokerId = start.identity().brokerId();
-        this.clusterId = start.identity().clusterId();
-        this.addresses = start.serve();
-        this.broken = start.broken();
-        this.metricsAddress = start.metricsAddress();
-        this.clientProperties = start.clientProperties();
+        this.broker = broker;
     }
 
     /**
-     * Returns when clients are served.
+     * Starts a broker. Returns when it serves clients.
      *
-     * @throws IOException if the data cannot be read or is in use, or an address cannot be listened on: one line says what
+     * @throws IOException if the data cannot be read or is in use, or an address cannot be bound. The message is meant
+     *     for the operator
      */
     public static BrokerServer start(BrokerConfig config) throws IOException {
-        Opened opened = new Opened();
+        OpenedResources opened = new OpenedResources();
         try {
-            return new BrokerServer(opened, new BrokerStart(config, opened));
+            return new BrokerServer(opened, BrokerStartup.start(config, opened));
         } catch (IOException | RuntimeException e) {
             opened.close();
             throw e;
@@ -49,37 +35,50 @@ public final class BrokerServer implements AutoCloseable {
     }
 
     public int brokerId() {
-        return brokerId;
+        return broker.node().identity().brokerId();
     }
 
     public Uuid clusterId() {
-        return clusterId;
+        return broker.node().identity().clusterId();
     }
 
-    /** Where it listens, by listener name in the order of the configuration, with the ports as they were bound. */
+    /** The bound address of each listener, by name, in the order of the configuration. */
     public Map<String, InetSocketAddress> addresses() {
-        return addresses;
+        return broker.addresses();
     }
 
-    /** Where {@code GET /metrics} is answered, if {@code metrics.listen} is set, with the port as it was bound. */
+    /** The bound address of {@code GET /metrics}, if {@code metrics.listen} is set. */
     public Optional<InetSocketAddress> metricsAddress() {
-        return metricsAddress;
+        return broker.metricsAddress();
     }
 
-    /** A file with all that Kafka's Java clients need to log in, where the broker has made the first user itself. */
+    /** Completes with the address of the web console, or without one if it is off or its port is taken. */
+    public CompletableFuture<Optional<InetSocketAddress>> consoleAddress() {
+        return broker.console().copy();
+    }
+
+    /**
+     * A file with the properties that Kafka's Java clients need to connect, if this start has created the first user.
+     */
     public Optional<Path> clientProperties() {
-        return clientProperties;
+        return broker.clientProperties();
     }
 
-    /** Completes, with the reason, when it can serve no more: its metadata, or all of its data directories, have failed. */
+    /**
+     * Completes, with the reason, when the broker cannot go on: its metadata or all of its data directories have
+     * failed.
+     */
     public CompletableFuture<String> broken() {
-        return broken.copy();
+        return broker.failure().copy();
     }
 
-    /** Hands over to other brokers, if there are any; takes no more requests, gives those under way a moment, makes everything durable. */
+    /**
+     * Moves leadership to other brokers, if there are any, answers the requests in progress, and makes all data
+     * durable.
+     */
     @Override
     public void close() {
-        start.leave();
+        broker.node().shutDownControlled();
         opened.close();
     }
 }

@@ -1,13 +1,13 @@
 package io.millrace.broker;
 
-import io.millrace.broker.api.AdminApis;
 import io.millrace.broker.api.ApiHandler;
-import io.millrace.broker.api.ProducerIds;
-import io.millrace.broker.api.RecordApis;
-import io.millrace.broker.api.TransactionApis;
-import io.millrace.broker.groups.CoordinatorElections;
+import io.millrace.broker.api.records.RecordApis;
+import io.millrace.broker.api.transactions.ProducerIds;
+import io.millrace.broker.api.transactions.TransactionApis;
+import io.millrace.broker.groups.GroupCoordinatorElections;
 import io.millrace.broker.groups.ShardElections;
-import io.millrace.broker.verification.TransactionGate;
+import io.millrace.broker.settings.HandlerSettings;
+import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.coordinator.transaction.TransactionCoordinator;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.replication.Replication;
@@ -16,43 +16,42 @@ import java.util.List;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * What a broker does for others, once its parts are there: it answers requests, and leads and follows what the cluster wants it to. A
- * started broker and a simulated one differ in the parts alone.
- *
- * @param gate what is written in transactions comes through it
+ * The services of a broker: its request handlers, and the replicas and coordinators that follow the cluster metadata.
+ * Real and simulated brokers share this class and differ only in its components.
  */
 public record BrokerServices(
-        AdminApis.Ports parts,
+        AdminApis.Components components,
         Replication replication,
         TransactionCoordinator transactions,
         ProducerIds producerIds,
-        TransactionGate gate) {
-    /**
-     * Of all requests but those that ask for what only a started broker has: the quorum, and the list of these.
-     *
-     * @param fetchBytesMax fetch.max.bytes
-     * @param sessionSlots max.incremental.fetch.session.cache.slots
-     */
-    public List<ApiHandler<?>> handlers(AdminApis.Rules rules, int fetchBytesMax, int sessionSlots) {
+        TransactionVerifier verifier) {
+    /** All handlers except those for ApiVersions and for the metadata quorum, which simulated brokers do not have. */
+    public List<ApiHandler<?>> handlers(HandlerSettings settings) {
         List<ApiHandler<?>> handlers = new ArrayList<>();
-        handlers.addAll(AdminApis.cluster(parts, rules, transactions));
-        handlers.addAll(AdminApis.topicsAndConfigs(parts, rules));
-        handlers.addAll(AdminApis.controller(parts));
-        handlers.addAll(AdminApis.users(parts.metadata()));
-        handlers.addAll(AdminApis.logins());
-        handlers.addAll(AdminApis.groups(parts));
-        handlers.addAll(AdminApis.transactionParts(parts, gate));
-        handlers.addAll(RecordApis.handlers(parts.metadata(), replication, gate, fetchBytesMax, sessionSlots));
-        handlers.addAll(TransactionApis.handlers(parts.metadata(), producerIds, transactions, parts.groups()));
+        handlers.addAll(AdminApis.cluster(components, settings, transactions));
+        handlers.addAll(AdminApis.topicsAndConfigs(components, settings));
+        handlers.addAll(AdminApis.controller(components));
+        handlers.addAll(AdminApis.users(components.metadata()));
+        handlers.addAll(AdminApis.authentication());
+        handlers.addAll(AdminApis.groups(components));
+        handlers.addAll(AdminApis.streams(components, settings));
+        handlers.addAll(AdminApis.transactionParticipants(components, verifier));
+        handlers.addAll(RecordApis.handlers(
+                components.metadata(), replication, verifier, settings.fetchBytesMax(), settings.fetchSessionsMax()));
+        handlers.addAll(
+                TransactionApis.handlers(components.metadata(), producerIds, transactions, components.groups()));
         return handlers;
     }
 
-    /** From now on. A partition is there before it is fetched, or a coordinator loads from it. */
+    /**
+     * Starts to follow the cluster metadata. The replicas come first: partitions must exist before they are fetched,
+     * and before a coordinator loads its state from them.
+     */
     public void follow() {
-        MetadataLog metadata = parts.metadata();
-        metadata.subscribe(parts.replicas());
+        MetadataLog metadata = components.metadata();
+        metadata.subscribe(components.replicas());
         metadata.subscribe(replication);
-        metadata.subscribe(new CoordinatorElections(parts.brokerId(), parts.groups()));
-        metadata.subscribe(new ShardElections(parts.brokerId(), Topic.TRANSACTION_STATE_TOPIC_NAME, transactions));
+        metadata.subscribe(new GroupCoordinatorElections(components.brokerId(), components.groups()));
+        metadata.subscribe(new ShardElections(components.brokerId(), Topic.TRANSACTION_STATE_TOPIC_NAME, transactions));
     }
 }

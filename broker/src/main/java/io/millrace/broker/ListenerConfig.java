@@ -10,51 +10,50 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * An address to listen on, or to tell clients: {@code NAME://HOST:PORT}, an IPv6 address in brackets.
+ * The address of a listener, or one that is advertised for it: {@code NAME://HOST:PORT}, with an IPv6 address in
+ * brackets.
  *
- * @param host empty: every address of the machine
- * @param port 0: any free one
- * @param protocol what is spoken there
+ * @param host empty for all addresses of the machine
+ * @param port 0 for any free port
  */
 record ListenerConfig(String name, String host, int port, SecurityProtocol protocol) {
-    private static final Pattern FORM =
+    private static final Pattern FORMAT =
             Pattern.compile("([A-Za-z0-9_.-]+)://(?:\\[([^\\]]*)\\]|([^:\\[\\]/]*)):(\\d{1,5})");
-    private static final int MAX_PORT = 65_535;
+    private static final int PORT_MAX = 65_535;
 
     ListenerConfig(String name, String host, int port) {
         this(name, host, port, SecurityProtocol.PLAINTEXT);
     }
 
-    ListenerConfig speaking(SecurityProtocol other) {
-        return new ListenerConfig(name, host, port, other);
+    /** @throws InvalidConfigurationException if the text has another format */
+    static ListenerConfig parse(String key, String text) {
+        Matcher matcher = FORMAT.matcher(text.trim());
+        if (!matcher.matches() || Integer.parseInt(matcher.group(4)) > PORT_MAX) {
+            throw new InvalidConfigurationException("Invalid value " + text + " for configuration " + key
+                    + ": must be NAME://HOST:PORT with a port from 0 to " + PORT_MAX);
+        }
+        String host = matcher.group(2) == null ? matcher.group(3) : matcher.group(2);
+        return new ListenerConfig(matcher.group(1), host, Integer.parseInt(matcher.group(4)));
     }
 
-    /** Whether clients say who they are by name and password. */
+    ListenerConfig withProtocol(SecurityProtocol newProtocol) {
+        return new ListenerConfig(name, host, port, newProtocol);
+    }
+
     boolean isSasl() {
         return protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL;
     }
 
-    /** Whether what goes over it is encrypted. */
     boolean isTls() {
         return protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL;
     }
 
-    /** @throws InvalidConfigurationException naming key and value */
-    static ListenerConfig parse(String key, String text) {
-        Matcher form = FORM.matcher(text.trim());
-        if (!form.matches() || Integer.parseInt(form.group(4)) > MAX_PORT) {
-            throw new InvalidConfigurationException("Invalid value " + text + " for configuration " + key
-                    + ": must be NAME://HOST:PORT with a port of 0 to " + MAX_PORT);
-        }
-        String host = form.group(2) == null ? form.group(3) : form.group(2);
-        return new ListenerConfig(form.group(1), host, Integer.parseInt(form.group(4)));
-    }
-
+    /** Whether it listens on all addresses of the machine. */
     boolean isWildcard() {
         return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::");
     }
 
-    /** Nobody on another machine can reach it. */
+    /** Whether only this machine can reach it. */
     boolean isLoopback() throws UnknownHostException {
         return !isWildcard() && InetAddress.getByName(host).isLoopbackAddress();
     }

@@ -1,11 +1,13 @@
 /**
- * The broker: wires the modules below it into one server and runs its life cycle.
+ * Startup, configuration and shutdown of a broker.
  *
  * <pre>
- * io.millrace.broker.network  sockets, frames, reply order, admission
- * io.millrace.broker.api      one handler class per API key
- * io.millrace.broker          configuration, life cycle, wiring
+ * {@link io.millrace.broker.BrokerConfig}  what the operator has configured
+ * {@link io.millrace.broker.BrokerServer}  a running broker, which BrokerStartup opens from the disk upwards:
+ *                metadata, logs, replication, coordinators, request handlers, listeners
  * </pre>
+ *
+ * Requests arrive in {@code network} and are handled in {@code api}; {@code cluster} connects the broker to others.
  */
 @NullMarked
 package io.millrace.broker;

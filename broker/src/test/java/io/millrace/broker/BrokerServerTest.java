@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.millrace.metadata.local.ClusterMarker;
+import io.millrace.metadata.local.ClusterFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A whole broker in this process, with Kafka's own clients over a real socket. */
+/** Runs a broker in this process and connects Kafka's own clients to it. */
 class BrokerServerTest {
     @TempDir
     private Path data;
@@ -70,7 +70,7 @@ class BrokerServerTest {
     }
 
     @Test
-    void clientsAreToldThePortThatWasBound() throws Exception {
+    void advertisesBoundPort() throws Exception {
         try (Admin admin = admin()) {
             List<Node> nodes = List.copyOf(admin.describeCluster().nodes().get());
             assertThat(nodes).hasSize(1);
@@ -82,7 +82,7 @@ class BrokerServerTest {
     }
 
     @Test
-    void recordsComeBackInOrderAlsoAfterARestart() throws Exception {
+    void returnsRecordsInOrderAfterRestart() throws Exception {
         create("a", 1);
         produce("a", 100);
         restart();
@@ -91,7 +91,7 @@ class BrokerServerTest {
     }
 
     @Test
-    void anEmptyMountPointIsNotTakenForTheDiskThatBelongsThere() throws Exception {
+    void keepsPartitionsOfUnmountedDirectoryOffline() throws Exception {
         Path second = data.resolve("second");
         Path unmounted = data.resolve("unmounted");
         Map<String, String> disks = Map.of("data.dir", data + "," + second);
@@ -116,18 +116,18 @@ class BrokerServerTest {
     }
 
     @Test
-    void logsAreSafeFromABrokerWhoseFirstDirectoryIsNotMounted() throws Exception {
+    void refusesToStartIfFirstDirectoryIsNotMounted() throws Exception {
         Path first = data.resolve("first");
         Path log = Files.createDirectories(data.resolve("second/topics/a-0"));
         assertThatThrownBy(() -> start(Map.of("data.dir", first + "," + data.resolve("second"))))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("mounted");
-        assertThat(first).as("the next start must notice too").doesNotExist();
+        assertThat(first).as("the next start has to detect this, too").doesNotExist();
         assertThat(log).exists();
     }
 
     @Test
-    void logsThatNobodyKnowsAreKeptIfTheirDirectoryWasAway() throws Exception {
+    void setsAsideUnknownLogsOfReturnedDirectory() throws Exception {
         Path second = data.resolve("second");
         Map<String, String> disks = Map.of("data.dir", data + "," + second);
         broker.close();
@@ -147,7 +147,7 @@ class BrokerServerTest {
     }
 
     @Test
-    void metricsTellOfDirectoriesPartitionsSizesAndTraffic() throws Exception {
+    void reportsMetricsOfDirectoriesPartitionsAndTraffic() throws Exception {
         broker.close();
         broker = start(Map.of("metrics.listen", "0"));
         create("a", 3);
@@ -172,7 +172,7 @@ class BrokerServerTest {
     }
 
     @Test
-    void aGroupsOffsetsSurviveARestart() throws Exception {
+    void keepsCommittedOffsetsAfterRestart() throws Exception {
         create("a", 2);
         produce("a", 10);
         try (Consumer<String, String> consumer = consumer("g")) {
@@ -189,7 +189,7 @@ class BrokerServerTest {
     }
 
     @Test
-    void twoMembersShareAGroupsPartitions() throws Exception {
+    void assignsPartitionsToBothMembersOfGroup() throws Exception {
         create("a", 4);
         try (Consumer<String, String> one = consumer("g");
                 Consumer<String, String> two = consumer("g")) {
@@ -205,13 +205,13 @@ class BrokerServerTest {
     }
 
     @Test
-    void askingForATopicMakesIt() throws Exception {
-        produce("made-by-asking", 1);
-        assertThat(description("made-by-asking").partitions()).hasSize(1);
+    void createsTopicOnFirstUse() throws Exception {
+        produce("created-automatically", 1);
+        assertThat(description("created-automatically").partitions()).hasSize(1);
     }
 
     @Test
-    void aTopicGrowsAndEveryPartitionTakesRecordsAtOnce() throws Exception {
+    void acceptsRecordsForNewPartitionsImmediately() throws Exception {
         create("a", 1);
         try (Admin admin = admin();
                 Producer<String, String> producer = producer()) {
@@ -227,7 +227,7 @@ class BrokerServerTest {
     }
 
     @Test
-    void aDeletedTopicIsGoneAndItsFilesToo() throws Exception {
+    void deletesTopicWithItsFiles() throws Exception {
         create("a", 1, Map.of("file.delete.delay.ms", "0"));
         produce("a", 10);
         assertThat(files("a-0")).isNotEmpty();
@@ -242,7 +242,7 @@ class BrokerServerTest {
     }
 
     @Test
-    void aDeletedTopicsNameStartsAnewEvenIfItsFilesAreStillThere() throws Exception {
+    void startsNewTopicEmptyWhileFilesOfDeletedOneExist() throws Exception {
         create("a", 1, Map.of("file.delete.delay.ms", "600000"));
         produce("a", 10);
         try (Admin admin = admin()) {
@@ -254,7 +254,7 @@ class BrokerServerTest {
     }
 
     @Test
-    void aTopicsConfigurationTakesEffectWhileTheBrokerRuns() throws Exception {
+    void appliesTopicConfigurationDynamically() throws Exception {
         create("a", 1);
         produce("a", 1);
         alter(new ConfigResource(ConfigResource.Type.TOPIC, "a"), "max.message.bytes", "100");
@@ -264,7 +264,7 @@ class BrokerServerTest {
     }
 
     @Test
-    void theBrokersDefaultOfATopicTakesEffectWhileItRunsAndAfterARestart() throws Exception {
+    void appliesBrokerDefaultForTopicsDynamicallyAndAfterRestart() throws Exception {
         create("a", 1);
         alter(new ConfigResource(ConfigResource.Type.BROKER, "0"), "message.max.bytes", "100");
         assertThatThrownBy(() -> send("a", "x".repeat(1000))).hasCauseInstanceOf(RecordTooLargeException.class);
@@ -273,7 +273,7 @@ class BrokerServerTest {
     }
 
     @Test
-    void aTransactionIsCommitted() throws Exception {
+    void commitsTransaction() throws Exception {
         create("a", 1);
         Map<String, Object> config = clientConfig();
         config.put("transactional.id", "t");
@@ -288,7 +288,7 @@ class BrokerServerTest {
     }
 
     @Test
-    void groupsCanBeSeenAndTheirOffsetsChangedAndRemoved() throws Exception {
+    void listsAndChangesAndDeletesGroups() throws Exception {
         create("a", 1);
         produce("a", 3);
         TopicPartition partition = new TopicPartition("a", 0);
@@ -308,7 +308,7 @@ class BrokerServerTest {
     }
 
     @Test
-    void aDataDirectoryInUseIsRefused() {
+    void refusesToStartIfDataDirectoryIsInUse() {
         assertThatThrownBy(() -> start(Map.of()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("in use")
@@ -316,33 +316,33 @@ class BrokerServerTest {
     }
 
     @Test
-    void anAddressInUseIsRefusedAndLeavesNothingOpen(@TempDir Path other) throws Exception {
+    void refusesToStartIfAddressIsInUseAndReleasesDataDirectory(@TempDir Path other) throws Exception {
         Map<String, String> flags = Map.of("data.dir", other.toString(), "listen", "127.0.0.1:" + port());
         assertThatThrownBy(() -> start(flags)).isInstanceOf(IOException.class).hasMessageContaining("" + port());
         start(Map.of("data.dir", other.toString())).close();
     }
 
     @Test
-    void anotherNodeIdThanTheDirectorysIsRefused() {
+    void refusesToStartWithOtherNodeIdThanDataDirectory() {
         broker.close();
         assertThatThrownBy(() -> start(Map.of("node.id", "5")))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("5");
     }
 
-    /** As a restart does that does not say any more whom it joined. */
+    /** The configuration of a restart need not have the brokers that this one has joined. */
     @Test
     @Timeout(60)
-    void aBrokerOfAClusterThatOthersCannotReachIsRefused() throws Exception {
+    void refusesToStartMemberWithListenerThatBrokersCannotUse() throws Exception {
         broker.close();
-        ClusterMarker.set(data.resolve("meta"), broker.clusterId(), 0);
+        ClusterFile.create(data.resolve("meta"), broker.clusterId(), 0);
         assertThatThrownBy(() -> start(Map.of("listen", "SASL_PLAINTEXT://127.0.0.1:0")))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("SASL_SSL may be");
+                .hasMessageContaining("Use SASL_SSL");
     }
 
     @Test
-    void closingTakesNoLongerThanAMomentWithClientsWaiting() throws Exception {
+    void closesQuicklyWhileConsumersWait() throws Exception {
         create("a", 1);
         try (Consumer<String, String> consumer = consumer("g")) {
             consumer.subscribe(List.of("a"));
@@ -350,15 +350,15 @@ class BrokerServerTest {
                 consumer.poll(Duration.ofMillis(50));
                 assertThat(consumer.assignment()).hasSize(1);
             });
-            long begin = System.nanoTime();
+            long startNanos = System.nanoTime();
             broker.close();
-            assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(2));
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(Duration.ofSeconds(2));
         }
     }
 
     @Test
     @Timeout(60)
-    void transactionsEndWhereClientsLogInInTheClear() throws Exception {
+    void completesTransactionsOnSaslPlaintextListener() throws Exception {
         broker.close();
         broker = start(Map.of("listen", "SASL_PLAINTEXT://127.0.0.1:0"));
         var login = new java.util.Properties();

@@ -1,39 +1,58 @@
 package io.millrace.cli;
 
+import io.millrace.cli.command.CliException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 
-/** Entry of the program. */
+/** The entry point of the program. */
 public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        System.exit(run(args, writer(FileDescriptor.out), writer(FileDescriptor.err)));
+        PrintWriter err = writer(FileDescriptor.err);
+        printMessages(UnknownEnvironmentVariables.warnings(System.getenv()), err);
+        System.exit(run(args, writer(FileDescriptor.out), err));
     }
 
-    /** Runs a command to its end and gives its exit code. Output is UTF-8 whatever the locale. */
-    static int run(String[] args, PrintWriter out, PrintWriter err) {
-        // picocli does not see "start": its classes would take longer to load than the broker
-        int exitCode = args.length > 0 && args[0].equals("start")
-                ? start(List.of(args).subList(1, args.length), out, err)
-                : Commands.run(args, out, err);
+    /** Runs a command and returns its exit code. Output is UTF-8 in every locale. */
+    public static int run(String[] args, PrintWriter out, PrintWriter err) {
+        String command = args.length == 0 ? "" : args[0];
+        List<String> arguments = List.of(args).subList(Math.min(1, args.length), args.length);
+        int exitCode = switch (command) {
+            // without picocli: its classes take longer to load than the broker takes to start
+            case "start" -> start(arguments, out, err);
+            case "help" -> help(arguments, out, err);
+            default -> CommandRunner.run(args, out, err);
+        };
         out.flush();
         err.flush();
         return exitCode;
     }
 
-    private static int start(List<String> args, PrintWriter out, PrintWriter err) {
+    private static int help(List<String> command, PrintWriter out, PrintWriter err) {
+        return command.equals(List.of("start"))
+                ? start(List.of("--help"), out, err)
+                : CommandRunner.help(command, out, err);
+    }
+
+    private static int start(List<String> arguments, PrintWriter out, PrintWriter err) {
         try {
-            return new StartCommand(out).run(StartOptions.parse(new ArrayList<>(args)));
+            StartOptions options = StartOptions.parse(arguments);
+            printMessages(options.warnings(), err);
+            return new StartCommand(out).run(options);
         } catch (CliException e) {
-            String.valueOf(e.getMessage()).lines().forEach(line -> err.println("millrace: " + line));
+            printMessages(String.valueOf(e.getMessage()).lines().toList(), err);
             return e.exitCode();
         }
+    }
+
+    private static void printMessages(List<String> lines, PrintWriter err) {
+        lines.forEach(line -> err.println("millrace: " + line));
+        err.flush();
     }
 
     private static PrintWriter writer(FileDescriptor descriptor) {

@@ -1,40 +1,59 @@
 package io.millrace.cli;
 
+import io.millrace.cli.acl.AclCommand;
+import io.millrace.cli.bench.BenchCommand;
+import io.millrace.cli.cluster.ClusterCommand;
+import io.millrace.cli.command.CommandGroup;
+import io.millrace.cli.config.ConfigCommand;
+import io.millrace.cli.group.GroupCommand;
+import io.millrace.cli.log.LogCommand;
+import io.millrace.cli.quota.QuotaCommand;
+import io.millrace.cli.record.ConsumeCommand;
+import io.millrace.cli.record.ProduceCommand;
+import io.millrace.cli.topic.TopicCommand;
+import io.millrace.cli.transaction.TransactionCommand;
+import io.millrace.cli.user.UserCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;
 
-/** The word {@code millrace} itself: shows what there is. */
+/** The {@code millrace} command itself: its help lists the subcommands. */
 @Command(
         name = "millrace",
-        header = "Event streaming that speaks the Apache Kafka protocol, in one program.",
+        header = "Event streaming with the Apache Kafka protocol.",
         versionProvider = MillraceCommand.class,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
         subcommands = {
             MillraceCommand.Start.class,
             ProduceCommand.class,
             ConsumeCommand.class,
             TopicCommand.class,
             GroupCommand.class,
+            ConfigCommand.class,
             TransactionCommand.class,
             ClusterCommand.class,
             UserCommand.class,
-            LogCommand.class
+            AclCommand.class,
+            QuotaCommand.class,
+            LogCommand.class,
+            BenchCommand.class
         },
-        footer = {
-            "",
-            "First steps, each in a terminal of its own:",
-            "  millrace start",
-            "  echo hello | millrace produce greetings",
-            "  millrace consume greetings",
-            "",
-            "'millrace COMMAND --help' explains a command. Commands find the broker at MILLRACE_BOOTSTRAP",
-            "(default 127.0.0.1:9092).",
-            "",
-            "Exit codes: 0 done, 1 refused or failed, 2 wrong use or configuration, 3 no broker answered,",
-            "4 no such topic, partition, group or transaction."
-        })
+        footer = """
+            'millrace help COMMAND' explains a command, with examples.
+
+            Examples, each in its own terminal:
+              millrace start
+              echo hello | millrace produce greetings
+              millrace consume greetings
+
+            Commands connect to the broker at MILLRACE_BOOTSTRAP, or to 127.0.0.1:9092.
+
+            Exit codes:
+              0  success
+              1  the operation failed or was rejected
+              2  invalid options or configuration
+              3  no broker responded
+              4  no such topic, partition, group or transaction\
+            """)
 final class MillraceCommand extends CommandGroup implements IVersionProvider {
     @Option(
             names = {"-V", "--version"},
@@ -44,11 +63,11 @@ final class MillraceCommand extends CommandGroup implements IVersionProvider {
 
     @Override
     public String[] getVersion() {
-        String built = MillraceCommand.class.getPackage().getImplementationVersion();
-        return new String[] {"Millrace " + (built == null ? "(not packaged)" : built)};
+        String version = MillraceCommand.class.getPackage().getImplementationVersion();
+        return new String[] {"Millrace " + (version == null ? "(not packaged)" : version)};
     }
 
-    /** Stands in the list of commands; {@link Main} runs it without picocli. */
+    /** Only lists {@code start} in the help. {@link Main} runs it without picocli. */
     @Command(name = "start", header = "Run a broker.")
     static final class Start {}
 }

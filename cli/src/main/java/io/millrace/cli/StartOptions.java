@@ -1,115 +1,153 @@
 package io.millrace.cli;
 
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.logging.ConsoleLogging;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.ListIterator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
- * What {@code millrace start} was told. Parsed by hand: picocli's classes are too old for the AOT cache and would cost a
- * third of the broker's start.
+ * The options of {@code millrace start}. They are parsed without picocli: its class files are too old for the AOT cache, and loading them
+ * would take a third of the broker's startup time.
  *
- * @param config a properties file; empty: none
- * @param settings {@code --set} and the options that are short for a key, the last one of a key wins
+ * @param configFile of {@code --config}
+ * @param settings configuration keys from {@code --set}, and from options that stand for a key. The last value of a key counts
+ * @param warnings one line for each key that was set to different values
  * @param logLevel of Millrace's own loggers
  */
-record StartOptions(Optional<Path> config, Map<String, String> settings, String logLevel, boolean help) {
+record StartOptions(
+        Optional<Path> configFile, Map<String, String> settings, String logLevel, boolean help, List<String> warnings) {
+    private static final Set<String> NOT_REPEATABLE = Set.of("--data", "--join-key-file", "--config", "--log-level");
+
     static final String HELP = """
-            Run a broker until SIGTERM or Ctrl-C.
+        Run a broker until SIGTERM or Ctrl-C.
 
-            Usage: millrace start [OPTIONS]
+        Usage: millrace start [OPTIONS]
 
-              --data DIR             Where everything is kept. Default: ./data, made if it is missing.
-              --listen HOST:PORT     Where clients connect, port 0 for any free one. Default: 127.0.0.1:9092.
-                                     SSL://HOST:PORT with TLS, SASL_SSL://HOST:PORT with passwords, too.
-              --join HOST:PORT,...   Brokers of the cluster to be in. A running single node becomes a cluster with its data.
-              --join-key-file FILE   That cluster's key, if it speaks TLS: a copy of meta/cluster.key of one of its brokers.
-              --config FILE          Settings, one KEY=VALUE a line.
-              --set KEY=VALUE        One setting; may be repeated. Kafka's names where the thing exists.
-              --insecure             Allow addresses other than loopback without TLS and authentication.
-              --log-level LEVEL      error, warn, info, debug or trace, to stderr. Default: info.
-              -h, --help             Show this help.
+        Options:
+          --data DIR[,DIR...]   Data directories, created if missing. Default: ./data.
+          --listen HOST:PORT    Address for clients. Port 0 takes any free port.
+                                Default: 127.0.0.1:9092. For TLS use SSL://HOST:PORT,
+                                for TLS and passwords SASL_SSL://HOST:PORT.
+                                May be repeated for more listeners.
+          --join HOST:PORT,...  Join the cluster of these brokers. A single broker
+                                becomes a cluster, with its data, when another joins it.
+          --join-key-file FILE  Key of the cluster to join, required over TLS: a copy of
+                                meta/cluster.key from one of its brokers. Without TLS,
+                                clusters with ACLs require a copy of meta/broker.key.
+          --config FILE         Read configuration keys from a file, one KEY=VALUE per
+                                line. The server.properties of Apache Kafka works, too.
+          --set KEY=VALUE       Set a configuration key. May be repeated.
+          --insecure            Allow clients on other machines without TLS and
+                                authentication.
+          --log-level LEVEL     Log level on stderr: error, warn, info, debug or trace.
+                                Default: info.
+          -h, --help            Show this help.
 
-            Options win over the environment, the environment over the file. In the environment a key is written in
-            capitals with underscores, behind MILLRACE_: MILLRACE_NUM_PARTITIONS=6.
+        Options override environment variables, which override the file. The variable
+        for a key has the prefix MILLRACE_: num.partitions is MILLRACE_NUM_PARTITIONS.
 
-            Prints one line to stdout when it is ready to serve.
+        The broker prints one line to stdout when it is ready for clients, and a second
+        one with the address of its web console.
 
-            Examples:
-              millrace start
-              millrace start --data /srv/millrace --listen 127.0.0.1:19092
-              millrace start --data b --listen 127.0.0.1:9093 --join 127.0.0.1:9092
-              millrace start --set num.partitions=6 --set log.retention.hours=24
+        Examples:
+          millrace start
+          millrace start --data /srv/millrace --listen 127.0.0.1:19092
+          millrace start --data b --listen 127.0.0.1:9093 --join 127.0.0.1:9092
+          millrace start --set num.partitions=6 --set log.retention.hours=24
 
-            Exit codes: 0 stopped, 1 could not start or failed, 2 wrong option or setting.
-            """;
+        Exit codes:
+          0  stopped by a signal
+          1  the broker could not start, or it failed
+          2  invalid option or configuration
+        """;
 
     StartOptions {
         settings = Map.copyOf(settings);
+        warnings = List.copyOf(warnings);
     }
 
-    /** @throws CliException naming what is wrong */
-    static StartOptions parse(List<String> args) {
-        Optional<Path> config = Optional.empty();
+    /** @throws CliException for an invalid option */
+    static StartOptions parse(List<String> arguments) {
+        Optional<Path> configFile = Optional.empty();
         Map<String, String> settings = new LinkedHashMap<>();
         String logLevel = "INFO";
         boolean help = false;
-        ListIterator<String> rest = args.listIterator();
+        Set<String> seen = new HashSet<>();
+        List<String> warnings = new ArrayList<>();
+        ListIterator<String> rest = new ArrayList<>(arguments).listIterator();
         while (rest.hasNext()) {
-            String word = rest.next();
-            String option = optionOf(word, rest);
+            String argument = rest.next();
+            String option = splitAtEqualsSign(argument, rest);
+            if (!seen.add(option) && NOT_REPEATABLE.contains(option)) {
+                throw usageError(option + " is given twice");
+            }
             switch (option) {
                 case "--data" -> settings.put("data.dir", value(option, rest));
-                case "--listen" -> settings.put("listen", value(option, rest));
-                case "--join" -> settings.put("join", value(option, rest));
+                case "--listen" -> settings.merge("listen", value(option, rest), StartOptions::append);
+                case "--join" -> settings.merge("join", value(option, rest), StartOptions::append);
                 case "--join-key-file" -> settings.put("join.key.file", value(option, rest));
-                case "--config" -> config = Optional.of(Path.of(value(option, rest)));
-                case "--set" -> set(value(option, rest), settings);
+                case "--config" -> configFile = Optional.of(Path.of(value(option, rest)));
+                case "--set" -> set(value(option, rest), settings, warnings);
                 case "--insecure" -> settings.put("insecure", "true");
-                case "--log-level" -> logLevel = level(value(option, rest));
+                case "--log-level" -> logLevel = logLevel(value(option, rest));
                 case "-h", "--help" -> help = true;
-                default -> throw wrong("'" + word + "' is not an option of 'millrace start'");
+                default -> throw usageError("Unknown option '" + argument + "'");
             }
         }
-        return new StartOptions(config, settings, logLevel, help);
+        return new StartOptions(configFile, settings, logLevel, help, warnings);
     }
 
-    /** The option's name; what stands behind its '=', if anything does, comes next in {@code rest}. */
-    private static String optionOf(String word, ListIterator<String> rest) {
-        int at = word.startsWith("--") ? word.indexOf('=') : -1;
-        if (at < 0) {
-            return word;
+    private static String append(String list, String value) {
+        return list + ',' + value;
+    }
+
+    /** Returns the option's name. The value of {@code --option=value} becomes the next argument in {@code rest}. */
+    private static String splitAtEqualsSign(String argument, ListIterator<String> rest) {
+        int equalsSign = argument.startsWith("--") ? argument.indexOf('=') : -1;
+        if (equalsSign < 0) {
+            return argument;
         }
         rest.remove();
-        rest.add(word.substring(at + 1));
+        rest.add(argument.substring(equalsSign + 1));
         rest.previous();
-        return word.substring(0, at);
+        return argument.substring(0, equalsSign);
     }
 
     private static String value(String option, ListIterator<String> rest) {
         if (!rest.hasNext()) {
-            throw wrong(option + " wants a value");
+            throw usageError(option + " requires a value");
         }
         return rest.next();
     }
 
-    private static void set(String setting, Map<String, String> settings) {
-        int at = setting.indexOf('=');
-        if (at < 1) {
-            throw wrong("--set is KEY=VALUE, not '" + setting + "'");
+    private static void set(String setting, Map<String, String> settings, List<String> warnings) {
+        int equalsSign = setting.indexOf('=');
+        if (equalsSign < 1) {
+            throw usageError("--set requires KEY=VALUE, not '" + setting + "'");
         }
-        settings.put(setting.substring(0, at).strip(), setting.substring(at + 1).strip());
+        String key = setting.substring(0, equalsSign).strip();
+        String value = setting.substring(equalsSign + 1).strip();
+        String previous = settings.put(key, value);
+        if (previous != null && !previous.equals(value)) {
+            warnings.add("--set sets " + key + " more than once. The last value is used.");
+        }
     }
 
-    private static String level(String name) {
-        return ConsoleLogging.level(name)
-                .orElseThrow(() -> wrong("--log-level is error, warn, info, debug or trace, not '" + name + "'"));
+    private static String logLevel(String name) {
+        return ConsoleLogging.parseLevel(name)
+                .orElseThrow(
+                        () -> usageError("--log-level must be error, warn, info, debug or trace, not '" + name + "'"));
     }
 
-    private static CliException wrong(String what) {
-        return new CliException(ExitCode.USAGE, what + ". See 'millrace start --help'.");
+    private static CliException usageError(String message) {
+        return new CliException(ExitCode.USAGE, message + ". See 'millrace start --help'.");
     }
 }

@@ -4,20 +4,19 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** When the command was given: the launcher says so, as the JVM only knows of itself. */
+/** The time since the user entered the command. The launcher passes it on, because the JVM only knows its own start. */
 final class StartTime {
-    /** Microseconds since 1970; a shell older than bash 5 does not know them. */
-    private static final String BEGAN_PROPERTY = "millrace.began";
+    /** Microseconds since 1970. Shells older than bash 5 do not provide them. */
+    private static final String LAUNCHED_PROPERTY = "millrace.launched.us";
 
     private StartTime() {}
 
-    /** Milliseconds since then. */
-    static long millisAgo() {
-        return Duration.between(began(), Instant.now()).toMillis();
+    static long elapsedMillis() {
+        return Duration.between(launched(), Instant.now()).toMillis();
     }
 
-    private static Instant began() {
-        long micros = Long.getLong(BEGAN_PROPERTY, 0);
+    private static Instant launched() {
+        long micros = Long.getLong(LAUNCHED_PROPERTY, 0);
         return micros > 0
                 ? Instant.EPOCH.plus(micros, ChronoUnit.MICROS)
                 : ProcessHandle.current().info().startInstant().orElseGet(Instant::now);

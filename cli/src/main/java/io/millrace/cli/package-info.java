@@ -2,15 +2,15 @@
  * The {@code millrace} command.
  *
  * <pre>
- * {@link io.millrace.cli.Main}     first word: "start" runs the broker, all else goes to picocli
- * StartCommand                     options, the broker, signals
- * ProduceCommand, ConsumeCommand,
- * TopicCommand, GroupCommand,
- * TransactionCommand               ordinary Kafka clients of any broker
- * Failures                         what went wrong, what to do next, exit code
- * io.millrace.cli.record           lines of text or JSON to records and back
- * io.millrace.cli.output           tables and JSON documents
- * io.millrace.cli.logging          logback, configured without files
+ * {@link io.millrace.cli.Main}       runs "start" itself, and all other commands with picocli
+ * StartCommand        runs a broker
+ * CommandRunner       runs the other commands and prints their errors
+ * HelpText            prints the help of a command
+ * cli.command         base classes, connection options, exit codes, error messages
+ * cli.record          produce and consume
+ * cli.topic, cli.group, cli.transaction, cli.cluster, cli.user
+ *                     administration of a cluster
+ * cli.log, cli.decode files of a broker
  * </pre>
  */
 @NullMarked

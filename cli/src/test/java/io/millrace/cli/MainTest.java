@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.command.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -10,15 +11,17 @@ import java.net.ServerSocket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MainTest {
+    private static final int TERMINAL_COLUMNS = 80;
+
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
+    static List<String> commands() {
+        return List.of(
                 "start",
                 "produce",
                 "consume",
@@ -31,6 +34,7 @@ class MainTest {
                 "group",
                 "group list",
                 "group describe",
+                "group reset",
                 "group delete",
                 "transaction",
                 "transaction list",
@@ -49,70 +53,107 @@ class MainTest {
                 "user create",
                 "user list",
                 "user delete",
+                "quota",
+                "quota set",
+                "quota list",
+                "quota remove",
                 "log",
                 "log dump",
-                "log verify"
-            })
-    void everyCommandExplainsItself(String command) {
-        assertThat(run((command + " --help").split(" "))).isEqualTo(ExitCode.DONE);
+                "log verify");
+    }
 
-        assertThat(out.toString()).contains("Usage: millrace " + command).contains("--help");
+    @ParameterizedTest
+    @MethodSource("commands")
+    void helpOfEveryCommandHasUsageAndExamplesAndFitsTheTerminal(String command) {
+        assertThat(run(command + " --help")).isEqualTo(ExitCode.DONE);
+
+        assertThat(out.toString())
+                .contains("Usage: millrace " + command)
+                .contains("--help")
+                .containsPattern("(?s)\nExample.*:\n.*millrace " + command);
+        assertThat(out.toString().lines())
+                .allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(TERMINAL_COLUMNS));
         assertThat(err.toString()).isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "produce",
-                "consume",
-                "topic create",
-                "topic list",
-                "topic alter",
-                "group describe",
-                "transaction abort",
-                "cluster drain"
-            })
-    void clientCommandsShowExamplesAndJson(String command) {
-        run((command + " --help").split(" "));
+    @ValueSource(strings = {"topic create", "cluster drain", "produce"})
+    void helpBreaksLinesBetweenWords(String command) {
+        run(command + " --help");
 
-        assertThat(out.toString()).contains("Example").contains("--json").contains("--bootstrap");
+        assertThat(out.toString()).contains("security.protocol=SSL").contains(" MILLRACE_CLIENT_CONFIG.\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"start", "produce", "topic", "topic create"})
+    void helpCommandPrintsTheHelpOfACommand(String command) {
+        run(command + " --help");
+        String expected = out.toString();
+        out.getBuffer().setLength(0);
+
+        assertThat(run("help " + command)).isEqualTo(ExitCode.DONE);
+
+        assertThat(out.toString()).isEqualTo(expected);
     }
 
     @Test
-    void withoutACommandItSaysWhichThereAre() {
-        assertThat(run()).isEqualTo(ExitCode.USAGE);
+    void helpWithoutCommandListsTheCommands() {
+        assertThat(run("help")).isEqualTo(ExitCode.DONE);
+
+        assertThat(out.toString()).contains("Commands:").contains("produce");
+    }
+
+    @Test
+    void rejectsHelpForUnknownCommand() {
+        assertThat(run("help topic creat")).isEqualTo(ExitCode.USAGE);
+
+        assertThat(err.toString()).contains("Unknown command 'creat'").contains("millrace topic --help");
+    }
+
+    @Test
+    void warnsOfRepeatedKeyWithDifferentValues() {
+        run("topic list -b nonsense -X client.id=a -X client.id=b");
+
+        assertThat(err.toString()).contains("--property sets client.id more than once");
+    }
+
+    @Test
+    void listsSubcommandsIfNoneIsGiven() {
+        assertThat(Main.run(new String[0], new PrintWriter(out), new PrintWriter(err)))
+                .isEqualTo(ExitCode.USAGE);
 
         assertThat(err.toString())
-                .contains("start, produce, consume, topic, group, transaction, cluster, user, log")
+                .contains(
+                        "start, produce, consume, topic, group, config, transaction, cluster, user, acl, quota, log, bench")
                 .contains("millrace --help");
     }
 
     @Test
-    void aMistypedOptionIsOneLineAndAHint() {
-        assertThat(run("topic", "create", "t", "--partition", "x")).isEqualTo(ExitCode.USAGE);
+    void reportsUnknownOptionWithHintToHelp() {
+        assertThat(run("topic create t --partition x")).isEqualTo(ExitCode.USAGE);
 
         assertThat(err.toString()).startsWith("millrace: ").contains("millrace topic create --help");
     }
 
     @Test
-    void noBrokerIsToldAtOnceAndWithoutStackTrace() throws IOException {
-        int unused;
+    void reportsUnreachableBrokerWithoutStackTrace() throws IOException {
+        int unusedPort;
         try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            unused = socket.getLocalPort();
+            unusedPort = socket.getLocalPort();
         }
 
-        assertThat(run("topic", "list", "-b", "127.0.0.1:" + unused)).isEqualTo(ExitCode.UNREACHABLE);
+        assertThat(run("topic list -b 127.0.0.1:" + unusedPort)).isEqualTo(ExitCode.UNREACHABLE);
 
         assertThat(err.toString())
-                .startsWith("millrace: No broker at 127.0.0.1:" + unused)
+                .startsWith("millrace: Cannot connect to 127.0.0.1:" + unusedPort + ": connection refused.")
                 .contains("millrace start")
                 .doesNotContain("\tat ");
         assertThat(out.toString()).isEmpty();
     }
 
-    @Test
-    void wrongValuesAreRefusedBeforeAnythingIsTried() {
-        List<String> wrong = List.of(
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
                 "consume t --from yesterday",
                 "consume t --group g --partition 1",
                 "consume t --count -1",
@@ -122,13 +163,13 @@ class MainTest {
                 "transaction abort t --topic t --partition 0 --producer 1",
                 "transaction abort --topic t --producer 1",
                 "topic list -b nonsense",
-                "topic list --timeout 0");
-
-        assertThat(wrong)
-                .allSatisfy(command -> assertThat(run(command.split(" "))).isEqualTo(ExitCode.USAGE));
+                "topic list --timeout 0"
+            })
+    void rejectsInvalidOptionsBeforeConnecting(String command) {
+        assertThat(run(command)).isEqualTo(ExitCode.USAGE);
     }
 
-    private int run(String... args) {
-        return Main.run(args, new PrintWriter(out), new PrintWriter(err));
+    private int run(String command) {
+        return Main.run(command.split(" "), new PrintWriter(out), new PrintWriter(err));
     }
 }

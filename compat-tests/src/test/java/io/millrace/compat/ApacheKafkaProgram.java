@@ -1,5 +1,6 @@
 package io.millrace.compat;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,17 +13,18 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Apache Kafka 4.4 on one node, broker and controller in one process, with the settings of its distribution apart from
- * addresses, directories and the replication factors that one node forces. Node id 0, as a first Millrace broker has.
+ * Apache Kafka 4.4 as a single node, with broker and controller in one process. Its configuration is the default except
+ * for addresses, directories and the replication factors that a single node requires. Like Millrace's first broker, it
+ * has node id 0.
  */
 final class ApacheKafkaProgram implements BrokerProgram {
     private static final String CLUSTER_ID = "bWlsbHJhY2UtY29tcGF0MQ";
 
     @Override
     public void prepare(Path home, int port, Map<String, String> settings) throws IOException {
-        var properties = new TreeMap<>(fixedSettings(home, port));
+        var properties = new TreeMap<>(defaultSettings(home, port));
         properties.putAll(settings);
-        properties.put(BrokerProgram.LOG_DIRS, BrokerProgram.directories(home, settings));
+        properties.put(BrokerProgram.LOG_DIRS, BrokerProgram.logDirs(home, settings));
         var file = home.resolve("server.properties");
         Files.write(
                 file,
@@ -30,40 +32,41 @@ final class ApacheKafkaProgram implements BrokerProgram {
                         .map(e -> e.getKey() + "=" + e.getValue())
                         .toList());
         Files.writeString(home.resolve("log4j2.xml"), LOG_CONFIGURATION);
-        var first =
+        var firstLogDir =
                 Path.of(String.valueOf(properties.get(BrokerProgram.LOG_DIRS)).split(",", -1)[0]);
-        if (!Files.exists(first.resolve("meta.properties"))) {
+        if (!Files.exists(firstLogDir.resolve("meta.properties"))) {
             if (settings.containsKey(BrokerProgram.LOG_DIRS)) {
                 format(file);
             } else {
-                format(home, file);
+                formatFromTemplate(home, file);
             }
         }
     }
 
-    private static Map<String, String> fixedSettings(Path home, int port) {
+    private static Map<String, String> defaultSettings(Path home, int port) {
         int controllerPort = controllerPort(home);
         var broker = "PLAINTEXT://127.0.0.1:" + port;
         var controller = "CONTROLLER://127.0.0.1:" + controllerPort;
-        var fixed = new LinkedHashMap<String, String>();
-        fixed.put("process.roles", "broker,controller");
-        fixed.put("node.id", "0");
-        fixed.put("controller.quorum.voters", "0@127.0.0.1:" + controllerPort);
-        fixed.put("listeners", broker + "," + controller);
-        fixed.put("advertised.listeners", broker);
-        fixed.put("controller.listener.names", "CONTROLLER");
-        fixed.put("inter.broker.listener.name", "PLAINTEXT");
-        fixed.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT");
-        fixed.put("log.dirs", home.resolve("data").toString());
-        fixed.put("offsets.topic.replication.factor", "1");
-        fixed.put("transaction.state.log.replication.factor", "1");
-        fixed.put("transaction.state.log.min.isr", "1");
-        fixed.put("share.coordinator.state.topic.replication.factor", "1");
-        fixed.put("share.coordinator.state.topic.min.isr", "1");
-        return fixed;
+        var defaults = new LinkedHashMap<String, String>();
+        defaults.put("process.roles", "broker,controller");
+        defaults.put("node.id", "0");
+        defaults.put("controller.quorum.voters", "0@127.0.0.1:" + controllerPort);
+        defaults.put("listeners", broker + "," + controller);
+        defaults.put("advertised.listeners", broker);
+        defaults.put("controller.listener.names", "CONTROLLER");
+        defaults.put("inter.broker.listener.name", "PLAINTEXT");
+        defaults.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT");
+        defaults.put("log.dirs", home.resolve("data").toString());
+        defaults.put("metric.reporters", "io.millrace.compat.oracle.TelemetryReceiver");
+        defaults.put("offsets.topic.replication.factor", "1");
+        defaults.put("transaction.state.log.replication.factor", "1");
+        defaults.put("transaction.state.log.min.isr", "1");
+        defaults.put("share.coordinator.state.topic.replication.factor", "1");
+        defaults.put("share.coordinator.state.topic.min.isr", "1");
+        return defaults;
     }
 
-    /** The controller's port has to stay the same over restarts, so it lives beside the data. */
+    /** The controller's port must stay the same across restarts, so a file beside the data stores it. */
     private static int controllerPort(Path home) {
         var file = home.resolve("controller.port");
         try {
@@ -76,8 +79,10 @@ final class ApacheKafkaProgram implements BrokerProgram {
         }
     }
 
-    /** Formatting takes a JVM start; as nothing in its result names the port, one result serves every later broker. */
-    private static synchronized void format(Path home, Path serverProperties) throws IOException {
+    /**
+     * Formatting starts a JVM. Its result does not depend on the port, so later brokers get a copy of the first result.
+     */
+    private static synchronized void formatFromTemplate(Path home, Path serverProperties) throws IOException {
         var template = Checkout.moduleTarget().resolve("apache-kafka-formatted");
         if (Files.exists(template)) {
             copyTree(template, home.resolve("data"));
@@ -88,7 +93,7 @@ final class ApacheKafkaProgram implements BrokerProgram {
     }
 
     private static void format(Path serverProperties) {
-        var java = new ArrayList<>(java("-Dlog4j2.level=WARN"));
+        var java = new ArrayList<>(javaCommand("-Dlog4j2.level=WARN"));
         java.addAll(List.of("kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", serverProperties.toString()));
         ForkedCommand.of(java).run().assertSucceeded();
     }
@@ -103,12 +108,12 @@ final class ApacheKafkaProgram implements BrokerProgram {
 
     @Override
     public List<String> command(Path home, Address address, Map<String, String> settings) {
-        var command = new ArrayList<>(java("-Dlog4j2.configurationFile=" + home.resolve("log4j2.xml")));
+        var command = new ArrayList<>(javaCommand("-Dlog4j2.configurationFile=" + home.resolve("log4j2.xml")));
         command.addAll(List.of("kafka.Kafka", home.resolve("server.properties").toString()));
         return command;
     }
 
-    private static List<String> java(String logging) {
+    private static List<String> javaCommand(String logging) {
         return List.of(
                 Checkout.java(),
                 "-Xmx512m",
@@ -117,7 +122,7 @@ final class ApacheKafkaProgram implements BrokerProgram {
                 "--enable-native-access=ALL-UNNAMED",
                 logging,
                 "-cp",
-                Checkout.classpath("apache-kafka"));
+                Checkout.classpath("apache-kafka") + File.pathSeparator + Checkout.testClasses());
     }
 
     @Override
@@ -125,7 +130,7 @@ final class ApacheKafkaProgram implements BrokerProgram {
         return Pattern.compile("Kafka Server started");
     }
 
-    /** The oracle is right by definition, and logs stack traces for much of what clients send. */
+    /** None: Apache Kafka is the reference, and it logs stack traces for many invalid requests. */
     @Override
     public List<Pattern> forbiddenLines() {
         return List.of();

@@ -8,17 +8,20 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A broker program that the suites can start: Millrace as a user starts it, or Apache Kafka as the oracle. */
+/** A broker that the tests can start: Millrace as users start it, or Apache Kafka as the reference. */
 interface BrokerProgram {
     String LOG_DIRS = "log.dirs";
 
-    /** Not a setting but an option: a broker of the cluster to join. */
+    /** A command line option among the settings: the address of a broker whose cluster to join. */
     String JOIN = "--join";
 
-    /** Not a setting but how old the program takes itself for: the highest feature level it knows. */
-    String LEVEL = "millrace.feature.level";
+    /**
+     * A system property among the settings: the highest feature level that the program supports, to simulate an old
+     * version.
+     */
+    String FEATURE_LEVEL = "millrace.feature.level";
 
-    /** Where the broker listens. */
+    /** The address that the broker listens on. */
     record Address(String host, int port) {
         @Override
         public String toString() {
@@ -26,26 +29,28 @@ interface BrokerProgram {
         }
     }
 
-    /** Everything that has to be on disk before the first start with this data directory. */
+    /** Writes the files that the program needs before it starts with this data directory. */
     void prepare(Path home, int port, Map<String, String> settings) throws IOException;
 
-    /** The command whose process is the broker's. */
+    /** Returns the command that runs the broker in the foreground. */
     List<String> command(Path home, Address address, Map<String, String> settings);
 
-    /** What the program prints once it serves. */
+    /** Matches the line that the program logs when it accepts requests. */
     Pattern readyLine(Address address);
 
-    /** What in this program's log means a failure that no client's input should be able to cause. */
+    /** Match log lines that no client request may cause, such as stack traces. */
     List<Pattern> forbiddenLines();
 
-    /** The log directories in a broker's folder: those that the settings name, else one. */
-    static String directories(Path home, Map<String, String> settings) {
+    /** Returns the log directories below the broker's folder, separated by commas. Without a setting there is one. */
+    static String logDirs(Path home, Map<String, String> settings) {
         return Arrays.stream(settings.getOrDefault(LOG_DIRS, "data").split(","))
                 .map(name -> home.resolve(name).toString())
                 .collect(Collectors.joining(","));
     }
 
-    /** The program named by the system property {@code compat.target}. */
+    /**
+     * Returns the program that the system property {@code compat.target} selects: {@code millrace} or {@code kafka}.
+     */
     static BrokerProgram underTest() {
         return targetIsKafka() ? new ApacheKafkaProgram() : new MillraceProgram();
     }

@@ -9,9 +9,12 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** One started broker for a test class: {@code @RegisterExtension static final BrokerUnderTest BROKER = ...}. */
+/**
+ * A JUnit extension that runs one broker for a test class. Declare it as {@code @RegisterExtension static final
+ * BrokerUnderTest BROKER = BrokerUnderTest.withDefaults()}.
+ */
 public final class BrokerUnderTest implements BeforeAllCallback, AfterAllCallback {
-    private static final AtomicInteger NAMES = new AtomicInteger();
+    private static final AtomicInteger NAME_COUNT = new AtomicInteger();
 
     private final Map<String, String> settings;
     private @Nullable StartedBroker broker;
@@ -21,13 +24,14 @@ public final class BrokerUnderTest implements BeforeAllCallback, AfterAllCallbac
     }
 
     /**
-     * A broker on its defaults, but that a group's first rebalance does not wait for further members, and that records
-     * stay for good, as tests like to give them times near the epoch.
+     * Runs the broker with its default configuration, with two exceptions: the first rebalance of a group does not wait
+     * for more members, and time-based retention is off because tests write records with timestamps near the epoch.
      */
     public static BrokerUnderTest withDefaults() {
         return with(Map.of());
     }
 
+    /** Adds settings to those of {@link #withDefaults()} or replaces them. */
     public static BrokerUnderTest with(Map<String, String> settings) {
         var all = new LinkedHashMap<String, String>();
         all.put("group.initial.rebalance.delay.ms", "0");
@@ -47,20 +51,20 @@ public final class BrokerUnderTest implements BeforeAllCallback, AfterAllCallbac
     }
 
     public StartedBroker broker() {
-        return Objects.requireNonNull(broker, "before the class");
+        return Objects.requireNonNull(broker, "the broker starts before the first test of the class");
     }
 
     public String bootstrap() {
         return broker().bootstrap();
     }
 
-    /** Whether the suites run against the oracle instead of Millrace. */
+    /** Returns whether the tests run against Apache Kafka instead of Millrace. */
     public static boolean isApacheKafka() {
         return BrokerProgram.targetIsKafka();
     }
 
-    /** A name for a topic or group that no other test uses. */
-    public static String unique(String stem) {
-        return stem + "-" + NAMES.incrementAndGet();
+    /** Returns a topic or group name that no other test uses. */
+    public static String unique(String prefix) {
+        return prefix + "-" + NAME_COUNT.incrementAndGet();
     }
 }

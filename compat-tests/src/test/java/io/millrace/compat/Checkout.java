@@ -6,7 +6,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Where the build's files lie. */
+/** Paths of the source tree and of build results. */
 public final class Checkout {
     private Checkout() {}
 
@@ -16,7 +16,7 @@ public final class Checkout {
                 .normalize();
     }
 
-    /** The folder of this module. */
+    /** Returns the folder of the module {@code compat-tests}. */
     public static Path module() {
         return Path.of(System.getProperty("compat.module", "."))
                 .toAbsolutePath()
@@ -27,23 +27,24 @@ public final class Checkout {
         return module().resolve("target");
     }
 
-    /** Where the classes of these tests lie, for programs with a class path of their own. */
+    /** Returns the folder of the compiled tests, for programs that run with a different class path. */
     public static Path testClasses() {
         var source = Checkout.class.getProtectionDomain().getCodeSource().getLocation();
         return Path.of(URI.create(source.toString()));
     }
 
-    /** The class path that the module {@code classpaths/NAME} resolved. */
+    /** Returns the class path that the build resolved for the module {@code classpaths/NAME}. */
     public static String classpath(String name) {
-        var file = module().resolve("classpaths/" + name + "/target/classpath");
+        Path file = module().resolve("classpaths/" + name + "/target/classpath");
         try {
             return Files.readString(file).strip();
         } catch (IOException e) {
-            throw new UncheckedIOException("build the module first: it writes the class paths", e);
+            throw new UncheckedIOException(
+                    "Cannot read the class path " + file + ". Create it with: mvn package -DskipTests", e);
         }
     }
 
-    /** The java that runs this test: the build's JDK 25. */
+    /** Returns the path of the {@code java} command that runs this test. */
     public static String java() {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }

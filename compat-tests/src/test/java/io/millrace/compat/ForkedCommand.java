@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** A program run to its end, with what it printed. Its time is bounded; a program that overstays is killed. */
+/** Builds and runs an external command and captures its output. A command that exceeds its timeout is killed. */
 public final class ForkedCommand {
     private final List<String> command;
     private final Map<String, String> environment = new LinkedHashMap<>();
@@ -57,7 +57,9 @@ public final class ForkedCommand {
         return start().result(timeout);
     }
 
-    /** Starts the program and leaves it running; {@link Running#result} ends and reads it. */
+    /**
+     * Starts the command without waiting for it. Call {@link Running#result} to wait for its end and read its output.
+     */
     public Running start() {
         try {
             var out = Files.createTempFile("compat", ".out");
@@ -75,12 +77,17 @@ public final class ForkedCommand {
         }
     }
 
-    /** A program that still runs. */
+    /**
+     * A command that has been started.
+     *
+     * @param files temporary files that hold its standard output, standard error and standard input
+     */
     public record Running(List<String> command, Process process, List<Path> files) {
         public String outSoFar() {
             return read(files.get(0));
         }
 
+        /** Waits until the command exits, kills it after the timeout, and returns its output. */
         public Result result(Duration timeout) {
             boolean timedOut = !endedWithin(timeout);
             if (timedOut) {
@@ -123,13 +130,14 @@ public final class ForkedCommand {
         }
     }
 
-    /** How a program ended: its exit code (-1 when killed at the time limit) and what it printed. */
+    /** The exit code of a command (-1 if it was killed after its timeout) and its output. */
     public record Result(List<String> command, int exitCode, String out, String err, boolean timedOut) {
         public Result assertSucceeded() {
             assertThat(exitCode).as(this::describe).isZero();
             return this;
         }
 
+        /** Asserts that the command exited by itself with an error. */
         public Result assertFailed() {
             assertThat(timedOut).as(this::describe).isFalse();
             assertThat(exitCode).as(this::describe).isNotZero();
@@ -141,8 +149,9 @@ public final class ForkedCommand {
         }
 
         public String describe() {
-            return String.join(" ", command) + (timedOut ? " did not end in time" : " exited " + exitCode)
-                    + "\n--- out\n" + out + "\n--- err\n" + err;
+            return String.join(" ", command)
+                    + (timedOut ? " did not exit before its timeout" : " exited with " + exitCode) + "\n--- out\n" + out
+                    + "\n--- err\n" + err;
         }
     }
 }

@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 
-/** A port of the loopback address that nothing listens on. */
+/** Finds unused TCP ports of the loopback address. */
 public final class FreePort {
     private FreePort() {}
 

@@ -4,22 +4,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where a broker runs.
+ * A machine, or a network namespace that stands for one, on which a broker runs.
  *
- * @param address it listens on and is reached at
- * @param enter what to put before a command so that it runs there; empty for this machine itself
+ * @param address the IP address that the broker listens on
+ * @param commandPrefix the words before a command that make it run on this host. Empty for the local machine
  */
-public record Host(String address, List<String> enter) {
+public record Host(String address, List<String> commandPrefix) {
     public static final Host LOCAL = new Host("127.0.0.1", List.of());
 
     public Host {
-        enter = List.copyOf(enter);
+        commandPrefix = List.copyOf(commandPrefix);
     }
 
-    /** A command as it has to be given here to run there. */
+    /** Returns the command with the prefix that makes it run on this host. */
     public List<String> command(List<String> command) {
-        var whole = new ArrayList<>(enter);
-        whole.addAll(command);
-        return whole;
+        var prefixed = new ArrayList<>(commandPrefix);
+        prefixed.addAll(command);
+        return prefixed;
     }
 }

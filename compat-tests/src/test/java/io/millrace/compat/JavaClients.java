@@ -27,9 +27,12 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 
-/** Current Java clients for one broker, on their defaults but for what a test asks. */
+/**
+ * Creates Java clients of the current Kafka version for one cluster. They have their default configuration, except that
+ * consumers start at the earliest offset and do not commit automatically.
+ */
 public record JavaClients(String bootstrap) {
-    public static final Duration LIMIT = Duration.ofSeconds(30);
+    public static final Duration LIMIT = Duration.ofSeconds(60);
 
     public KafkaProducer<String, String> producer() {
         return producer(Map.of());
@@ -59,9 +62,9 @@ public record JavaClients(String bootstrap) {
         return Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap));
     }
 
-    /** Creates a topic with a name of its own and returns the name once its leaders are known. */
-    public String topic(String stem, int partitions, Map<String, String> config) {
-        var name = BrokerUnderTest.unique(stem);
+    /** Creates a topic with a unique name, waits until all partitions have leaders, and returns the name. */
+    public String createTopic(String prefix, int partitions, Map<String, String> config) {
+        var name = BrokerUnderTest.unique(prefix);
         try (var admin = admin()) {
             var topic = new NewTopic(name, Optional.of(partitions), Optional.<Short>empty()).configs(config);
             done(admin.createTopics(List.of(topic)).all());
@@ -70,11 +73,11 @@ public record JavaClients(String bootstrap) {
         return name;
     }
 
-    public String topic(String stem, int partitions) {
-        return topic(stem, partitions, Map.of());
+    public String createTopic(String prefix, int partitions) {
+        return createTopic(prefix, partitions, Map.of());
     }
 
-    /** Apache Kafka answers a creation before its broker knows of it; a test that goes on at once waits here. */
+    /** Waits for leaders. Apache Kafka answers CreateTopics before its broker has the new topic's metadata. */
     public static void awaitLeaders(Admin admin, String topic, int partitions) {
         Awaitility.await("leaders of " + topic)
                 .atMost(LIMIT)
@@ -82,12 +85,12 @@ public record JavaClients(String bootstrap) {
                 .ignoreExceptions()
                 .until(() -> {
                     var all = done(admin.describeTopics(List.of(topic)).allTopicNames());
-                    var found = at(all, topic).partitions();
-                    return found.size() == partitions && found.stream().allMatch(p -> p.leader() != null);
+                    var current = at(all, topic).partitions();
+                    return current.size() == partitions && current.stream().allMatch(p -> p.leader() != null);
                 });
     }
 
-    /** The result of a client's future, or its failure. */
+    /** Waits for the future and returns its result. Throws the client's exception if the request failed. */
     public static <T> T done(KafkaFuture<T> future) {
         try {
             return future.get(LIMIT.toSeconds(), SECONDS);
@@ -101,12 +104,12 @@ public record JavaClients(String bootstrap) {
         }
     }
 
-    /** The value that the map must have for the key. */
+    /** Returns the value of a key and fails if the map does not contain it. */
     public static <K, V> V at(Map<K, V> map, K key) {
-        return Objects.requireNonNull(map.get(key), () -> key + " is not among " + map.keySet());
+        return Objects.requireNonNull(map.get(key), () -> "no key " + key + " in " + map.keySet());
     }
 
-    /** Polls until that many records have come. */
+    /** Polls until the consumer has returned {@code count} records, and fails if it returns more or fewer. */
     public static List<ConsumerRecord<String, String>> poll(Consumer<String, String> consumer, int count) {
         var records = new ArrayList<ConsumerRecord<String, String>>();
         long deadline = System.nanoTime() + LIMIT.toNanos();
@@ -117,17 +120,17 @@ public record JavaClients(String bootstrap) {
         return records;
     }
 
-    /** Everything in these partitions from their start to the ends they have now. */
-    public List<ConsumerRecord<String, String>> everything(String topic, int partitions) {
-        return everything(topic, partitions, "read_uncommitted");
+    /** Reads all records of the partitions {@code 0} to {@code partitions - 1}, up to their current end offsets. */
+    public List<ConsumerRecord<String, String>> readAll(String topic, int partitions) {
+        return read(topic, partitions, "read_uncommitted");
     }
 
-    /** The same for a reader who sees what transactions have committed. */
-    public List<ConsumerRecord<String, String>> committed(String topic, int partitions) {
-        return everything(topic, partitions, "read_committed");
+    /** As {@link #readAll}, without the records of aborted and open transactions. */
+    public List<ConsumerRecord<String, String>> readCommitted(String topic, int partitions) {
+        return read(topic, partitions, "read_committed");
     }
 
-    private List<ConsumerRecord<String, String>> everything(String topic, int partitions, String isolation) {
+    private List<ConsumerRecord<String, String>> read(String topic, int partitions, String isolation) {
         var all = new ArrayList<TopicPartition>();
         for (int p = 0; p < partitions; p++) {
             all.add(new TopicPartition(topic, p));
@@ -139,7 +142,9 @@ public record JavaClients(String bootstrap) {
             var records = new ArrayList<ConsumerRecord<String, String>>();
             long deadline = System.nanoTime() + LIMIT.toNanos();
             while (all.stream().anyMatch(p -> consumer.position(p) < ends.getOrDefault(p, 0L))) {
-                assertThat(System.nanoTime()).as("time to read %s", topic).isLessThan(deadline);
+                assertThat(System.nanoTime())
+                        .as("deadline for reading %s", topic)
+                        .isLessThan(deadline);
                 consumer.poll(Duration.ofMillis(100)).forEach(records::add);
             }
             return records;

@@ -12,23 +12,23 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * The classes with the longest {@link Timeout} begin first: the fault campaign has a worker to itself from the start, and
- * nothing long is left for the end, when the other workers have nothing to do.
+ * Starts the test classes with the longest {@link Timeout} first. Otherwise a long class that starts last would run
+ * alone while the other test threads are idle.
  */
 public final class LongestFirst implements ClassOrderer {
-    private static final Comparator<ClassDescriptor> BY_LIMIT = Comparator.comparing(LongestFirst::limit);
+    private static final Comparator<ClassDescriptor> BY_TIMEOUT = Comparator.comparing(LongestFirst::timeout);
 
     @Override
     public void orderClasses(ClassOrdererContext context) {
-        context.getClassDescriptors().sort(BY_LIMIT.reversed());
+        context.getClassDescriptors().sort(BY_TIMEOUT.reversed());
     }
 
-    private static Duration limit(ClassDescriptor described) {
-        var methods = Arrays.stream(described.getTestClass().getDeclaredMethods())
+    private static Duration timeout(ClassDescriptor descriptor) {
+        var methods = Arrays.stream(descriptor.getTestClass().getDeclaredMethods())
                 .map(method -> AnnotationSupport.findAnnotation(method, Timeout.class));
-        return Stream.concat(Stream.of(described.findAnnotation(Timeout.class)), methods)
+        return Stream.concat(Stream.of(descriptor.findAnnotation(Timeout.class)), methods)
                 .flatMap(Optional::stream)
-                .map(timeout -> Duration.of(timeout.value(), timeout.unit().toChronoUnit()))
+                .map(each -> Duration.of(each.value(), each.unit().toChronoUnit()))
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
     }

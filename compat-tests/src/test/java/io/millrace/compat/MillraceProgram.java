@@ -1,37 +1,65 @@
 package io.millrace.compat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
 import java.util.regex.Pattern;
 
-/** {@code ./millrace start}, as a user of a clone starts it. */
+/** Millrace, started with {@code ./millrace start} from the source tree. */
 final class MillraceProgram implements BrokerProgram {
+    /** The program refuses secrets as options, which other users of the machine could see. */
+    private static final Pattern SECRET = Pattern.compile("secret\\.key$|password$|jaas\\.config$");
+
+    private static final Set<String> NO_SETTINGS = Set.of(BrokerProgram.LOG_DIRS, BrokerProgram.FEATURE_LEVEL);
+
+    private static final String SECRETS_FILE = "secrets.properties";
+
     @Override
-    public void prepare(Path home, int port, Map<String, String> settings) {}
+    public void prepare(Path home, int port, Map<String, String> settings) throws IOException {
+        var secrets = new Properties();
+        settings.keySet().stream()
+                .filter(MillraceProgram::isSecret)
+                .forEach(key -> secrets.put(key, settings.getOrDefault(key, "")));
+        if (!secrets.isEmpty()) {
+            try (var file = Files.newBufferedWriter(home.resolve(SECRETS_FILE))) {
+                secrets.store(file, null);
+            }
+        }
+    }
+
+    private static boolean isSecret(String key) {
+        return SECRET.matcher(key).find();
+    }
 
     @Override
     public List<String> command(Path home, Address address, Map<String, String> settings) {
         var command = new ArrayList<String>();
-        if (settings.containsKey(BrokerProgram.LEVEL)) {
-            var level = "-D" + BrokerProgram.LEVEL + "=" + settings.get(BrokerProgram.LEVEL);
+        if (settings.containsKey(BrokerProgram.FEATURE_LEVEL)) {
+            var level = "-D" + BrokerProgram.FEATURE_LEVEL + "=" + settings.get(BrokerProgram.FEATURE_LEVEL);
             command.addAll(List.of("env", "MILLRACE_JAVA_OPTS=" + level));
         }
         command.addAll(List.of(
                 Checkout.root().resolve("millrace").toString(),
                 "start",
                 "--data",
-                BrokerProgram.directories(home, settings),
+                BrokerProgram.logDirs(home, settings),
                 "--listen",
                 address.toString()));
         if (!address.host().equals(Host.LOCAL.address()) && !settings.containsKey("ssl.client.auth")) {
             command.add("--insecure");
         }
+        if (settings.keySet().stream().anyMatch(MillraceProgram::isSecret)) {
+            command.addAll(List.of("--config", home.resolve(SECRETS_FILE).toString()));
+        }
         settings.forEach((key, value) -> {
             if (key.equals(BrokerProgram.JOIN)) {
                 command.addAll(List.of(key, value));
-            } else if (!key.equals(BrokerProgram.LOG_DIRS) && !key.equals(BrokerProgram.LEVEL)) {
+            } else if (!NO_SETTINGS.contains(key) && !isSecret(key)) {
                 command.addAll(List.of("--set", key + "=" + value));
             }
         });

@@ -8,30 +8,34 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * A client that is not part of the build. Where it is missing, its suite is left out and counted as skipped; with
- * {@code CHECK_STRICT=1} in the environment that is a failure.
+ * Checks for programs and files that the build does not provide. If one is missing, JUnit skips the test. With
+ * {@code CHECK_STRICT=1} in the environment the test fails instead.
  */
 public final class Prerequisite {
     private Prerequisite() {}
 
-    public static void file(Path file, String what) {
-        require(Files.exists(file), what);
+    public static void file(Path file, String description) {
+        require(Files.exists(file), description);
     }
 
-    /** A command on the PATH. */
+    /** Requires a command on the {@code PATH}. */
     public static void command(String name) {
+        require(isOnPath(name), name);
+    }
+
+    public static boolean isOnPath(String name) {
         var folders = System.getenv("PATH").split(":");
-        require(Arrays.stream(folders).anyMatch(f -> Files.isExecutable(Path.of(f, name))), name);
+        return Arrays.stream(folders).anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
     }
 
-    /** Something that a probe command, itself a prerequisite, finds out. */
-    public static void probe(String what, String... probe) {
-        command(Path.of(probe[0]).getFileName().toString());
-        require(ForkedCommand.of(probe).run().exitCode() == 0, what);
+    /** Requires that a command exists and exits with 0, for example {@code python3 -c "import kafka"}. */
+    public static void probe(String description, String... command) {
+        command(Path.of(command[0]).getFileName().toString());
+        require(ForkedCommand.of(command).run().exitCode() == 0, description);
     }
 
-    private static void require(boolean present, String what) {
-        var message = "left out: " + what + " is not installed";
+    private static void require(boolean present, String description) {
+        var message = "skipped: " + description + " is not installed";
         if ("1".equals(System.getenv("CHECK_STRICT"))) {
             assertThat(present).as(message).isTrue();
         }

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.RequestUtils;
 
-/** A plain socket that speaks the protocol one request at a time, without a client's retries and checks in between. */
+/** Sends single requests over a socket, without the retries and validation of a Kafka client. */
 public final class RawConnection implements AutoCloseable {
     private static final int TIMEOUT_MS = 5_000;
 
@@ -29,19 +29,24 @@ public final class RawConnection implements AutoCloseable {
         in = new DataInputStream(socket.getInputStream());
     }
 
-    /** Sends the request at that version and reads its answer; EOFException when the broker closes instead. */
+    /**
+     * Sends a request and returns the response.
+     *
+     * @throws EOFException if the broker closes the connection instead
+     */
     public ApiMessage send(ApiKeys key, short version, ApiMessage request) throws IOException {
         sendOnly(key, version, request);
         var body = receive();
         short headerVersion = key.responseHeaderVersion(version);
         var header = new ResponseHeaderData(new ByteBufferAccessor(body), headerVersion);
         if (header.correlationId() != correlationId) {
-            throw new IOException("answer " + header.correlationId() + " to request " + correlationId);
+            throw new IOException(
+                    "Response has correlation id " + header.correlationId() + ", expected " + correlationId);
         }
         var response = key.messageType.newResponse();
         response.read(new ByteBufferAccessor(body), version);
         if (body.hasRemaining()) {
-            throw new IOException(body.remaining() + " bytes behind the answer to " + key + " v" + version);
+            throw new IOException(body.remaining() + " extra bytes after the response to " + key + " v" + version);
         }
         return response;
     }
@@ -50,7 +55,7 @@ public final class RawConnection implements AutoCloseable {
         sendFrame(encode(key, version, request, ++correlationId));
     }
 
-    /** The bytes of a request behind its length. */
+    /** Encodes the header and body of a request, without the length prefix. */
     public static ByteBuffer encode(ApiKeys key, short version, ApiMessage request, int correlationId) {
         var header = new RequestHeaderData()
                 .setRequestApiKey(key.id)
@@ -60,6 +65,7 @@ public final class RawConnection implements AutoCloseable {
         return RequestUtils.serialize(header, key.requestHeaderVersion(version), request, version);
     }
 
+    /** Sends a request that {@link #encode} has encoded. */
     public void sendFrame(ByteBuffer body) throws IOException {
         var frame = ByteBuffer.allocate(4 + body.remaining());
         frame.putInt(body.remaining()).put(body.duplicate());
@@ -71,11 +77,15 @@ public final class RawConnection implements AutoCloseable {
         socket.getOutputStream().flush();
     }
 
-    /** One answer behind its length; EOFException when the broker closes instead. */
+    /**
+     * Reads one response, without its length prefix.
+     *
+     * @throws EOFException if the broker closes the connection instead
+     */
     public ByteBuffer receive() throws IOException {
         int size = in.readInt();
         if (size < 0) {
-            throw new EOFException("negative length " + size);
+            throw new EOFException("Response has a negative length: " + size);
         }
         var bytes = new byte[size];
         in.readFully(bytes);

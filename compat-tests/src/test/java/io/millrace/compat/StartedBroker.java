@@ -19,12 +19,13 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker in a process of its own, that can be killed and started again on the same data and port. Its output goes to
- * a file beside its data, which {@link #assertNoUnexpectedFailure} reads. Used by one thread at a time.
+ * A broker in a separate process, which tests can kill and start again with the same data and port. Its output is
+ * appended to a file beside its data, which {@link #assertNoUnexpectedFailure} checks. Used by one thread at a time.
  */
 public final class StartedBroker implements AutoCloseable {
-    private static final Duration START_LIMIT = Duration.ofMinutes(5);
-    private static final Duration STOP_LIMIT = Duration.ofMinutes(2);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
+    private static final int RECENT_LINES = 25;
 
     private final BrokerProgram program;
     private final Host host;
@@ -32,7 +33,8 @@ public final class StartedBroker implements AutoCloseable {
     private final int port;
     private final Map<String, String> settings;
     private @Nullable Process process;
-    private long logRead;
+    /** The length of the log file when the current process started. */
+    private long logStart;
 
     private StartedBroker(BrokerProgram program, Host host, Path home, Map<String, String> settings) {
         this.program = program;
@@ -42,29 +44,41 @@ public final class StartedBroker implements AutoCloseable {
         this.settings = new HashMap<>(settings);
     }
 
-    /** Starts the program under test in a fresh folder named after {@code name}. */
+    /** Starts the program under test with an empty data directory and waits until it accepts requests. */
     public static StartedBroker start(String name, Map<String, String> settings) {
         return start(Host.LOCAL, name, settings);
     }
 
-    /** The same on another host. */
+    /** As {@link #start(String, Map)}, on another host. */
     public static StartedBroker start(Host host, String name, Map<String, String> settings) {
         return start(BrokerProgram.underTest(), host, name, settings);
     }
 
-    /** As {@link #start(String, Map)}, but returns at once, whatever comes of it. */
+    /** As {@link #start(String, Map)}, but returns at once, even if the start is going to fail. */
     public static StartedBroker launch(String name, Map<String, String> settings) {
         return launch(Host.LOCAL, name, settings);
     }
 
-    /** The same on another host. */
+    /** As {@link #launch(String, Map)}, on another host. */
     public static StartedBroker launch(Host host, String name, Map<String, String> settings) {
         var broker = prepared(BrokerProgram.underTest(), host, name, settings);
         broker.launch();
         return broker;
     }
 
-    /** Starts Apache Kafka, whatever the program under test. */
+    /** As {@link #launch(String, Map)}, with an existing data directory, which is moved to the broker's folder. */
+    public static StartedBroker launchOn(Path data, String name, Map<String, String> settings) {
+        var broker = prepared(BrokerProgram.underTest(), Host.LOCAL, name, settings);
+        try {
+            Files.move(data, broker.home.resolve("data"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        broker.launch();
+        return broker;
+    }
+
+    /** Starts Apache Kafka, independent of the program under test. */
     public static StartedBroker startOracle(String name, Map<String, String> settings) {
         return start(new ApacheKafkaProgram(), Host.LOCAL, name, settings);
     }
@@ -75,7 +89,7 @@ public final class StartedBroker implements AutoCloseable {
             broker.startAgain();
             return broker;
         } catch (RuntimeException | Error e) {
-            broker.abandon();
+            broker.killIfAlive();
             throw e;
         }
     }
@@ -89,29 +103,29 @@ public final class StartedBroker implements AutoCloseable {
         }
     }
 
-    /** How old the program takes itself for from the next start on: the highest feature level it knows. */
-    public void level(int latest) {
-        settings.put(BrokerProgram.LEVEL, Integer.toString(latest));
+    /** Sets the highest feature level that the program supports from its next start on, to simulate another version. */
+    public void featureLevel(int latest) {
+        settings.put(BrokerProgram.FEATURE_LEVEL, Integer.toString(latest));
     }
 
-    /** The broker has lost its data: from the next start on it joins its cluster anew, under the id it had. */
+    /** Makes the next start join the cluster with the given node id. Call it after the broker has lost its data. */
     public void joinAs(int id, String bootstrap) {
         settings.put("node.id", Integer.toString(id));
         settings.put(BrokerProgram.JOIN, bootstrap);
     }
 
-    /** Starts the program on the data that are there; returns once it serves. */
+    /** Starts the program with its existing data and waits until it accepts requests. */
     public void startAgain() {
         launch();
         awaitReady();
     }
 
-    /** Starts the program and returns at once, whatever comes of it. */
+    /** Starts the program and returns at once, even if the start is going to fail. */
     public void launch() {
-        assertThat(isAlive()).as("already running").isFalse();
+        assertThat(isAlive()).as("the broker is already running").isFalse();
         try {
             program.prepare(home, port, settings);
-            logRead = Files.exists(logFile()) ? Files.size(logFile()) : 0;
+            logStart = Files.exists(logFile()) ? Files.size(logFile()) : 0;
             process = new ProcessBuilder(host.command(program.command(home, address(), settings)))
                     .directory(home.toFile())
                     .redirectErrorStream(true)
@@ -122,19 +136,27 @@ public final class StartedBroker implements AutoCloseable {
         }
     }
 
-    /** After {@link #launch}: returns once it serves. */
+    /** Waits until the program accepts requests after {@link #launch}. */
     public void awaitReady() {
         var started = running();
         var ready = program.readyLine(address());
         Awaitility.await("the broker's ready line")
-                .atMost(START_LIMIT)
+                .atMost(START_TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() ->
                         !started.isAlive() || ready.matcher(logSinceStart()).find());
         assertThat(started.isAlive())
-                .as(() -> "ended while starting:\n" + log())
+                .as(() -> "The broker exited during its start:\n" + log())
                 .isTrue();
+    }
+
+    /** Returns the latest lines of the log, without the frequent ones about replicas. */
+    String recentLog() {
+        var lines = log().lines()
+                .filter(line -> !line.contains("requesting the in-sync set"))
+                .toList();
+        return String.join("\n", lines.subList(Math.max(0, lines.size() - RECENT_LINES), lines.size()));
     }
 
     public String bootstrap() {
@@ -149,7 +171,7 @@ public final class StartedBroker implements AutoCloseable {
         return port;
     }
 
-    /** The folder that holds the data and the log file. */
+    /** Returns the folder that contains the data directory and the log file. */
     public Path home() {
         return home;
     }
@@ -162,22 +184,21 @@ public final class StartedBroker implements AutoCloseable {
         return process != null && process.isAlive();
     }
 
-    /** What the ended process said. */
     public int exitCode() {
         return running().exitValue();
     }
 
-    /** kill -9: nothing that the broker has not put on disk (or left to the kernel) outlives this. */
+    /** Sends SIGKILL. Only data that the broker has passed to the kernel survives. */
     public void kill() {
-        end(running().toHandle().destroyForcibly(), "SIGKILL");
+        awaitExit(running().toHandle().destroyForcibly(), "SIGKILL");
     }
 
-    /** SIGSTOP: the process does nothing, its connections stay. */
+    /** Sends SIGSTOP. The process is suspended and its connections stay open. */
     public void pause() {
         signal("STOP");
     }
 
-    /** SIGCONT. */
+    /** Sends SIGCONT. */
     public void resume() {
         signal("CONT");
     }
@@ -186,16 +207,16 @@ public final class StartedBroker implements AutoCloseable {
         ForkedCommand.of("kill", "-" + name, Long.toString(pid())).run().assertSucceeded();
     }
 
-    /** SIGTERM, and waits for the end. */
+    /** Sends SIGTERM and waits until the process has exited. */
     public void stop() {
-        end(running().toHandle().destroy(), "SIGTERM");
+        awaitExit(running().toHandle().destroy(), "SIGTERM");
     }
 
-    private void end(boolean sent, String signal) {
-        assertThat(sent).as(signal).isTrue();
+    private void awaitExit(boolean sent, String signal) {
+        assertThat(sent).as("%s sent", signal).isTrue();
         try {
-            assertThat(running().waitFor(STOP_LIMIT.toSeconds(), SECONDS))
-                    .as("ended within %s of %s", STOP_LIMIT, signal)
+            assertThat(running().waitFor(STOP_TIMEOUT.toSeconds(), SECONDS))
+                    .as("exited within %s after %s", STOP_TIMEOUT, signal)
                     .isTrue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -203,21 +224,21 @@ public final class StartedBroker implements AutoCloseable {
         }
     }
 
-    /** Runs another command where the broker runs, in its folder. */
+    /** Runs another command on the broker's host, in the broker's folder. */
     public ForkedCommand.Result run(String... command) {
         return ForkedCommand.of(host.command(List.of(command))).directory(home).run();
     }
 
-    /** Everything the program has printed since its very first start. */
+    /** Returns the output of all processes since the first start. */
     public String log() {
         return read(0);
     }
 
     private String logSinceStart() {
-        return read(logRead);
+        return read(logStart);
     }
 
-    /** The length of the log, for {@link #logAfter}. */
+    /** Returns the current length of the log in bytes, for {@link #logAfter}. */
     public long logLength() {
         try {
             return Files.size(logFile());
@@ -243,7 +264,7 @@ public final class StartedBroker implements AutoCloseable {
         return home.resolve("broker.log");
     }
 
-    /** Fails when the log holds a stack trace or another line that no client's input should cause. */
+    /** Fails if the log contains a stack trace or another line that no client request may cause. */
     public void assertNoUnexpectedFailure() {
         var lines = log().lines()
                 .filter(line -> program.forbiddenLines().stream()
@@ -254,7 +275,7 @@ public final class StartedBroker implements AutoCloseable {
         assertThat(lines).as("unexpected lines in %s", logFile()).isEmpty();
     }
 
-    /** Threads and resident kilobytes of the broker's process, from the kernel. */
+    /** Returns the current size of the broker's process. */
     public Footprint footprint() {
         try {
             var status = Files.readString(Path.of("/proc/" + pid() + "/status"));
@@ -270,30 +291,30 @@ public final class StartedBroker implements AutoCloseable {
         return Long.parseLong(matcher.group(1));
     }
 
-    /** What the kernel says of a process. */
+    /** The number of threads and the resident memory of a process, as {@code /proc} reports them. */
     public record Footprint(long threads, long residentKb) {}
 
     private Process running() {
-        return Objects.requireNonNull(process, "not started");
+        return Objects.requireNonNull(process, "the broker has not been started");
     }
 
-    /** Ends the broker whatever its state, and removes its data; the log file stays when the broker was at fault. */
+    /** Stops the broker, checks its log and deletes its files. The files are kept if the check fails. */
     @Override
     public void close() {
         if (isAlive()) {
             stop();
         }
         assertNoUnexpectedFailure();
-        remove();
+        deleteFiles();
     }
 
-    /** Removes the data of a broker that has ended, and its log. */
-    public void remove() {
+    /** Deletes the data and the log of a broker that has exited. */
+    public void deleteFiles() {
         deleteTree(home);
     }
 
-    /** Ends the process without looking at anything: for a test that has failed already. */
-    public void abandon() {
+    /** Kills the process if it runs, without checks. Use it when the test has failed already. */
+    public void killIfAlive() {
         if (isAlive()) {
             kill();
         }

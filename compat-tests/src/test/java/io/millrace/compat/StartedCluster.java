@@ -14,8 +14,13 @@ import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.awaitility.Awaitility;
 
-/** Several brokers as processes: one is started alone, the others join it. Used by one thread at a time. */
+/** A cluster of broker processes: the first one starts alone and the others join it. Used by one thread at a time. */
 public final class StartedCluster implements AutoCloseable {
+    /**
+     * A {@code ResourceLock} for tests that keep a cluster busy for minutes. Two of them at once would starve each other's brokers.
+     */
+    public static final String UNDER_LOAD = "cluster under load";
+
     private final List<StartedBroker> brokers = new ArrayList<>();
 
     private StartedCluster() {}
@@ -24,19 +29,19 @@ public final class StartedCluster implements AutoCloseable {
         return start(name, Collections.nCopies(size, Host.LOCAL), settings);
     }
 
-    /** One broker on each host, the first one alone at first. Returns when all serve. */
+    /** Starts one broker on each host and returns when all of them accept requests. */
     public static StartedCluster start(String name, List<Host> hosts, Map<String, String> settings) {
         var cluster = new StartedCluster();
         try {
-            hosts.forEach(host -> cluster.grow(name, host, settings));
+            hosts.forEach(host -> cluster.addBroker(name, host, settings));
             return cluster;
         } catch (RuntimeException | Error e) {
-            cluster.abandon();
+            cluster.killIfAlive();
             throw e;
         }
     }
 
-    private void grow(String name, Host host, Map<String, String> settings) {
+    private void addBroker(String name, Host host, Map<String, String> settings) {
         var all = new HashMap<>(settings);
         if (!brokers.isEmpty()) {
             all.put(BrokerProgram.JOIN, brokers.getFirst().bootstrap());
@@ -56,7 +61,7 @@ public final class StartedCluster implements AutoCloseable {
         return List.copyOf(brokers);
     }
 
-    /** All addresses, so that clients find the cluster whoever is away. */
+    /** Returns the addresses of all brokers, so that clients can connect while some of them are down. */
     public String bootstrap() {
         return brokers.stream().map(StartedBroker::bootstrap).collect(Collectors.joining(","));
     }
@@ -65,9 +70,9 @@ public final class StartedCluster implements AutoCloseable {
         return new JavaClients(bootstrap());
     }
 
-    /** A topic with a replica on each broker, once all of them are in sync. */
-    public String topic(String stem, int partitions, Map<String, String> config) {
-        var name = BrokerUnderTest.unique(stem);
+    /** Creates a topic with a replica on each broker and returns its unique name when all replicas are in sync. */
+    public String createTopic(String prefix, int partitions, Map<String, String> config) {
+        var name = BrokerUnderTest.unique(prefix);
         try (var admin = clients().admin()) {
             var topic = new NewTopic(name, Optional.of(partitions), Optional.of((short) size())).configs(config);
             JavaClients.done(admin.createTopics(List.of(topic)).all());
@@ -76,7 +81,7 @@ public final class StartedCluster implements AutoCloseable {
         return name;
     }
 
-    /** Waits until every partition has a leader and all of its replicas in sync. */
+    /** Waits until every partition of the topic has a leader and all replicas are in sync. */
     public void awaitInSync(String topic) {
         try (var admin = clients().admin()) {
             Awaitility.await("all replicas of " + topic + " in sync")
@@ -87,17 +92,18 @@ public final class StartedCluster implements AutoCloseable {
         }
     }
 
-    /** The same for all topics, internal ones too, however long it takes on a machine that has other things to do. */
+    /** As {@link #awaitInSync}, for all topics including internal ones. The timeout allows for a busy machine. */
     public void awaitAllInSync() {
         try (var admin = clients().admin()) {
-            var internalToo = new ListTopicsOptions().listInternal(true);
+            var withInternalTopics = new ListTopicsOptions().listInternal(true);
             Awaitility.await("all replicas in sync")
                     .atMost(Duration.ofMinutes(5))
                     .pollInterval(Duration.ofMillis(200))
                     .ignoreExceptions()
                     .until(() -> inSync(
                             admin,
-                            JavaClients.done(admin.listTopics(internalToo).names())));
+                            JavaClients.done(
+                                    admin.listTopics(withInternalTopics).names())));
         }
     }
 
@@ -108,9 +114,16 @@ public final class StartedCluster implements AutoCloseable {
                         && each.isr().size() == each.replicas().size());
     }
 
-    /** Ends the processes without looking at anything: for a test that has failed already. */
-    public void abandon() {
-        brokers.forEach(StartedBroker::abandon);
+    /** Returns the latest lines of each broker's log, for the message of a failed test. */
+    public String recentLogs() {
+        return brokers.stream()
+                .map(broker -> broker.home() + (broker.isAlive() ? "" : " (stopped)") + ":\n" + broker.recentLog())
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** Kills all processes that run, without checks. Use it when the test has failed already. */
+    public void killIfAlive() {
+        brokers.forEach(StartedBroker::killIfAlive);
     }
 
     @Override

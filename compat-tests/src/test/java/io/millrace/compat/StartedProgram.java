@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client in a process of its own, that can be killed, frozen and started again. What it prints, in all its lives, goes
- * to one file, best beside the broker's. Used by one thread at a time.
+ * A client program in a separate process, which tests can kill, suspend and start again. The output of all its runs is
+ * appended to one file. Used by one thread at a time.
  */
 public final class StartedProgram implements AutoCloseable {
     private final List<String> command;
@@ -24,7 +24,7 @@ public final class StartedProgram implements AutoCloseable {
         this.command = List.copyOf(command);
     }
 
-    /** A main class with a class path of its own, in a small JVM that starts quickly. */
+    /** Starts a main class with the given class path, in a JVM configured for a short start and little memory. */
     public static StartedProgram java(Path log, String classpath, String main, List<String> arguments) {
         var command = new ArrayList<>(List.of(
                 Checkout.java(),
@@ -44,18 +44,21 @@ public final class StartedProgram implements AutoCloseable {
         return program;
     }
 
-    /** A main class of these tests, with their class path. It should end when this process does: {@link #endWithParent}. */
+    /**
+     * Starts a main class of this module with the tests' class path. Its main method calls {@link #endWithParent}
+     * first.
+     */
     public static StartedProgram java(Path log, Class<?> main, List<String> arguments) {
         return java(log, System.getProperty("java.class.path"), main.getName(), arguments);
     }
 
-    /** For a program's main method: no test's end, however sudden, leaves it behind. */
+    /** Makes this process exit when its parent exits, so that a killed test run leaves no programs behind. */
     public static void endWithParent() {
         var parent = ProcessHandle.current().parent().orElseThrow();
         var _ = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(3));
     }
 
-    /** Starts it, again after {@link #kill} or {@link #stop}. */
+    /** Starts the program. Call it again after {@link #kill} or {@link #stop}. */
     public void start() {
         try {
             process = new ProcessBuilder(command)
@@ -68,30 +71,30 @@ public final class StartedProgram implements AutoCloseable {
     }
 
     private Process running() {
-        return Objects.requireNonNull(process, "not started");
+        return Objects.requireNonNull(process, "the program has not been started");
     }
 
     public boolean isAlive() {
         return running().isAlive();
     }
 
-    /** kill -9. */
+    /** Sends SIGKILL and waits until the process has exited. */
     public void kill() {
         running().destroyForcibly();
-        awaitEnd();
+        awaitExit();
     }
 
-    /** SIGTERM, and waits for the end. */
+    /** Sends SIGTERM and waits until the process has exited. */
     public void stop() {
         running().destroy();
-        awaitEnd();
+        awaitExit();
     }
 
-    private void awaitEnd() {
+    private void awaitExit() {
         try {
             if (!running().waitFor(60, TimeUnit.SECONDS)) {
                 running().destroyForcibly();
-                throw new AssertionError(command + " did not end:\n" + log());
+                throw new AssertionError(command + " did not exit within 60 s:\n" + log());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -99,12 +102,12 @@ public final class StartedProgram implements AutoCloseable {
         }
     }
 
-    /** SIGSTOP: its connections stay, and it learns nothing of what goes on. */
+    /** Sends SIGSTOP. The process is suspended and its connections stay open. */
     public void pause() {
         signal("STOP");
     }
 
-    /** SIGCONT. */
+    /** Sends SIGCONT. */
     public void resume() {
         signal("CONT");
     }
@@ -115,7 +118,7 @@ public final class StartedProgram implements AutoCloseable {
                 .assertSucceeded();
     }
 
-    /** Everything it has printed in all its lives. */
+    /** Returns the output of all runs. */
     public String log() {
         try {
             return Files.readString(log);

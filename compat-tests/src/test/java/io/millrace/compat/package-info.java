@@ -1,10 +1,12 @@
 /**
- * Real clients against the started program, over a real socket.
+ * Tests that run Kafka clients against a broker process.
  *
- * <p>A test class holds one {@link io.millrace.compat.BrokerUnderTest}, which starts the program of the chosen
- * {@link io.millrace.compat.BrokerProgram} as a {@link io.millrace.compat.StartedBroker}; a client talks to its
- * address; at the end the broker is stopped and its log is read for failures nobody expected. Every suite also runs
- * against Apache Kafka ({@code -Dcompat.target=kafka}), which shows that the suite is right.
+ * <p>A test class declares a {@link io.millrace.compat.BrokerUnderTest}, which starts a {@link
+ * io.millrace.compat.StartedBroker} before the first test. After the last test it stops the broker and checks its log
+ * for unexpected errors. {@link io.millrace.compat.StartedCluster} does the same for several brokers.
+ *
+ * <p>With {@code -Dcompat.target=kafka} the tests run against Apache Kafka instead of Millrace. This shows that the
+ * tests expect what Apache Kafka does.
  */
 @NullMarked
 package io.millrace.compat;

@@ -9,20 +9,20 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads of all coordinators of a broker: a small pool for the shards, virtual threads to load them, one for the timer.
- * No thread is there before it is needed, and idle workers go away.
+ * The threads of all coordinators of a broker: a small pool for the shards, virtual threads to load them, and one timer thread. Threads are
+ * started on demand, and idle ones of the pool end.
  */
 public final class CoordinatorThreads implements AutoCloseable {
     private static final long IDLE_SECONDS = 10;
-    private static final long LOADING_ENDS_WITHIN_SECONDS = 1;
+    private static final long LOADER_SHUTDOWN_SECONDS = 1;
 
     private final ThreadPoolExecutor workers;
     private final ExecutorService loader = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("coordinator-load-", 0).factory());
+            Thread.ofVirtual().name("coordinator-load").factory());
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("coordinator-timer").factory());
 
-    /** @param workers threads that shards share, at most */
+    /** @param workers the most threads that execute commands */
     public CoordinatorThreads(int workers) {
         this.workers = new ThreadPoolExecutor(
                 workers,
@@ -35,13 +35,13 @@ public final class CoordinatorThreads implements AutoCloseable {
         timer.setRemoveOnCancelPolicy(true);
     }
 
-    /** These threads and the system's clocks over a log. */
-    public ShardPorts ports(ShardLog log) {
-        return new ShardPorts(log, CoordinatorThreads::now, this::schedule, workers, loader);
+    /** The environment of a coordinator with this log, these threads and the system's clocks. */
+    public ShardEnvironment environment(ShardLog log) {
+        return new ShardEnvironment(log, CoordinatorThreads::now, this::schedule, workers, loader);
     }
 
-    private static Moment now() {
-        return new Moment(System.currentTimeMillis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    private static Timestamps now() {
+        return new Timestamps(System.currentTimeMillis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
     private WakeTimer.Wake schedule(long delayMs, Runnable task) {
@@ -49,24 +49,24 @@ public final class CoordinatorThreads implements AutoCloseable {
         return () -> future.cancel(false);
     }
 
-    /** Close the runtimes first: what they still have to do would be lost. */
+    /** Stops all threads. Close the {@link ShardRuntime}s before, or their last replies are lost. */
     @Override
     public void close() {
         timer.shutdownNow();
-        endLoading();
+        stopLoader();
         workers.close();
     }
 
-    /** Interrupted in the middle of a read, a loading shard would close a file of the log's: only what hangs is interrupted. */
-    private void endLoading() {
+    /** Interrupts loads only if they hang: an interrupted read would close the log's file. */
+    private void stopLoader() {
         loader.shutdown();
-        boolean ended = false;
+        boolean stopped = false;
         try {
-            ended = loader.awaitTermination(LOADING_ENDS_WITHIN_SECONDS, TimeUnit.SECONDS);
+            stopped = loader.awaitTermination(LOADER_SHUTDOWN_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        if (!ended) {
+        if (!stopped) {
             loader.shutdownNow();
         }
     }

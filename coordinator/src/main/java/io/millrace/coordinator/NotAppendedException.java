@@ -2,13 +2,13 @@ package io.millrace.coordinator;
 
 import org.apache.kafka.common.protocol.Errors;
 
-/** A {@link ShardLog} refused a batch: it is certain that the log does not and will not hold it. */
+/** Thrown when a {@link ShardLog} rejects a batch: the log does not have it and never will. */
 public final class NotAppendedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final Errors error;
 
-    /** @param error as the log of the partition names it, for example NOT_LEADER_OR_FOLLOWER */
+    /** @param error the partition's error, for example NOT_LEADER_OR_FOLLOWER */
     public NotAppendedException(Errors error) {
         super(error.message());
         this.error = error;

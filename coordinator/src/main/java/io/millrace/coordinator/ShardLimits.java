@@ -1,17 +1,19 @@
 package io.millrace.coordinator;
 
+import java.util.function.IntSupplier;
+
 /**
- * Bounds of a shard.
+ * Limits of one shard.
  *
- * @param waitingCommands commands that may wait to be decided; beyond it they are answered COORDINATOR_LOAD_IN_PROGRESS, which
- *     makes a client try again later
- * @param maxBatchBytes largest batch that the internal topic takes; also how much may be decided ahead of the append that is
- *     under way before commands wait
+ * @param maxPendingCommands commands that may wait for execution; more are answered COORDINATOR_LOAD_IN_PROGRESS, which makes clients
+ *     retry later
+ * @param maxBatchBytes {@code max.message.bytes} of the internal topic, which may change at any time: the size of the largest batch.
+ *     Commands wait when twice as much is not committed yet
  */
-public record ShardLimits(int waitingCommands, int maxBatchBytes) {
+public record ShardLimits(int maxPendingCommands, IntSupplier maxBatchBytes) {
     public ShardLimits {
-        if (waitingCommands < 1 || maxBatchBytes < 1024) {
-            throw new IllegalArgumentException("limits too small: " + waitingCommands + ", " + maxBatchBytes);
+        if (maxPendingCommands < 1) {
+            throw new IllegalArgumentException("maxPendingCommands is " + maxPendingCommands + ", must be at least 1");
         }
     }
 }

@@ -1,51 +1,55 @@
 package io.millrace.coordinator;
 
-import io.millrace.storage.TransactionTerms;
+import io.millrace.storage.TransactionVerificationState;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.apache.kafka.common.compress.Compression;
 
 /**
- * The internal topic of a coordinator, as the runtime needs it; implemented by {@code broker} on the partitions' logs.
- * Safe for any thread.
+ * The internal topic of a coordinator, one partition per shard. Implemented by {@code broker} on the partitions' logs. Safe for any thread.
  */
 public interface ShardLog {
     /**
-     * Appends one record batch under a leader epoch. Called on a coordinator thread: queues and returns, never blocks, never
-     * throws. There is at most one append of a shard at a time.
+     * Appends one record batch under a leader epoch. Called on a coordinator thread: it queues the batch and returns, without blocking or
+     * throwing. Each shard has at most one append at a time.
      *
-     * <p>The future may complete on any thread, and may be complete already:
+     * <p>The future may complete on any thread, also before this method returns:
      *
      * <ul>
-     *   <li>with the offset behind the batch, when the batch is <em>committed</em>: durable here as the topic's durability
-     *       asks for, and below the high watermark. Only then may a client learn of it.
-     *   <li>with {@link NotAppendedException} (as it is, not wrapped) when it is certain that the batch is not in the log and
-     *       never will be: refused before it was written (not the leader, another epoch, too few in-sync replicas, full disk).
-     *   <li>with anything else when it may or may not be in the log (a timeout, a failed disk, lost leadership while waiting).
-     *       The shard then reloads itself by {@link #replay}, so the log must by then answer for what it has.
+     *   <li>with the offset after the batch, when the batch is <em>committed</em>: as durable as the topic requires, and below the high
+     *       watermark. Only then may clients see its effect.
+     *   <li>with {@link NotAppendedException}, not wrapped, when the log does not have the batch and never will. The batch was rejected
+     *       before it was written: not the leader, another epoch, too few in-sync replicas or a full disk.
+     *   <li>with any other exception, when the log may or may not have the batch: a timeout, a failed disk, or lost leadership. The shard
+     *       then reloads itself with {@link #replay}, so by then the log must know what it contains.
      * </ul>
      *
-     * <p>It must complete in the end, also when the partition loses its leader or the broker stops.
+     * <p>The future must complete in any case, also when the partition has no leader or the broker stops.
      *
-     * @param batch one format v2 batch without compression, base offset 0, never larger than the limit given to the runtime;
-     *     it belongs to the log until the future completes, which writes base offset and leader epoch into it
-     * @param terms of the transaction that the batch is part of, or ends
+     * @param batch one batch of format v2 with base offset 0, never larger than the limit given to the runtime. The log may write to it,
+     *     for example base offset and leader epoch, until the future completes
+     * @param terms of the transaction that the batch is part of or ends
      */
-    CompletableFuture<Long> append(int shard, int leaderEpoch, ByteBuffer batch, TransactionTerms terms);
+    CompletableFuture<Long> append(int shard, int leaderEpoch, ByteBuffer batch, TransactionVerificationState terms);
+
+    /** The compression of batches. */
+    default Compression compression() {
+        return Compression.NONE;
+    }
 
     /**
-     * Reads the partition from its start to its end, for the leader of this epoch, and gives every batch to the sink, in
-     * order. Buffers hold one or more whole batches and are free again when the sink returns.
+     * Reads a partition from start to end for the leader of this epoch, and passes all batches to the sink in order. A buffer has one or
+     * more whole batches, and may be reused when the sink returns.
      *
-     * <p>From now on an append under an earlier epoch must not get into the log any more, queued or not: the shard would not
-     * know of it.
+     * <p>From now on the log must reject appends of earlier epochs, including queued ones, because the shard would not know of them.
      *
-     * <p>The future completes, on any thread, when the sink has seen everything up to the log's end and all of it is committed: what
-     * predecessors appended and was not yet committed counts, and is waited for. It fails with what the sink throws, or if the log
-     * cannot be read or this broker no longer leads the partition in this epoch.
+     * <p>The future completes, on any thread, when the sink has everything up to the end of the log and all of it is committed, including
+     * records of earlier leaders. It fails if the sink throws, if the log cannot be read, or if this broker no longer leads the partition
+     * in this epoch.
      *
-     * @param reader calls the sink; may wait for a disk, but not for other brokers
+     * @param reader executes the reads and the sink; it may block on a disk, but not on other brokers
      */
     CompletableFuture<Void> replay(int shard, int leaderEpoch, Consumer<ByteBuffer> sink, Executor reader);
 }

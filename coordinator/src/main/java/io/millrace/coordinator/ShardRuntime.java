@@ -11,88 +11,93 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Runs the shards of one coordinator. Every method may be called by any thread and never blocks; futures complete on a
- * coordinator thread or, when nothing had to be asked, on the caller's.
+ * Runs the shards of one coordinator. Safe for any thread; no method blocks. Futures complete on a coordinator thread, or on the caller's
+ * if no command was executed.
  */
 public final class ShardRuntime<C, R> implements AutoCloseable {
-    private final IntFunction<Shard<C, R>> newShard;
-    private final Set<Integer> led = ConcurrentHashMap.newKeySet();
-    private volatile List<Shard<C, R>> shards = List.of();
+    private final IntFunction<ShardRunner<C, R>> newShard;
+    private final Set<Integer> ledShards = ConcurrentHashMap.newKeySet();
+    private volatile List<ShardRunner<C, R>> shards = List.of();
 
-    /** @param shards partitions of the internal topic, or how many it is going to have */
-    public ShardRuntime(int shards, MachineType<C, R> type, ShardPorts ports, ShardLimits limits) {
-        newShard = id -> new Shard<>(id, type, ports, limits);
+    /** @param shards number of partitions that the internal topic has or will be created with */
+    public ShardRuntime(
+            int shards, CoordinatorShardFactory<C, R> factory, ShardEnvironment environment, ShardLimits limits) {
+        newShard = id -> new ShardRunner<>(id, factory, environment, limits);
         resize(shards);
     }
 
     /**
-     * The topic has so many partitions: another broker may have made it, by a configuration of its own. One thread at a time, and before
-     * one of the new shards is elected.
+     * Sets the number of the topic's partitions, which another broker may have created with another configuration. Called by one thread at
+     * a time, and before one of the new shards is elected.
      */
     public void resize(int count) {
-        List<Shard<C, R>> before = shards;
+        List<ShardRunner<C, R>> before = shards;
         shards = IntStream.range(0, count)
                 .mapToObj(id -> id < before.size() ? before.get(id) : newShard.apply(id))
                 .toList();
         before.stream().skip(count).forEach(shard -> shard.resign(Errors.NOT_COORDINATOR));
-        led.removeIf(shard -> shard >= count);
+        ledShards.removeIf(shard -> shard >= count);
     }
 
     public int shards() {
         return shards.size();
     }
 
-    /** The shard that holds what this name stands for: the one that Kafka's coordinators look for it in. */
-    public int shardOf(String name) {
-        return shardOf(name, shards.size());
+    /** The shard of a group id or transactional id; Kafka's coordinators use the same one. */
+    public int shardOf(String id) {
+        return shardOf(id, shards.size());
     }
 
-    /** As {@link #shardOf(String)}, of a topic with so many partitions. */
-    public static int shardOf(String name, int partitions) {
-        return Utils.abs(name.hashCode()) % partitions;
+    /** The partition of an id in an internal topic with this many partitions. */
+    public static int shardOf(String id, int partitions) {
+        return Utils.abs(id.hashCode()) % partitions;
     }
 
-    /** This broker leads the shard from now on: loads it in the background. An epoch that is not new is ignored. */
+    /** This broker now leads the shard, and loads it in the background. Ignored unless the epoch is new. */
     public void elect(int shard, int leaderEpoch) {
         shards.get(shard).elect(leaderEpoch);
-        led.add(shard);
+        ledShards.add(shard);
     }
 
-    /** It does no longer: whoever waits is answered NOT_COORDINATOR. */
+    /** This broker no longer leads the shard. Waiting commands fail with NOT_COORDINATOR. */
     public void resign(int shard) {
-        led.remove(shard);
+        ledShards.remove(shard);
         shards.get(shard).resign(Errors.NOT_COORDINATOR);
     }
 
-    /** Whether commands find the shard, loaded or being loaded. */
+    /** Whether this broker leads the shard, loaded or not. */
     public boolean leads(int shard) {
-        return led.contains(shard);
+        return ledShards.contains(shard);
     }
 
     /**
-     * Has a command decided.
+     * Queues a command for a shard and returns its reply.
      *
-     * @param onError the reply that says an error: the runtime's own (NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS,
-     *     COORDINATOR_NOT_AVAILABLE, UNKNOWN_SERVER_ERROR) or the log's
-     * @param command makes the command with the ticket to answer
+     * @param onError creates the reply for an error of the runtime (NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS,
+     *     COORDINATOR_NOT_AVAILABLE, UNKNOWN_SERVER_ERROR) or of the log
+     * @param command creates the command, given the handle for its reply
      */
-    public <T> CompletableFuture<T> submit(int shard, Function<Errors, T> onError, Function<Ticket<T>, C> command) {
-        Ticket<T> ticket = new Ticket<>(onError);
-        shards.get(shard).submit(command.apply(ticket), ticket);
-        return ticket.future();
+    public <T> CompletableFuture<T> submit(
+            int shard, Function<Errors, T> onError, Function<ReplyHandle<T>, C> command) {
+        ReplyHandle<T> replyHandle = new ReplyHandle<>(onError);
+        shards.get(shard).submit(command.apply(replyHandle), replyHandle);
+        return replyHandle.future();
     }
 
-    /** Has a command decided if the shard is led here, when it is loaded; nobody waits for it, and it is never refused. */
-    public void tell(int shard, C command) {
-        shards.get(shard).tell(command);
+    /**
+     * Queues a command of the broker's own, which gets no reply and is not subject to the limit of pending commands. It waits for the end
+     * of a load, and is dropped if this broker does not lead the shard.
+     */
+    public void execute(int shard, C command) {
+        shards.get(shard).execute(command);
     }
 
-    /** Has a command decided by every shard that is led here, those being loaded included; nobody waits for it. */
-    public void tellAll(C command) {
-        shards.forEach(shard -> shard.tell(command));
+    /** Calls {@link #execute} for all shards. */
+    public void executeOnAll(C command) {
+        shards.forEach(shard -> shard.execute(command));
     }
 
-    /** Drops all shards: whoever waits, and whoever asks later, is answered COORDINATOR_NOT_AVAILABLE. */
+    /** Drops all shards. Waiting and later commands fail with COORDINATOR_NOT_AVAILABLE. */
     @Override
     public void close() {
         shards.forEach(shard -> shard.resign(Errors.COORDINATOR_NOT_AVAILABLE));

@@ -3,34 +3,34 @@ package io.millrace.coordinator;
 import java.util.ArrayDeque;
 
 /**
- * The way back to an earlier state: what undoes each change of the {@link UndoMap}s that share it, oldest first, as far back
- * as the oldest change that is not committed. One thread at a time.
+ * Undoes changes of the {@link UndoMap}s that share this log. It has one step per change, back to the oldest change that is not committed.
+ * Owned by the shard's thread.
  */
 public final class UndoLog {
     private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
-    private long forgotten;
+    private long discarded;
 
     void add(Runnable step) {
         steps.addLast(step);
     }
 
-    /** The present state, to come back to. */
+    /** Identifies the current state, for {@link #undoTo}. */
     long mark() {
-        return forgotten + steps.size();
+        return discarded + steps.size();
     }
 
-    /** Takes back all that came after the mark. */
+    /** Undoes all changes since the mark, latest first. */
     void undoTo(long mark) {
         while (mark() > mark) {
             steps.removeLast().run();
         }
     }
 
-    /** Nobody will go back to before this mark. */
-    void forgetBefore(long mark) {
-        while (forgotten < mark && !steps.isEmpty()) {
+    /** Discards the steps before the mark, which are no longer needed. */
+    void discardBefore(long mark) {
+        while (discarded < mark && !steps.isEmpty()) {
             steps.removeFirst();
-            forgotten++;
+            discarded++;
         }
     }
 }

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A hash map whose changes can be taken back through its {@link UndoLog}. Values are never null. */
+/** A hash map whose changes the {@link UndoLog} can undo. Values are never null. */
 public final class UndoMap<K, V> {
     private final Map<K, V> entries = new HashMap<>();
     private final UndoLog undo;
@@ -20,17 +20,17 @@ public final class UndoMap<K, V> {
     }
 
     public void put(K key, V value) {
-        restoreLater(key, entries.put(key, value));
+        addUndoStep(key, entries.put(key, value));
     }
 
     public void remove(K key) {
         V before = entries.remove(key);
         if (before != null) {
-            restoreLater(key, before);
+            addUndoStep(key, before);
         }
     }
 
-    private void restoreLater(K key, @Nullable V before) {
+    private void addUndoStep(K key, @Nullable V before) {
         undo.add(before == null ? () -> entries.remove(key) : () -> entries.put(key, before));
     }
 
@@ -42,12 +42,12 @@ public final class UndoMap<K, V> {
         return entries.size();
     }
 
-    /** A view, for reading. */
+    /** An unmodifiable view. */
     public Collection<V> values() {
         return Collections.unmodifiableCollection(entries.values());
     }
 
-    /** A view, for reading. */
+    /** An unmodifiable view. */
     public Collection<Map.Entry<K, V>> entries() {
         return Collections.unmodifiableCollection(entries.entrySet());
     }

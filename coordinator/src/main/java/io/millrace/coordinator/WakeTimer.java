@@ -1,13 +1,13 @@
 package io.millrace.coordinator;
 
-/** Runs something quick after a while; one for all shards, of which each has at most one wake-up waiting. */
+/** Runs short tasks after a delay. Safe for any thread. */
 public interface WakeTimer {
-    /** Runs it after so many ms (0: soon), on any thread. */
+    /** Runs the task after this many milliseconds, on any thread. */
     Wake schedule(long delayMs, Runnable task);
 
-    /** A wake-up that may be called off. */
+    /** A scheduled task. */
     interface Wake {
-        /** Best effort: it may just be running. */
+        /** Cancels the task, unless it is already running. */
         void cancel();
     }
 }

@@ -1,20 +1,18 @@
 /**
- * Coordinators: state machines whose state is an internal topic, one shard per partition of it. This package is the runtime
- * that carries them; what a coordinator decides is in the packages below.
+ * The runtime of the coordinators. A coordinator keeps its state in an internal topic, with one shard per partition. The shards themselves,
+ * which decide commands, are in the packages below.
  *
  * <pre>
- * {@link io.millrace.coordinator.ShardRuntime}   submit(shard, command) -> future; elect, resign
- *   Shard              mailbox, worked off by one thread of a small pool at a time
- *     Pipeline         command -> {@link io.millrace.coordinator.StateMachine#decide} = changes + answers + alarms
- *                      changes -> replay (at once, with a way back) and -> the open batch
- *                      open batch -> {@link io.millrace.coordinator.ShardLog#append}, one at a time: what is decided meanwhile
- *                      makes the next batch
- *                      answers leave when all that was decided before them is committed; a failed append undoes it
- *     Alarms           time as one more kind of command
+ * {@link io.millrace.coordinator.ShardRuntime}      submit(shard, command) -> future reply
+ * ShardRunner       queues commands; one thread of a small pool at a time executes them
+ * ActiveShard       {@link io.millrace.coordinator.CoordinatorShard#decide}: command -> changes, replies, timers
+ *                   {@link io.millrace.coordinator.CoordinatorShard#replay}: applies the changes at once; their records go into a batch
+ * {@link io.millrace.coordinator.ShardLog}          appends one batch at a time; replies are sent when it is committed
+ * UndoLog           reverts the changes of a failed append
  * </pre>
  *
- * A shard moves with its partition's leader: loaded by replaying the partition, dropped at resignation. Nothing but
- * {@link io.millrace.coordinator.CoordinatorThreads} owns a thread or reads the clock.
+ * <p>When this broker becomes the leader of a partition, ShardLoader replays it into a new shard. Only
+ * {@link io.millrace.coordinator.CoordinatorThreads} has threads and reads clocks.
  */
 @NullMarked
 package io.millrace.coordinator;

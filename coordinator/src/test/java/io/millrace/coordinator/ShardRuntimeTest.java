@@ -2,8 +2,8 @@ package io.millrace.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.coordinator.RegisterMachine.Command;
-import io.millrace.coordinator.RegisterMachine.Put;
+import io.millrace.coordinator.RegisterShard.Command;
+import io.millrace.coordinator.RegisterShard.Put;
 import io.millrace.coordinator.SimulatedLog.Behaviour;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,30 +16,30 @@ import org.junit.jupiter.api.Test;
 
 class ShardRuntimeTest {
     private static final int MAX_BATCH = 4096;
-    private static final int MAX_WAITING = 50;
+    private static final int MAX_PENDING = 50;
 
     private final SimulatedWorld world = new SimulatedWorld();
     private final SimulatedLog log = world.log();
-    private final ShardRuntime<Command, Put> runtime =
-            new ShardRuntime<>(2, new RegisterMachine.Type(), world.ports(), new ShardLimits(MAX_WAITING, MAX_BATCH));
+    private final ShardRuntime<Command, Put> runtime = new ShardRuntime<>(
+            2, new RegisterShard.Factory(), world.environment(), new ShardLimits(MAX_PENDING, () -> MAX_BATCH));
 
-    /** Replies that a test does not look at. */
-    private final List<CompletableFuture<String>> started = new ArrayList<>();
+    /** Replies that the test does not check. */
+    private final List<CompletableFuture<String>> unchecked = new ArrayList<>();
 
     private CompletableFuture<String> set(String key, String value) {
-        return runtime.submit(0, RegisterMachine::error, ticket -> new Command.Set(key, value, ticket));
+        return runtime.submit(0, RegisterShard::error, handle -> new Command.Set(key, value, handle));
     }
 
     private CompletableFuture<String> get(String key) {
-        return runtime.submit(0, RegisterMachine::error, ticket -> new Command.Get(key, ticket));
+        return runtime.submit(0, RegisterShard::error, handle -> new Command.Get(key, handle));
     }
 
     private CompletableFuture<String> setMany(int count, String value, boolean atomic) {
-        return runtime.submit(0, RegisterMachine::error, ticket -> new Command.SetMany(count, value, atomic, ticket));
+        return runtime.submit(0, RegisterShard::error, handle -> new Command.SetMany(count, value, atomic, handle));
     }
 
-    private CompletableFuture<String> setLater(String key, long afterMs) {
-        return runtime.submit(0, RegisterMachine::error, ticket -> new Command.SetLater(key, afterMs, ticket));
+    private CompletableFuture<String> setLater(String key, long delayMs) {
+        return runtime.submit(0, RegisterShard::error, handle -> new Command.SetLater(key, delayMs, handle));
     }
 
     private void lead() {
@@ -48,7 +48,7 @@ class ShardRuntimeTest {
     }
 
     @Test
-    void aShardThatIsNotLedIsNotTheCoordinator() {
+    void failsCommandsWithNotCoordinatorBeforeAnElection() {
         CompletableFuture<String> reply = get("a");
         world.settle();
 
@@ -56,7 +56,7 @@ class ShardRuntimeTest {
     }
 
     @Test
-    void whileLoadingItSaysSo() {
+    void failsCommandsWithLoadInProgressDuringALoad() {
         runtime.elect(0, 1);
         CompletableFuture<String> reply = get("a");
         world.settle();
@@ -66,7 +66,7 @@ class ShardRuntimeTest {
     }
 
     @Test
-    void aPipelinedReadSeesTheWriteBeforeItButOnlyWhenThatIsCommitted() {
+    void repliesToAReadOnlyWhenTheWriteBeforeItIsCommitted() {
         lead();
         log.behave(Behaviour.HOLD);
 
@@ -83,12 +83,12 @@ class ShardRuntimeTest {
     }
 
     @Test
-    void whatIsDecidedDuringAnAppendGoesIntoTheNextBatchTogether() {
+    void collectsRecordsInOneBatchDuringAnAppend() {
         lead();
         log.behave(Behaviour.HOLD);
-        started.add(set("a", "1"));
+        unchecked.add(set("a", "1"));
         world.settle();
-        IntStream.range(0, 20).forEach(i -> started.add(set("k" + i, "v")));
+        IntStream.range(0, 20).forEach(i -> unchecked.add(set("k" + i, "v")));
         world.settle();
         assertThat(log.held()).isOne();
 
@@ -102,7 +102,7 @@ class ShardRuntimeTest {
     }
 
     @Test
-    void batchesStayBelowTheLimit() {
+    void limitsTheSizeOfBatches() {
         lead();
         log.behave(Behaviour.HOLD);
         List<CompletableFuture<String>> replies = new ArrayList<>();
@@ -121,38 +121,38 @@ class ShardRuntimeTest {
     }
 
     @Test
-    void aDecisionThatFitsNoBatchIsRefusedAndChangesNothing() {
+    void rejectsAnAtomicResultThatIsLargerThanABatch() {
         lead();
 
-        CompletableFuture<String> tooMuch = setMany(10, "x".repeat(500), true);
+        CompletableFuture<String> tooLarge = setMany(10, "x".repeat(500), true);
         CompletableFuture<String> read = get("k0");
         world.settle();
 
-        assertThat(tooMuch).isCompletedWithValue("UNKNOWN_SERVER_ERROR");
+        assertThat(tooLarge).isCompletedWithValue("UNKNOWN_SERVER_ERROR");
         assertThat(read).isCompletedWithValue("null");
         assertThat(log.batches(0)).isZero();
     }
 
     @Test
-    void aDecisionThatMayBeSplitGoesIntoSeveralBatches() {
+    void splitsALargeResultThatIsNotAtomic() {
         lead();
 
-        CompletableFuture<String> much = setMany(30, "x".repeat(500), false);
+        CompletableFuture<String> large = setMany(30, "x".repeat(500), false);
         world.settle();
 
-        assertThat(much).isCompletedWithValue("set 30");
+        assertThat(large).isCompletedWithValue("set 30");
         assertThat(log.records(0)).hasSize(30);
         assertThat(log.batches(0)).isGreaterThan(3);
     }
 
     @Test
-    void whatFitsIntoABatchIsNotSplitThoughItMayBe() {
+    void keepsAResultThatFitsABatchTogetherEvenIfItIsNotAtomic() {
         lead();
         log.behave(Behaviour.HOLD);
-        started.add(set("a", "1"));
+        unchecked.add(set("a", "1"));
         world.settle();
-        started.add(set("b", "x".repeat(MAX_BATCH - 300)));
-        started.add(setMany(5, "x".repeat(100), false));
+        unchecked.add(set("b", "x".repeat(MAX_BATCH - 300)));
+        unchecked.add(setMany(5, "x".repeat(100), false));
         world.settle();
         log.behave(Behaviour.COMMIT);
         log.release(Behaviour.COMMIT);
@@ -163,9 +163,9 @@ class ShardRuntimeTest {
     }
 
     @Test
-    void aRefusedAppendTakesBackAllThatWasDecidedOnIt() {
+    void undoesAllLaterChangesWhenAnAppendIsRejected() {
         lead();
-        started.add(set("a", "before"));
+        unchecked.add(set("a", "before"));
         world.settle();
         log.behave(Behaviour.HOLD);
         CompletableFuture<String> first = set("a", "1");
@@ -187,7 +187,7 @@ class ShardRuntimeTest {
     }
 
     @Test
-    void anAppendOfUnknownOutcomeLoadsTheShardAgain() {
+    void reloadsTheShardAfterAnAppendOfUnknownOutcome() {
         lead();
         log.behave(Behaviour.LOSE_ANSWER);
         CompletableFuture<String> write = set("a", "1");
@@ -202,11 +202,11 @@ class ShardRuntimeTest {
     }
 
     @Test
-    void aLogThatGoesOnFailingIsAskedAgainAfterAPauseOnly() {
+    void pausesBeforeItReloadsAgainFromAFailingLog() {
         lead();
         log.behave(Behaviour.LOSE_BATCH);
         for (int i = 0; i < 5; i++) {
-            started.add(set("a", "1"));
+            unchecked.add(set("a", "1"));
             world.settle();
         }
         assertThat(log.loads()).isEqualTo(2);
@@ -220,7 +220,7 @@ class ShardRuntimeTest {
     }
 
     @Test
-    void whoeverWaitsWhenTheShardIsResignedIsToldSoAndALateAppendChangesNothing() {
+    void failsWaitingCommandsWhenAnotherBrokerTakesOver() {
         lead();
         log.behave(Behaviour.HOLD);
         CompletableFuture<String> write = set("a", "1");
@@ -239,7 +239,7 @@ class ShardRuntimeTest {
     }
 
     @Test
-    void whoGoesOnLeadingUnderTheNextEpochKeepsItsStateAndThoseWhoWait() {
+    void keepsItsStateWhenReelectedInTheNextEpoch() {
         lead();
         log.behave(Behaviour.HOLD);
         CompletableFuture<String> write = set("a", "1");
@@ -252,22 +252,24 @@ class ShardRuntimeTest {
 
         runtime.elect(0, 4);
         world.settle();
-        assertThat(log.loads()).as("somebody else may have led").isEqualTo(2);
+        assertThat(log.loads())
+                .as("another broker may have led the shard in epoch 3")
+                .isEqualTo(2);
     }
 
     @Test
-    void aShardOfATopicWithMorePartitionsThanThoughtIsLedToo() {
+    void servesShardsThatWereAddedByAResize() {
         runtime.resize(4);
         runtime.elect(3, 1);
         world.settle();
         CompletableFuture<String> write =
-                runtime.submit(3, RegisterMachine::error, ticket -> new Command.Set("a", "1", ticket));
+                runtime.submit(3, RegisterShard::error, handle -> new Command.Set("a", "1", handle));
         world.settle();
         assertThat(write).isCompletedWithValue("set 1");
     }
 
     @Test
-    void anOldElectionIsIgnored() {
+    void ignoresElectionsOfEarlierEpochs() {
         runtime.elect(0, 5);
         runtime.elect(0, 4);
         world.settle();
@@ -276,41 +278,41 @@ class ShardRuntimeTest {
     }
 
     @Test
-    void tooManyWaitingCommandsAreAskedToComeBack() {
+    void limitsPendingCommands() {
         lead();
         log.behave(Behaviour.HOLD);
-        started.add(set("a", "1"));
+        unchecked.add(set("a", "1"));
         world.settle();
 
         List<CompletableFuture<String>> replies = new ArrayList<>();
-        IntStream.range(0, 3 * MAX_WAITING).forEach(i -> replies.add(get("a")));
+        IntStream.range(0, 3 * MAX_PENDING).forEach(i -> replies.add(get("a")));
         world.settle();
-        IntStream.range(0, 3 * MAX_WAITING).forEach(i -> replies.add(get("a")));
+        IntStream.range(0, 3 * MAX_PENDING).forEach(i -> replies.add(get("a")));
         world.settle();
-        long refused = replies.stream().filter(CompletableFuture::isDone).count();
+        long rejected = replies.stream().filter(CompletableFuture::isDone).count();
         log.release(Behaviour.COMMIT);
         world.settle();
 
-        assertThat(refused).isBetween(4L * MAX_WAITING, 5L * MAX_WAITING);
+        assertThat(rejected).isBetween(4L * MAX_PENDING, 5L * MAX_PENDING);
         assertThat(replies.stream().map(CompletableFuture::join).distinct())
                 .containsExactlyInAnyOrder("1", "COORDINATOR_LOAD_IN_PROGRESS");
     }
 
     @Test
-    void aBugInADecisionIsAnsweredAndTheShardGoesOn() {
+    void continuesAfterAnExceptionInACommand() {
         lead();
-        CompletableFuture<String> broken = runtime.submit(0, RegisterMachine::error, Command.Break::new);
+        CompletableFuture<String> failed = runtime.submit(0, RegisterShard::error, Command.Fail::new);
         CompletableFuture<String> write = set("a", "1");
         world.settle();
 
-        assertThat(broken).isCompletedWithValue("UNKNOWN_SERVER_ERROR");
+        assertThat(failed).isCompletedWithValue("UNKNOWN_SERVER_ERROR");
         assertThat(write).isCompletedWithValue("set 1");
     }
 
     @Test
-    void alarmsRingWhenTheirTimeHasCome() {
+    void firesTimersWhenTheyAreDue() {
         lead();
-        started.add(setLater("a", 1000));
+        unchecked.add(setLater("a", 1000));
         world.advance(999);
         CompletableFuture<String> early = get("a");
         world.advance(1);
@@ -318,15 +320,15 @@ class ShardRuntimeTest {
         world.settle();
 
         assertThat(early).isCompletedWithValue("null");
-        assertThat(late).isCompletedWithValue("rang");
+        assertThat(late).isCompletedWithValue("fired");
     }
 
     @Test
-    void aDeadlineThatMovedOnIsKept() {
+    void firesAtTheNewDeadlineAfterItHasMoved() {
         lead();
-        started.add(setLater("a", 1000));
+        unchecked.add(setLater("a", 1000));
         world.advance(500);
-        started.add(setLater("a", 1000));
+        unchecked.add(setLater("a", 1000));
         world.advance(999);
         CompletableFuture<String> early = get("a");
         world.advance(1);
@@ -334,13 +336,13 @@ class ShardRuntimeTest {
         world.settle();
 
         assertThat(early).isCompletedWithValue("null");
-        assertThat(late).isCompletedWithValue("rang");
+        assertThat(late).isCompletedWithValue("fired");
     }
 
     @Test
-    void anAlarmWhoseAppendWasRefusedRingsAgain() {
+    void firesATimerAgainWhenItsAppendIsRejected() {
         lead();
-        started.add(setLater("a", 1000));
+        unchecked.add(setLater("a", 1000));
         world.settle();
         log.behave(Behaviour.REFUSE);
         world.advance(1200);
@@ -351,42 +353,42 @@ class ShardRuntimeTest {
         world.settle();
 
         assertThat(before).isCompletedWithValue("null");
-        assertThat(after).isCompletedWithValue("rang");
+        assertThat(after).isCompletedWithValue("fired");
     }
 
     @Test
-    void unknownRecordsAreSkippedAndBadOnesStopTheLoad() {
-        log.put(0, records("?from the future", "x"));
+    void skipsUnknownRecordTypesButDoesNotLoadMalformedRecords() {
+        log.put(0, records("?unknown type", "x"));
         log.put(0, records("a", "1"));
         lead();
         CompletableFuture<String> read = get("a");
         world.settle();
         assertThat(read).isCompletedWithValue("1");
 
-        log.put(0, records("!bad", "x"));
+        log.put(0, records("!malformed", "x"));
         runtime.elect(0, 3);
         world.settle();
-        CompletableFuture<String> unloaded = get("a");
+        CompletableFuture<String> rejected = get("a");
         world.settle();
-        assertThat(unloaded).isCompletedWithValue("COORDINATOR_LOAD_IN_PROGRESS");
+        assertThat(rejected).isCompletedWithValue("COORDINATOR_LOAD_IN_PROGRESS");
         int loads = log.loads();
         world.advance(3_000);
-        assertThat(log.loads()).as("tried again after 1 and 2 more seconds").isEqualTo(loads + 2);
+        assertThat(log.loads()).as("retries after 1 and 2 more seconds").isEqualTo(loads + 2);
     }
 
     @Test
-    void aCommandForAllIsKeptForTheShardsThatAreBeingLoaded() {
+    void executesCommandsForAllShardsAfterTheirLoad() {
         runtime.elect(0, 1);
-        runtime.tellAll(new Command.Set("a", "told", new Ticket<>(RegisterMachine::error)));
+        runtime.executeOnAll(new Command.Set("a", "executed", new ReplyHandle<>(RegisterShard::error)));
         world.settle();
         CompletableFuture<String> read = get("a");
         world.settle();
 
-        assertThat(read).isCompletedWithValue("told");
+        assertThat(read).isCompletedWithValue("executed");
     }
 
     @Test
-    void afterCloseItIsNotAvailable() {
+    void failsCommandsWithNotAvailableAfterClose() {
         lead();
         runtime.close();
         CompletableFuture<String> read = get("a");
@@ -398,6 +400,6 @@ class ShardRuntimeTest {
     private static MemoryRecords records(String key, String value) {
         return MemoryRecords.withRecords(
                 Compression.NONE,
-                new SimpleRecord(0L, RegisterMachine.Type.bytes(key), RegisterMachine.Type.bytes(value)));
+                new SimpleRecord(0L, RegisterShard.Factory.bytes(key), RegisterShard.Factory.bytes(value)));
     }
 }

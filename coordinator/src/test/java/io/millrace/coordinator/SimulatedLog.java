@@ -1,6 +1,6 @@
 package io.millrace.coordinator;
 
-import io.millrace.storage.TransactionTerms;
+import io.millrace.storage.TransactionVerificationState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,95 +14,99 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 
-/** The internal topic in memory, as good or bad as a test wants it to be. */
+/** An internal topic in memory whose appends succeed, wait or fail as the test chooses. */
 public final class SimulatedLog implements ShardLog {
     private final SimulatedWorld world;
     private final Map<Integer, List<ByteBuffer>> batches = new HashMap<>();
-    private final List<Held> held = new ArrayList<>();
-    /** Leader epoch of each shard's last load: what was to be appended under an earlier one does not get in any more. */
-    private final Map<Integer, Integer> epochs = new HashMap<>();
+    private final List<PendingAppend> held = new ArrayList<>();
+
+    /** Leader epoch of each shard's last load. Appends of earlier epochs are rejected. */
+    private final Map<Integer, Integer> leaderEpochs = new HashMap<>();
 
     private Behaviour behaviour = Behaviour.COMMIT;
     private int loads;
-    private boolean doubted;
+    private boolean hasUnknownOutcome;
 
-    /** What becomes of appends. */
+    /** Outcome of appends. */
     public enum Behaviour {
-        /** In the log and committed. */
+        /** Written and committed. */
         COMMIT,
-        /** Nothing happens until the test says so. */
+        /** Waits until the test calls {@link #release}. */
         HOLD,
-        /** Refused for want of replicas. */
+        /** Rejected with NOT_ENOUGH_REPLICAS. */
         REFUSE,
-        /** Refused since the transaction that it is of has ended. */
+        /** Rejected with INVALID_TXN_STATE, because its transaction has ended. */
         REFUSE_LATE,
-        /** In the log, but the answer is a timeout. */
+        /** Written, but fails with a timeout. */
         LOSE_ANSWER,
-        /** Not in the log, and the answer is a timeout. */
+        /** Not written, and fails with a timeout. */
         LOSE_BATCH
     }
 
-    private record Held(int shard, int leaderEpoch, ByteBuffer batch, CompletableFuture<Long> future) {}
+    private record PendingAppend(int shard, int leaderEpoch, ByteBuffer batch, CompletableFuture<Long> future) {}
 
     SimulatedLog(SimulatedWorld world) {
         this.world = world;
     }
 
-    public void behave(Behaviour how) {
-        behaviour = how;
+    /** Sets the outcome of all later appends. */
+    public void behave(Behaviour next) {
+        behaviour = next;
     }
 
     @Override
-    public CompletableFuture<Long> append(int shard, int leaderEpoch, ByteBuffer batch, TransactionTerms terms) {
+    public CompletableFuture<Long> append(
+            int shard, int leaderEpoch, ByteBuffer batch, TransactionVerificationState terms) {
         CompletableFuture<Long> future = new CompletableFuture<>();
-        Held append = new Held(shard, leaderEpoch, batch, future);
+        PendingAppend append = new PendingAppend(shard, leaderEpoch, batch, future);
         if (behaviour == Behaviour.HOLD) {
             held.add(append);
         } else {
-            Behaviour now = behaviour;
-            world.execute(() -> end(append, now));
+            Behaviour outcome = behaviour;
+            world.execute(() -> complete(append, outcome));
         }
         return future;
     }
 
-    /** Ends every append that was held. */
-    public void release(Behaviour how) {
-        List<Held> appends = new ArrayList<>(held);
+    /** Completes all held appends with this outcome. */
+    public void release(Behaviour outcome) {
+        List<PendingAppend> appends = new ArrayList<>(held);
         held.clear();
-        appends.forEach(append -> end(append, how));
+        appends.forEach(append -> complete(append, outcome));
     }
 
+    /** Number of held appends. */
     public int held() {
         return held.size();
     }
 
-    private void end(Held append, Behaviour how) {
-        if (append.leaderEpoch() < epochs.getOrDefault(append.shard(), -1)) {
-            append.future().completeExceptionally(new NotAppendedException(Errors.FENCED_LEADER_EPOCH));
+    private void complete(PendingAppend append, Behaviour outcome) {
+        CompletableFuture<Long> future = append.future();
+        if (append.leaderEpoch() < leaderEpochs.getOrDefault(append.shard(), -1)) {
+            future.completeExceptionally(new NotAppendedException(Errors.FENCED_LEADER_EPOCH));
             return;
         }
-        doubted |= how == Behaviour.LOSE_ANSWER || how == Behaviour.LOSE_BATCH;
-        switch (how) {
-            case COMMIT -> append.future().complete(store(append));
-            case REFUSE -> append.future().completeExceptionally(new NotAppendedException(Errors.NOT_ENOUGH_REPLICAS));
-            case REFUSE_LATE ->
-                append.future().completeExceptionally(new NotAppendedException(Errors.INVALID_TXN_STATE));
+        hasUnknownOutcome |= outcome == Behaviour.LOSE_ANSWER || outcome == Behaviour.LOSE_BATCH;
+        switch (outcome) {
+            case COMMIT -> future.complete(store(append));
+            case REFUSE -> future.completeExceptionally(new NotAppendedException(Errors.NOT_ENOUGH_REPLICAS));
+            case REFUSE_LATE -> future.completeExceptionally(new NotAppendedException(Errors.INVALID_TXN_STATE));
             case LOSE_ANSWER -> {
                 store(append);
-                append.future().completeExceptionally(new TimeoutException("no answer"));
+                future.completeExceptionally(new TimeoutException("simulated timeout"));
             }
-            case LOSE_BATCH -> append.future().completeExceptionally(new TimeoutException("no answer"));
+            case LOSE_BATCH -> future.completeExceptionally(new TimeoutException("simulated timeout"));
             case HOLD -> held.add(append);
         }
     }
 
-    private long store(Held append) {
+    private long store(PendingAppend append) {
         List<ByteBuffer> log = batches.computeIfAbsent(append.shard(), shard -> new ArrayList<>());
         log.add(append.batch());
         return log.size();
     }
 
-    /** Puts a batch there that somebody else has written. */
+    /** Adds a batch that another broker has written. */
     public void put(int shard, MemoryRecords records) {
         batches.computeIfAbsent(shard, id -> new ArrayList<>()).add(records.buffer());
     }
@@ -112,39 +116,41 @@ public final class SimulatedLog implements ShardLog {
         return CompletableFuture.runAsync(
                 () -> {
                     loads++;
-                    doubted = false;
-                    epochs.put(shard, leaderEpoch);
+                    hasUnknownOutcome = false;
+                    leaderEpochs.put(shard, leaderEpoch);
                     batches.getOrDefault(shard, List.of()).forEach(batch -> sink.accept(batch.duplicate()));
                 },
                 reader);
     }
 
-    /** There was an append of unknown outcome, and nobody has read the log since: a shard may take its time for that. */
-    public boolean isDoubted() {
-        return doubted;
+    /** Whether an append had an unknown outcome, and no shard was loaded since. */
+    public boolean hasUnknownOutcome() {
+        return hasUnknownOutcome;
     }
 
+    /** How often a shard was loaded. */
     public int loads() {
         return loads;
     }
 
+    /** Number of batches of a shard. */
     public int batches(int shard) {
         return batches.getOrDefault(shard, List.of()).size();
     }
 
-    /** Bytes of each batch of a shard. */
+    /** Size in bytes of each batch of a shard. */
     public List<Integer> sizes(int shard) {
         return batches.getOrDefault(shard, List.of()).stream()
                 .map(ByteBuffer::remaining)
                 .toList();
     }
 
-    /** Every batch of a shard. */
+    /** The batches of a shard. */
     public List<ByteBuffer> contents(int shard) {
         return List.copyOf(batches.getOrDefault(shard, List.of()));
     }
 
-    /** Every record of a shard. */
+    /** The records of a shard. */
     public List<Record> records(int shard) {
         List<Record> records = new ArrayList<>();
         batches.getOrDefault(shard, List.of())

@@ -4,65 +4,67 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** Time and threads of a test: everything runs on the test's thread, in one order, when it says so. */
+/** Simulated threads and clocks. All tasks run in order on the test's thread, and time passes only when the test says so. */
 public final class SimulatedWorld {
-    /** The wall clock starts elsewhere than the steady one, so that a mix-up shows. */
+    /** The wall clock differs from the steady clock, so that a test fails if code confuses them. */
     public static final long WALL_START_MS = 1_700_000_000_000L;
 
+    private static final int MAX_STEPS = 1_000_000;
+
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    private final PriorityQueue<Timed> timers =
-            new PriorityQueue<>(Comparator.comparingLong(Timed::atMs).thenComparingLong(Timed::order));
+    private final PriorityQueue<TimedTask> timers =
+            new PriorityQueue<>(Comparator.comparingLong(TimedTask::atMs).thenComparingLong(TimedTask::order));
     private final SimulatedLog log = new SimulatedLog(this);
     private long nowMs;
     private long order;
 
-    private record Timed(long atMs, long order, Runnable task) {}
+    private record TimedTask(long atMs, long order, Runnable task) {}
 
-    public ShardPorts ports() {
-        return new ShardPorts(log, this::now, this::schedule, tasks::add, tasks::add);
+    public ShardEnvironment environment() {
+        return new ShardEnvironment(log, this::now, this::schedule, tasks::add, tasks::add);
     }
 
     public SimulatedLog log() {
         return log;
     }
 
-    public Moment now() {
-        return new Moment(WALL_START_MS + nowMs, nowMs);
+    public Timestamps now() {
+        return new Timestamps(WALL_START_MS + nowMs, nowMs);
     }
 
-    /** Runs a task in its turn. */
+    /** Runs a task after those that are already queued. */
     public void execute(Runnable task) {
         tasks.add(task);
     }
 
     private WakeTimer.Wake schedule(long delayMs, Runnable task) {
-        Timed timed = new Timed(nowMs + delayMs, order++, task);
+        TimedTask timed = new TimedTask(nowMs + delayMs, order++, task);
         timers.add(timed);
         return () -> timers.remove(timed);
     }
 
-    /** Runs what there is to do now. */
+    /** Runs queued tasks until none is left. */
     public void settle() {
         for (int steps = 0; !tasks.isEmpty(); steps++) {
-            if (steps > 1_000_000) {
-                throw new AssertionError("the world does not come to rest");
+            if (steps > MAX_STEPS) {
+                throw new AssertionError("tasks are still being queued after " + MAX_STEPS + " steps");
             }
             tasks.remove().run();
         }
     }
 
-    /** Lets time pass until the shard knows again what its log has. */
+    /** Advances time until no append has an unknown outcome, because a shard was loaded since. */
     public void awaitCertainty() {
-        while (log.isDoubted()) {
+        while (log.hasUnknownOutcome()) {
             advance(1_000);
         }
     }
 
-    /** Lets time pass, doing what falls due on the way. */
+    /** Advances time, and runs all timers that are due on the way. */
     public void advance(long ms) {
         long endMs = nowMs + ms;
         settle();
-        for (Timed next = timers.peek(); next != null && next.atMs() <= endMs; next = timers.peek()) {
+        for (TimedTask next = timers.peek(); next != null && next.atMs() <= endMs; next = timers.peek()) {
             timers.remove();
             nowMs = Math.max(nowMs, next.atMs());
             tasks.add(next.task());

@@ -20,11 +20,12 @@ class UndoMapTest {
     }
 
     @Test
-    void everyMarkIsAWayBackUntilItIsForgotten() {
-        long seed = new Random().nextLong();
+    void restoresTheStateOfEveryMarkThatIsNotDiscarded() {
+        long seed = ModelSeeds.random();
         Random random = new Random(seed);
         List<Long> marks = new ArrayList<>();
         List<Map<Integer, Integer>> states = new ArrayList<>();
+
         for (int step = 0; step < 20_000; step++) {
             switch (random.nextInt(12)) {
                 case 0 -> {
@@ -33,18 +34,18 @@ class UndoMapTest {
                 }
                 case 1 -> {
                     if (!marks.isEmpty()) {
-                        int back = random.nextInt(marks.size());
-                        undo.undoTo(marks.get(back));
+                        int chosen = random.nextInt(marks.size());
+                        undo.undoTo(marks.get(chosen));
                         assertThat(contents())
-                                .as("seed %d, step %d", seed, step)
-                                .isEqualTo(states.get(back));
-                        marks.subList(back, marks.size()).clear();
-                        states.subList(back, states.size()).clear();
+                                .as("-Dmodel.seed=%d, step %d", seed, step)
+                                .isEqualTo(states.get(chosen));
+                        marks.subList(chosen, marks.size()).clear();
+                        states.subList(chosen, states.size()).clear();
                     }
                 }
                 case 2 -> {
                     if (!marks.isEmpty()) {
-                        undo.forgetBefore(marks.removeFirst());
+                        undo.discardBefore(marks.removeFirst());
                         states.removeFirst();
                     }
                 }

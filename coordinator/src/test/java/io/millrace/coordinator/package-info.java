@@ -1,4 +1,4 @@
-/** Tests of the runtime, and the simulated world they share with the coordinators' tests. */
+/** Tests of the runtime, and simulated threads, clocks and logs for the tests of all coordinators. */
 @NullMarked
 package io.millrace.coordinator;
 

@@ -16,15 +16,19 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A request goes down the picture once and comes back up once; a module sees only those below it. */
+/** Checks the rules of ARCHITECTURE.md: which modules may use which, and the size and names of packages and classes. */
 class LayersTest {
-    /** The table of ARCHITECTURE.md: a module, and the modules it may use besides itself. */
+    private static final int MAX_CLASSES_IN_PACKAGE = 30;
+
+    /** The other modules that each module may use, as in the table of ARCHITECTURE.md. */
     private static final Map<String, List<String>> MAY_USE = Map.of(
             "protocol", List.of(),
             "storage", List.of("protocol"),
@@ -44,7 +48,7 @@ class LayersTest {
     }
 
     @Test
-    void everyModuleIsInTheTableAndHasClasses() {
+    void tableListsAllModules() {
         Set<String> found = new TreeSet<>();
         for (JavaClass type : CLASSES) {
             found.add(type.getPackageName().split("\\.", -1)[2]);
@@ -55,7 +59,7 @@ class LayersTest {
 
     @ParameterizedTest
     @MethodSource("modules")
-    void aModuleUsesOnlyThoseBelowIt(String module) {
+    void moduleUsesOnlyAllowedModules(String module) {
         String[] others = MAY_USE.keySet().stream()
                 .filter(other -> !other.equals(module)
                         && !MAY_USE.getOrDefault(module, List.of()).contains(other))
@@ -73,20 +77,20 @@ class LayersTest {
                 .check(CLASSES);
     }
 
-    /** What lies in a package below {@code io.millrace.storage} is storage's own business, but for what is verified together. */
     @Test
-    void othersUseStorageThroughItsFacade() {
+    void otherModulesUseOnlyTheFacadeOfStorage() {
         noClasses()
                 .that(resideOutsideOfPackages("io.millrace.storage.."))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("io.millrace.storage.*..")
-                        .and(resideOutsideOfPackages("io.millrace.storage.verification")))
-                .because("the facade of storage is io.millrace.storage, and io.millrace.storage.verification")
+                        .and(resideOutsideOfPackages(
+                                "io.millrace.storage.verification", "io.millrace.storage.inspect")))
+                .because("other modules use storage through io.millrace.storage, .verification and .inspect")
                 .check(CLASSES);
     }
 
     @Test
-    void requestHandlersLieInBrokerApi() {
+    void requestHandlersAreInBrokerApi() {
         classes()
                 .that()
                 .haveSimpleNameEndingWith("Handler")
@@ -106,9 +110,9 @@ class LayersTest {
         slices().matching("io.millrace.(**)").should().beFreeOfCycles().check(CLASSES);
     }
 
-    /** The broker speaks the protocol; it is nobody's client. What operations on configurations there are, and what mechanisms for passwords, is protocol too. */
+    /** The broker does not use Kafka's clients, except for two enums that are part of the protocol. */
     @Test
-    void onlyTheCommandUsesKafkasClients() {
+    void onlyCliUsesKafkaClients() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage(packages("cli"))
@@ -120,7 +124,7 @@ class LayersTest {
     }
 
     @Test
-    void onlyTheNetworkUsesSockets() {
+    void onlyBrokerNetworkAndCliUseSockets() {
         noClasses()
                 .that(resideOutsideOfPackages("io.millrace.broker.network..", packages("cli")))
                 .should()
@@ -130,7 +134,7 @@ class LayersTest {
     }
 
     @Test
-    void nothingWritesToTheConsoleButTheCommand() {
+    void onlyCliWritesToTheConsole() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage(packages("cli"))
@@ -139,6 +143,33 @@ class LayersTest {
                 .orShould()
                 .accessField(System.class, "err")
                 .check(CLASSES);
+    }
+
+    @Test
+    void simpleClassNamesAreUnique() {
+        Map<String, List<String>> bySimpleName = topLevelClasses()
+                .collect(Collectors.groupingBy(
+                        JavaClass::getSimpleName,
+                        TreeMap::new,
+                        Collectors.mapping(JavaClass::getPackageName, Collectors.toList())));
+        bySimpleName.values().removeIf(packages -> packages.size() == 1);
+
+        assertThat(bySimpleName).isEmpty();
+    }
+
+    @Test
+    void packagesHaveAtMostThirtyClasses() {
+        Map<String, Long> classesByPackage = topLevelClasses()
+                .collect(Collectors.groupingBy(JavaClass::getPackageName, TreeMap::new, Collectors.counting()));
+        classesByPackage.values().removeIf(classes -> classes <= MAX_CLASSES_IN_PACKAGE);
+
+        assertThat(classesByPackage).isEmpty();
+    }
+
+    private static Stream<JavaClass> topLevelClasses() {
+        return CLASSES.stream()
+                .filter(JavaClass::isTopLevelClass)
+                .filter(type -> !type.getSimpleName().equals("package-info"));
     }
 
     private static String packages(String module) {

@@ -1,4 +1,4 @@
-/** The design's picture as tests: who may use whom. */
+/** Tests for the module and package structure of ARCHITECTURE.md. */
 @NullMarked
 package io.millrace.architecture;
 

@@ -15,70 +15,70 @@ class LauncherTest {
     private Path launcher;
 
     @BeforeEach
-    void cloneWithMaven(@TempDir Path directory) throws IOException {
+    void createClone(@TempDir Path directory) throws IOException {
         sandbox = new Sandbox(directory.toRealPath()).withMaven();
         launcher = sandbox.clone.resolve("millrace");
     }
 
     @Test
-    void buildsOnceAndThenOnlyStarts() throws Exception {
+    void buildsOnlyBeforeTheFirstStart() throws Exception {
         Finished first = sandbox.run(launcher, "start");
         Finished second = sandbox.run(launcher, "start");
 
         assertThat(first.err()).contains("building");
         assertThat(second.err()).isEmpty();
-        assertThat(sandbox.calls("mvn")).isEqualTo(1);
-        assertThat(sandbox.calls("java")).isEqualTo(2);
+        assertThat(sandbox.callCount("mvn")).isEqualTo(1);
+        assertThat(sandbox.callCount("java")).isEqualTo(2);
     }
 
     @Test
-    void itsProcessIdIsTheBrokers() throws Exception {
+    void brokerHasTheProcessIdOfTheLauncher() throws Exception {
         Finished finished = sandbox.run(launcher, "start");
 
         assertThat(finished.out()).contains("pid=" + finished.pid() + " ");
     }
 
     @Test
-    void aChangedSourceIsBuilt() throws Exception {
+    void buildsAgainAfterSourceChanged() throws Exception {
         sandbox.run(launcher, "start");
-        sandbox.touchedLater(sandbox.write("broker/src/main/java/Broker.java", "class Broker { }"));
+        sandbox.touchAfterBuild(sandbox.write("broker/src/main/java/Broker.java", "class Broker { }"));
         sandbox.run(launcher, "start");
 
-        assertThat(sandbox.calls("mvn")).isEqualTo(2);
+        assertThat(sandbox.callCount("mvn")).isEqualTo(2);
     }
 
     @Test
-    void aRemovedSourceIsNoticed() throws Exception {
-        Path gone = sandbox.write("broker/src/main/java/Gone.java", "class Gone {}");
+    void buildsAgainAfterSourceWasDeleted() throws Exception {
+        Path source = sandbox.write("broker/src/main/java/Deleted.java", "class Deleted {}");
         sandbox.run(launcher, "start");
-        Files.delete(gone);
-        sandbox.touchedLater(sandbox.clone.resolve("broker/src/main/java"));
+        Files.delete(source);
+        sandbox.touchAfterBuild(sandbox.clone.resolve("broker/src/main/java"));
         sandbox.run(launcher, "start");
 
-        assertThat(sandbox.calls("mvn")).isEqualTo(2);
+        assertThat(sandbox.callCount("mvn")).isEqualTo(2);
     }
 
     @Test
-    void aChangedTestIsNotBuilt() throws Exception {
+    void doesNotBuildAfterOnlyTestsChanged() throws Exception {
         sandbox.run(launcher, "start");
-        sandbox.touchedLater(sandbox.write("broker/src/test/java/BrokerTest.java", "class BrokerTest {}"));
+        sandbox.touchAfterBuild(sandbox.write("broker/src/test/java/BrokerTest.java", "class BrokerTest {}"));
         sandbox.run(launcher, "start");
 
-        assertThat(sandbox.calls("mvn")).isEqualTo(1);
+        assertThat(sandbox.callCount("mvn")).isEqualTo(1);
     }
 
     @Test
-    void aFailedBuildShowsItsErrorsAndStartsNothing() throws Exception {
+    void failedBuildPrintsErrorsAndDoesNotStart() throws Exception {
         Files.createFile(sandbox.root.resolve("broken"));
         Finished finished = sandbox.run(launcher, "start");
 
         assertThat(finished.exitCode()).isEqualTo(1);
         assertThat(finished.err()).contains("Broker.java:[1,7] not a statement").contains("build.log");
-        assertThat(sandbox.calls("java")).isZero();
+        assertThat(sandbox.callCount("java")).isZero();
     }
 
     @Test
-    void aFailedBuildIsTriedAgain() throws Exception {
+    void buildsAgainAfterFailedBuild() throws Exception {
         Path broken = Files.createFile(sandbox.root.resolve("broken"));
         sandbox.run(launcher, "start");
         Files.delete(broken);
@@ -87,7 +87,7 @@ class LauncherTest {
     }
 
     @Test
-    void withoutMavenItSaysWhatToInstall(@TempDir Path bare) throws Exception {
+    void missingMavenIsReportedWithInstallCommand(@TempDir Path bare) throws Exception {
         var withoutMaven = new Sandbox(bare.toRealPath());
         Finished finished = withoutMaven.run(withoutMaven.clone.resolve("millrace"), "start");
 
@@ -96,7 +96,7 @@ class LauncherTest {
     }
 
     @Test
-    void withoutAJdkItSaysWhatToInstall() throws Exception {
+    void missingJdkIsReportedWithInstallCommand() throws Exception {
         Path old = sandbox.fakeJdk("old", "17.0.15");
         Finished finished = sandbox.with("JAVA_HOME", old.toString()).run(launcher, "start");
 
@@ -106,11 +106,11 @@ class LauncherTest {
                 .asString()
                 .contains("needs a JDK 25")
                 .contains("install");
-        assertThat(sandbox.calls("mvn")).isZero();
+        assertThat(sandbox.callCount("mvn")).isZero();
     }
 
     @Test
-    void theJdkCanBeNamed() throws Exception {
+    void prefersMillraceJavaHome() throws Exception {
         Path newer = sandbox.fakeJdk("newer", "26");
         sandbox.with("JAVA_HOME", "/nowhere").with("MILLRACE_JAVA_HOME", newer.toString());
 
@@ -118,7 +118,7 @@ class LauncherTest {
     }
 
     @Test
-    void aJdkNamedWronglyIsAnError() throws Exception {
+    void rejectsUnsuitableMillraceJavaHome() throws Exception {
         Finished finished = sandbox.with("MILLRACE_JAVA_HOME", "/nowhere").run(launcher, "start");
 
         assertThat(finished.exitCode()).isEqualTo(1);
@@ -126,7 +126,7 @@ class LauncherTest {
     }
 
     @Test
-    void theJdkIsLookedForInTheUsualPlaces() throws Exception {
+    void findsSuitableJdkInUsualDirectories() throws Exception {
         sandbox.fakeJdk("jvms/jdk-17", "17.0.15");
         sandbox.fakeJdk("jvms/jdk-25", "25.0.3");
         sandbox.with("JAVA_HOME", "").with("MILLRACE_JDK_PLACES", "/nowhere:" + sandbox.root.resolve("jvms"));
@@ -136,61 +136,75 @@ class LauncherTest {
     }
 
     @Test
-    void linksToItWorkFromAnywhere() throws Exception {
+    void worksThroughSymbolicLink() throws Exception {
         Path link = Files.createSymbolicLink(sandbox.root.resolve("m"), Path.of("clone/millrace"));
 
         assertThat(sandbox.run(link, "start").exitCode()).isZero();
     }
 
     @Test
-    void argumentsArriveAsTheyWereGiven() throws Exception {
+    void passesArgumentsUnchanged() throws Exception {
         sandbox.run(launcher, "produce", "t", "--key", "a b");
 
-        assertThat(sandbox.lines("java"))
+        assertThat(sandbox.calls("java"))
                 .singleElement()
                 .asString()
                 .endsWith("io.millrace.cli.Main produce t --key a b");
     }
 
     @Test
-    void outputIsUtf8EvenWithoutALocale() throws Exception {
+    void usesUtf8WithoutLocale() throws Exception {
         assertThat(sandbox.run(launcher, "start").out()).contains("locale=C.UTF-8");
     }
 
     @Test
-    void theCacheIsMadeOnceForAJdk() throws Exception {
+    void usesEnglishSystemMessagesInEveryLocale() throws Exception {
+        sandbox.with("LANG", "de_DE.UTF-8").with("LC_ALL", "de_DE.UTF-8");
+        assertThat(sandbox.run(launcher, "start").out()).contains("locale=de_DE.UTF-8 messages=C");
+    }
+
+    @Test
+    void createsAotCacheOnce() throws Exception {
         sandbox.with("MILLRACE_AOT", "");
         sandbox.run(launcher, "start");
         sandbox.run(launcher, "start");
 
-        assertThat(sandbox.lines("java")).hasSize(3);
-        assertThat(sandbox.lines("java").get(0)).contains("-XX:AOTCacheOutput=").contains("Training");
-        assertThat(sandbox.lines("java").get(2)).contains("-XX:AOTCache=").contains("millrace.aot");
+        assertThat(sandbox.calls("java")).hasSize(3);
+        assertThat(sandbox.calls("java").get(0)).contains("-XX:AOTCacheOutput=").contains("Training");
+        assertThat(sandbox.calls("java").get(2)).contains("-XX:AOTCache=").contains("millrace.aot");
     }
 
-    /** What a JVM without the second compiler has learnt of a method keeps it from ever being compiled well. */
+    /** The JVM crashes on a cache that is incomplete after a power failure. */
     @Test
-    void theCacheIsMadeAsABrokerRunsWhateverTheFirstCommandIs() throws Exception {
+    void flushesAotCacheBeforeRenamingIt() throws Exception {
+        sandbox.with("MILLRACE_AOT", "");
+        sandbox.run(launcher, "topic");
+        assertThat(String.join(",", sandbox.calls("sync"))).matches(".*/training\\.[^/]+/millrace\\.aot");
+    }
+
+    /** C2 would never compile methods in a cache from a JVM without C2. */
+    @Test
+    void createsAotCacheWithOptionsOfBrokerForEveryCommand() throws Exception {
         sandbox.with("MILLRACE_AOT", "");
         sandbox.run(launcher, "topic", "list");
 
-        assertThat(sandbox.lines("java").get(0)).contains("Training").doesNotContain("TieredStopAtLevel");
-        assertThat(sandbox.lines("java").get(1)).contains("TieredStopAtLevel");
+        assertThat(sandbox.calls("java").get(0)).contains("Training").doesNotContain("TieredStopAtLevel");
+        assertThat(sandbox.calls("java").get(1)).contains("TieredStopAtLevel");
     }
 
     @Test
-    void anotherJdkGetsACacheOfItsOwn() throws Exception {
+    void createsAotCacheAgainForAnotherJdk() throws Exception {
         sandbox.with("MILLRACE_AOT", "");
         sandbox.run(launcher, "start");
         sandbox.with("JAVA_HOME", sandbox.fakeJdk("newer", "26").toString()).run(launcher, "start");
 
-        assertThat(sandbox.lines("java"))
+        assertThat(sandbox.calls("java"))
                 .filteredOn(call -> call.contains("Training"))
                 .hasSize(2);
     }
 
     @Test
-    void installedItBuildsNothing() throws Exception {
+    void installationRunsWithoutBuild() throws Exception {
         Path home = Files.createDirectories(sandbox.root.resolve("installed"));
         Files.createDirectories(home.resolve("bin"));
         Files.createFile(Files.createDirectories(home.resolve("lib")).resolve("a.jar"));
@@ -201,15 +215,15 @@ class LauncherTest {
         Finished finished = sandbox.run(home.resolve("bin/millrace"), "start");
 
         assertThat(finished.exitCode()).isZero();
-        assertThat(sandbox.calls("mvn")).isZero();
-        assertThat(sandbox.lines("java"))
+        assertThat(sandbox.callCount("mvn")).isZero();
+        assertThat(sandbox.calls("java"))
                 .singleElement()
                 .asString()
                 .contains(home.resolve("lib/a.jar").toString());
     }
 
     @Test
-    void anInstallationWithoutJarsSaysSo() throws Exception {
+    void reportsInstallationWithoutJars() throws Exception {
         Path home = sandbox.root.resolve("empty");
         Files.createDirectories(home.resolve("bin"));
         Files.copy(launcher, home.resolve("bin/millrace"));

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A clone with the real scripts in it, and nothing else real: {@code mvn} and {@code java} are scripts that write their
- * arguments to a file. The PATH has the ordinary Unix tools, and {@code mvn} if it was asked for.
+ * A temporary clone with the real launcher scripts. {@code mvn} and {@code java} are fakes that append their arguments to a file. The PATH has
+ * only the Unix tools that the launcher needs, and {@code mvn} after {@link #withMaven}.
  */
 final class Sandbox {
     private static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
@@ -39,8 +39,9 @@ final class Sandbox {
         write("pom.xml", "<project/>");
         write("broker/src/main/java/Broker.java", "class Broker {}");
         for (String tool : TOOLS) {
-            script(path.resolve(tool), "exec " + located(tool) + " \"$@\"\n");
+            script(path.resolve(tool), "exec " + findTool(tool) + " \"$@\"\n");
         }
+        script(path.resolve("sync"), "echo \"$@\" >> " + root + "/sync.calls\n[ -s \"$1\" ]\n");
         environment.put("PATH", path.toString());
         environment.put("HOME", root.resolve("home").toString());
         environment.put("MILLRACE_JDK_PLACES", "");
@@ -48,17 +49,17 @@ final class Sandbox {
         environment.put("MILLRACE_AOT", "never");
     }
 
-    /** A Maven that makes one jar, or fails if there is a file {@code broken}. */
+    /** Adds a Maven that creates jars, or fails if the file {@code broken} exists. */
     Sandbox withMaven() throws IOException {
         script(path.resolve("mvn"), """
-                echo "$@" >> %1$s/mvn.calls
-                if [ -e %1$s/broken ]; then
-                  echo '[ERROR] Broker.java:[1,7] not a statement'
-                  exit 1
-                fi
-                mkdir -p distribution/target/millrace/lib
-                touch distribution/target/millrace/lib/a.jar distribution/target/millrace/lib/b.jar
-                """.formatted(root));
+            echo "$@" >> %1$s/mvn.calls
+            if [ -e %1$s/broken ]; then
+              echo '[ERROR] Broker.java:[1,7] not a statement'
+              exit 1
+            fi
+            mkdir -p distribution/target/millrace/lib
+            touch distribution/target/millrace/lib/a.jar distribution/target/millrace/lib/b.jar
+            """.formatted(root));
         return this;
     }
 
@@ -73,12 +74,12 @@ final class Sandbox {
         Files.writeString(home.resolve("release"), "IMPLEMENTOR=\"Nobody\"\nJAVA_VERSION=\"" + version + "\"\n");
         script(home.resolve("bin/javac"), "exit 0\n");
         script(home.resolve("bin/java"), """
-                echo "$@" >> %1$s/java.calls
-                case "$*" in
-                  *Training*) for word; do case $word in -XX:AOTCacheOutput=*) echo cache > "${word#*=}" ;; esac; done ;;
-                  *) echo "pid=$$ locale=${LC_ALL-}${LC_CTYPE-}" ;;
-                esac
-                """.formatted(root));
+            echo "$@" >> %1$s/java.calls
+            case "$*" in
+              *Training*) for word; do case $word in -XX:AOTCacheOutput=*) echo cache > "${word#*=}" ;; esac; done ;;
+              *) echo "pid=$$ locale=${LC_ALL-}${LC_CTYPE-} messages=${LC_MESSAGES-}" ;;
+            esac
+            """.formatted(root));
         return home;
     }
 
@@ -88,18 +89,18 @@ final class Sandbox {
         return Files.writeString(target, text);
     }
 
-    /** As if the file had been written after the last build, whatever the file system's clock resolves. */
-    void touchedLater(Path file) throws IOException {
+    /** Makes the file newer than the last build, however coarse the timestamps of the file system are. */
+    void touchAfterBuild(Path file) throws IOException {
         Files.setLastModifiedTime(file, FileTime.from(Instant.now().plusSeconds(5)));
     }
 
-    long calls(String program) throws IOException {
-        return lines(program).size();
+    long callCount(String program) throws IOException {
+        return calls(program).size();
     }
 
-    List<String> lines(String program) throws IOException {
-        Path calls = root.resolve(program + ".calls");
-        return Files.exists(calls) ? Files.readAllLines(calls) : List.of();
+    List<String> calls(String program) throws IOException {
+        Path file = root.resolve(program + ".calls");
+        return Files.exists(file) ? Files.readAllLines(file) : List.of();
     }
 
     Finished run(Path program, String... arguments) throws IOException, InterruptedException {
@@ -113,22 +114,22 @@ final class Sandbox {
         Process process = builder.start();
         if (!process.waitFor(60, TimeUnit.SECONDS)) {
             process.destroyForcibly();
-            throw new IllegalStateException(command + " did not end; " + Files.readString(err));
+            throw new IllegalStateException(command + " did not end within 60 seconds; " + Files.readString(err));
         }
         return new Finished(process.pid(), process.exitValue(), Files.readString(out), Files.readString(err));
     }
 
-    /** How a script ended. */
+    /** The result of a script. */
     record Finished(long pid, int exitCode, String out, String err) {}
 
-    private static Path located(String tool) {
+    private static Path findTool(String tool) {
         for (String directory : List.of("/usr/bin", "/bin", "/usr/local/bin")) {
             Path candidate = Path.of(directory, tool);
             if (Files.isExecutable(candidate)) {
                 return candidate;
             }
         }
-        throw new IllegalStateException("this machine has no " + tool);
+        throw new IllegalStateException("missing program: " + tool);
     }
 
     private static void script(Path file, String body) {

@@ -1,4 +1,4 @@
-/** The shell scripts around the program, run for real with a Maven and a JDK that only write down what they were told. */
+/** Tests for the launcher scripts. They run the real scripts with a fake Maven and JDK, which record their arguments. */
 @NullMarked
 package io.millrace.launcher;
 

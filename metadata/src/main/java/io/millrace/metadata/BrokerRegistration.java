@@ -6,12 +6,12 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker as it introduced itself at its last start, and what became of it since.
+ * A registered broker: what it reported at its last start, and its current state.
  *
- * @param incarnation a new random id at each start
- * @param epoch the image version of its registration: a later start has a higher one
- * @param levels feature levels that its program knows
- * @param directories ids of its log directories that work (KIP-858); empty if it does not tell them apart
+ * @param incarnation random id of the current run
+ * @param epoch version of the cluster image with the registration, so a later run has a higher one
+ * @param featureLevels feature levels that the broker supports
+ * @param directories ids of its online log directories (KIP-858); empty if it does not report them
  */
 public record BrokerRegistration(
         int id,
@@ -19,7 +19,7 @@ public record BrokerRegistration(
         long epoch,
         List<Endpoint> endpoints,
         @Nullable String rack,
-        LevelRange levels,
+        FeatureLevelRange featureLevels,
         List<Uuid> directories,
         BrokerState state) {
     public BrokerRegistration {
@@ -27,7 +27,7 @@ public record BrokerRegistration(
         directories = List.copyOf(directories);
     }
 
-    /** Of this program, with nothing said about directories. */
+    /** A broker with this version of Millrace that does not report its log directories. */
     public BrokerRegistration(
             int id, Uuid incarnation, long epoch, List<Endpoint> endpoints, @Nullable String rack, boolean fenced) {
         this(
@@ -36,41 +36,40 @@ public record BrokerRegistration(
                 epoch,
                 endpoints,
                 rack,
-                LevelRange.KNOWN,
+                FeatureLevelRange.KNOWN,
                 List.of(),
                 fenced ? BrokerState.FENCED : BrokerState.UNFENCED);
     }
 
-    /** Not to lead or serve. */
     public boolean fenced() {
         return state == BrokerState.FENCED;
     }
 
-    /** May become a leader and join in-sync sets. */
+    /** Whether the broker can become leader and join in-sync replicas: it is neither fenced nor in controlled shutdown. */
     public boolean active() {
         return state == BrokerState.UNFENCED;
     }
 
-    /** Whether a replica in this directory can be served: one that was never named is taken to be fine. */
-    public boolean hasOnline(Uuid directory) {
+    /** Whether a replica in this directory is available. If its directory is not known, it is taken to be. */
+    public boolean hasOnlineDir(Uuid directory) {
         return directory.equals(PartitionImage.UNASSIGNED)
                 || directory.equals(PartitionImage.LOST)
                 || directories.isEmpty()
                 || directories.contains(directory);
     }
 
-    BrokerRegistration withEpoch(long newEpoch) {
-        return new BrokerRegistration(id, incarnation, newEpoch, endpoints, rack, levels, directories, state);
+    public BrokerRegistration withEpoch(long newEpoch) {
+        return new BrokerRegistration(id, incarnation, newEpoch, endpoints, rack, featureLevels, directories, state);
     }
 
-    BrokerRegistration withState(BrokerState newState) {
-        return new BrokerRegistration(id, incarnation, epoch, endpoints, rack, levels, directories, newState);
+    public BrokerRegistration withState(BrokerState newState) {
+        return new BrokerRegistration(id, incarnation, epoch, endpoints, rack, featureLevels, directories, newState);
     }
 
-    BrokerRegistration withDirectories(List<Uuid> online) {
-        return new BrokerRegistration(id, incarnation, epoch, endpoints, rack, levels, online, state);
+    public BrokerRegistration withDirectories(List<Uuid> newDirectories) {
+        return new BrokerRegistration(id, incarnation, epoch, endpoints, rack, featureLevels, newDirectories, state);
     }
 
-    /** An address to advertise. */
+    /** An advertised address. */
     public record Endpoint(String listener, String host, int port, SecurityProtocol protocol) {}
 }

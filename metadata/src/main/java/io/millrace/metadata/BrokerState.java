@@ -1,11 +1,11 @@
 package io.millrace.metadata;
 
-/** Whether a broker may lead and be in sync. */
+/** Whether a broker can lead partitions and be in sync. */
 public enum BrokerState {
-    /** Neither leads nor is in sync: it has not caught up with the metadata yet, or has not been heard of for too long. */
+    /** Cannot lead or be in sync, because it has not caught up with the metadata yet, or its heartbeats are missing. */
     FENCED,
-    /** Serves. */
+    /** Can lead and be in sync. */
     UNFENCED,
-    /** Serves what it still leads, and gets nothing new: it is about to stop. */
+    /** Is about to stop: gets no new leadership and cannot join the in-sync replicas. */
     CONTROLLED_SHUTDOWN
 }

@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.access.AccessImage;
 import java.util.Collection;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -10,32 +11,36 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * Everything the cluster has agreed on, immutable: what {@link MetadataCommand}s made of the empty image.
+ * The replicated state of the cluster: the result of applying all {@link MetadataCommand}s so far to the empty image. Immutable.
  *
- * @param version number of commands applied; grows by one with each
- * @param clusterId {@link Uuid#ZERO_UUID} until the first command has set it
- * @param featureLevel Millrace's own level: commands behave as of this level on every broker
- * @param brokers by id, fenced ones too
- * @param admitted who belongs to the cluster, by id; empty as long as there is a single node
- * @param topics by name
- * @param topicNames names by topic id
- * @param configs dynamic configuration values by resource (topic, broker, the cluster-wide broker default with the empty
- *     name, group, client metrics); only what was set
- * @param nextProducerId first producer id that was not given out yet
- * @param users passwords by user name and mechanism
- * @param replicas which topics have replicas on a broker; follows from the topics
+ * @param version number of applied commands
+ * @param clusterId {@link Uuid#ZERO_UUID} before the first command
+ * @param featureLevel the level of {@link FeatureLevel} that defines how commands are applied
+ * @param brokers registered brokers by id, including fenced ones
+ * @param members brokers that belong to the cluster, by id; empty for a stand-alone broker
+ * @param topics topics by name
+ * @param topicNames topic names by topic id
+ * @param configs dynamic configuration by resource: topics, brokers, groups and client metrics; the empty broker name stands for all
+ *     brokers
+ * @param nextProducerId the first producer id that is not allocated yet
+ * @param users SCRAM credentials by user name and mechanism
+ * @param access ACLs, client quotas and delegation tokens
+ * @param features versions of Kafka features that were set, such as {@code group.version}; others have their default
+ * @param replicas index of the replicas in {@code topics}
  */
 public record ClusterImage(
         long version,
         Uuid clusterId,
         int featureLevel,
         PMap<Integer, BrokerRegistration> brokers,
-        PMap<Integer, AdmittedBroker> admitted,
+        PMap<Integer, ClusterMember> members,
         PMap<String, TopicImage> topics,
         PMap<Uuid, String> topicNames,
         PMap<ConfigResource, PMap<String, String>> configs,
         long nextProducerId,
-        PMap<String, PMap<ScramMechanism, PasswordVerifier>> users,
+        PMap<String, PMap<ScramMechanism, StoredScramCredential>> users,
+        AccessImage access,
+        PMap<String, Integer> features,
         ReplicaIndex replicas) {
 
     public static final ClusterImage EMPTY = new ClusterImage(
@@ -49,12 +54,15 @@ public record ClusterImage(
             HashTreePMap.empty(),
             0,
             HashTreePMap.empty(),
+            AccessImage.EMPTY,
+            HashTreePMap.empty(),
             ReplicaIndex.EMPTY);
 
-    /** An image whose index is made anew from its topics. */
+    /** An image without members and users. Builds the indexes from the topics. */
     public static ClusterImage of(
             long version,
-            Founding founding,
+            Uuid clusterId,
+            int featureLevel,
             Collection<BrokerRegistration> brokers,
             Collection<TopicImage> topics,
             PMap<ConfigResource, PMap<String, String>> configs,
@@ -63,82 +71,106 @@ public record ClusterImage(
         for (BrokerRegistration broker : brokers) {
             brokersById = brokersById.plus(broker.id(), broker);
         }
-        PMap<String, TopicImage> byName = HashTreePMap.empty();
-        PMap<Uuid, String> names = HashTreePMap.empty();
+        PMap<String, TopicImage> topicsByName = HashTreePMap.empty();
+        PMap<Uuid, String> topicNames = HashTreePMap.empty();
         for (TopicImage topic : topics) {
-            byName = byName.plus(topic.name(), topic);
-            names = names.plus(topic.id(), topic.name());
+            topicsByName = topicsByName.plus(topic.name(), topic);
+            topicNames = topicNames.plus(topic.id(), topic.name());
         }
         return new ClusterImage(
                 version,
-                founding.clusterId(),
-                founding.featureLevel(),
+                clusterId,
+                featureLevel,
                 brokersById,
                 HashTreePMap.empty(),
-                byName,
-                names,
+                topicsByName,
+                topicNames,
                 configs,
                 nextProducerId,
                 HashTreePMap.empty(),
-                ReplicaIndex.of(byName));
+                AccessImage.EMPTY,
+                HashTreePMap.empty(),
+                ReplicaIndex.of(topicsByName));
     }
 
-    /** The same with these brokers that belong to the cluster. */
-    public ClusterImage withAdmitted(Collection<AdmittedBroker> members) {
-        PMap<Integer, AdmittedBroker> byId = HashTreePMap.empty();
-        for (AdmittedBroker broker : members) {
-            byId = byId.plus(broker.id(), broker);
+    public ClusterImage withMembers(Collection<ClusterMember> newMembers) {
+        PMap<Integer, ClusterMember> membersById = HashTreePMap.empty();
+        for (ClusterMember member : newMembers) {
+            membersById = membersById.plus(member.id(), member);
         }
         return new ClusterImage(
                 version,
                 clusterId,
                 featureLevel,
                 brokers,
-                byId,
+                membersById,
                 topics,
                 topicNames,
                 configs,
                 nextProducerId,
                 users,
+                access,
+                features,
                 replicas);
     }
 
-    /** The same with these users. */
-    public ClusterImage withUsers(PMap<String, PMap<ScramMechanism, PasswordVerifier>> all) {
+    public ClusterImage withUsers(PMap<String, PMap<ScramMechanism, StoredScramCredential>> newUsers) {
         return new ClusterImage(
                 version,
                 clusterId,
                 featureLevel,
                 brokers,
-                admitted,
+                members,
                 topics,
                 topicNames,
                 configs,
                 nextProducerId,
-                all,
+                newUsers,
+                access,
+                features,
                 replicas);
     }
 
-    ClusterImage withVersion(long newVersion) {
+    public ClusterImage withAccess(AccessImage newAccess, PMap<String, Integer> newFeatures) {
+        return new ClusterImage(
+                version,
+                clusterId,
+                featureLevel,
+                brokers,
+                members,
+                topics,
+                topicNames,
+                configs,
+                nextProducerId,
+                users,
+                newAccess,
+                newFeatures,
+                replicas);
+    }
+
+    public ClusterImage withVersion(long newVersion) {
         return new ClusterImage(
                 newVersion,
                 clusterId,
                 featureLevel,
                 brokers,
-                admitted,
+                members,
                 topics,
                 topicNames,
                 configs,
                 nextProducerId,
                 users,
+                access,
+                features,
                 replicas);
     }
 
-    /** What cluster it is, and the level it behaves as. */
-    public record Founding(Uuid clusterId, int featureLevel) {}
-
     public Optional<TopicImage> topic(String name) {
         return Optional.ofNullable(topics.get(name));
+    }
+
+    public Optional<TopicImage> topic(Uuid id) {
+        return Optional.ofNullable(topicNames.get(id)).flatMap(this::topic);
     }
 
     public boolean has(TopicIdPartition partition) {
@@ -147,11 +179,7 @@ public record ClusterImage(
                 .isPresent();
     }
 
-    public Optional<TopicImage> topic(Uuid id) {
-        return Optional.ofNullable(topicNames.get(id)).flatMap(this::topic);
-    }
-
-    /** What was set dynamically on this resource; empty if nothing. */
+    /** The dynamic configuration of a resource; empty if there is none. */
     public PMap<String, String> configs(ConfigResource resource) {
         return configs.getOrDefault(resource, HashTreePMap.empty());
     }

@@ -2,21 +2,22 @@ package io.millrace.metadata;
 
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** What applying a command came to. */
+/** The result of applying a {@link MetadataCommand}. */
 public sealed interface CommandResult {
-    /** The image has changed as the command says. */
+    /** The command succeeded. */
     record Done() implements CommandResult {}
 
-    /** A block of producer ids: {@code first} to {@code first + count - 1}. */
+    /** The allocated producer ids: {@code first} to {@code first + count - 1}. */
     record ProducerIds(long first, int count) implements CommandResult {}
 
-    /** The broker belongs to the cluster under this id. */
+    /** The broker is a member of the cluster with this id. */
     record Admitted(int brokerId) implements CommandResult {}
 
-    /** One outcome for each partition asked for, in that order. */
+    /** One result for each requested partition, in the order of the request. */
     record PartitionResults(List<PartitionResult> results) implements CommandResult {
         public PartitionResults {
             results = List.copyOf(results);
@@ -24,9 +25,9 @@ public sealed interface CommandResult {
     }
 
     /**
-     * @param topicId all zeros if there is no such topic
-     * @param message null without an error, or where the error says all
-     * @param state of the partition after the command, if there is one
+     * @param topicId all zeros if the topic is unknown
+     * @param message null without an error, or if the error needs no explanation
+     * @param state the partition after the command; null if it is unknown
      */
     record PartitionResult(
             String topic,
@@ -36,6 +37,9 @@ public sealed interface CommandResult {
             @Nullable String message,
             @Nullable PartitionImage state) {}
 
-    /** The image is as it was. */
+    /** The ACLs that each filter of {@link MetadataCommand.DeleteAcls} has deleted, in the order of the filters. */
+    record DeletedAcls(List<List<AclBinding>> acls) implements CommandResult {}
+
+    /** The command failed and did not change the image. */
     record Refused(Errors error, String message) implements CommandResult {}
 }

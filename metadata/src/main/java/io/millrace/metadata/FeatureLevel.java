@@ -1,46 +1,49 @@
 package io.millrace.metadata;
 
-import io.millrace.metadata.Commands.Refusal;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What the cluster has agreed to behave as. A command means the same on every broker that applies it, so new behaviour waits
- * until all brokers know it and the level has been raised.
+ * Feature levels of the cluster. Every broker must apply a command with the same result, so new behaviour is only used after all brokers
+ * support it and the level of the cluster has been raised.
  */
 public final class FeatureLevel {
-    /** One broker: it registers unfenced, and nothing but its restarts moves leadership. */
+    /** A single broker, which registers unfenced. Only its restarts change leader epochs. */
     public static final int SINGLE_NODE = 1;
 
-    /** Fencing, in-sync sets that change, eligible leader replicas, elections, reassignments, directories. */
+    /** Fencing, changes of in-sync replicas, eligible leader replicas, elections, reassignments and log directories. */
     public static final int CLUSTER = 2;
 
-    /** What the leader of the metadata decides from what it alone knows has no effect under the next one. */
-    public static final int LEADERSHIPS = 3;
+    /** Commands of a controller are rejected after another controller has been elected. */
+    public static final int CONTROLLER_TERMS = 3;
 
-    /** Users and their passwords. */
+    /** Users with SCRAM credentials. */
     public static final int USERS = 4;
 
     /**
-     * A broker may say that all it had is lost: it has taken a removed one's id with an empty disk; or what lay in one log directory. Replicas
-     * of directories that it no longer has can be in sync again.
+     * Brokers report replicas that they have lost with a log directory, or with all their disks. Replicas can return to the in-sync
+     * replicas after their log directory has been removed.
      */
-    public static final int EMPTY_DISKS = 5;
+    public static final int LOST_REPLICAS = 5;
+
+    /** ACLs, client quotas, delegation tokens and versions of Kafka features. */
+    public static final int ACCESS = 6;
 
     /**
-     * Highest level whose behaviour this program knows. {@code -Dmillrace.feature.level=} lets it pass for an older one, so that the cluster it
-     * founds can be joined by those.
+     * The highest level that this version supports. {@code -Dmillrace.feature.level=N} lowers it, so that older versions can join a new
+     * cluster.
      */
     public static final int LATEST =
-            Math.clamp(Integer.getInteger("millrace.feature.level", EMPTY_DISKS), SINGLE_NODE, EMPTY_DISKS);
+            Math.clamp(Integer.getInteger("millrace.feature.level", ACCESS), SINGLE_NODE, ACCESS);
 
     private FeatureLevel() {}
 
-    static void require(ClusterImage image, int level) {
+    /** @throws RefusedCommandException if the cluster is below this level */
+    public static void require(ClusterImage image, int level) {
         if (image.featureLevel() < level) {
-            throw new Refusal(
+            throw new RefusedCommandException(
                     Errors.UNSUPPORTED_VERSION,
-                    "This needs feature level " + level + ", and the cluster is at " + image.featureLevel()
-                            + ": 'millrace cluster upgrade' shows how to raise it");
+                    "The request needs feature level " + level + ", but the cluster is at level " + image.featureLevel()
+                            + ". 'millrace cluster upgrade' shows how to raise it");
         }
     }
 }

@@ -1,71 +1,78 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.access.DelegationTokenImage;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 
-/** A change of the {@link ClusterImage}. Carries everything random or timed that it needs. */
+/**
+ * A command that changes the {@link ClusterImage}. Contains all times and random values that it needs, so that every broker applies it
+ * with the same result.
+ */
 public sealed interface MetadataCommand {
-    /** The first command of a cluster's life; refused afterwards. */
-    record FoundCluster(Uuid clusterId, int featureLevel) implements MetadataCommand {}
+    /** The first command of a cluster. Refused if the cluster exists. */
+    record CreateCluster(Uuid clusterId, int featureLevel) implements MetadataCommand {}
 
     /**
-     * A broker has started. If it is fenced, it is out of all in-sync sets until {@link ChangeBrokerState} lets it in; if not, its
-     * partitions get it as leader where it is in sync and none or itself leads, under a new leader epoch: what an earlier run of it
-     * may have lost is then told apart from what comes.
+     * Registers a broker at its start. A fenced broker leaves all in-sync replicas until {@link ChangeBrokerState} unfences it. An unfenced
+     * one becomes leader of the partitions that it led, and of those without a leader for which it is in sync. The leader epoch grows, which
+     * separates new records from those that its previous run may have lost.
      */
-    record RegisterBroker(BrokerRegistration broker, Loss loss) implements MetadataCommand {
-        /** Nothing was lost. */
+    record RegisterBroker(BrokerRegistration broker, DataLoss loss) implements MetadataCommand {
+        /** A broker that has lost no records. */
         public RegisterBroker(BrokerRegistration broker) {
-            this(broker, Loss.NOTHING);
+            this(broker, DataLoss.NONE);
         }
     }
 
-    /** What a broker may have lost since it last ran. */
-    enum Loss {
-        /** It stopped as it should, or the machine kept running: what it had acknowledged is there. */
-        NOTHING,
-        /** The machine went down; topics that are set to durability=memory may have lost their last records. */
-        OF_MEMORY_TOPICS,
-        /** The same for topics that are not set to anything: memory is this broker's default. */
-        OF_ALL_BUT_DISK_TOPICS,
-        /** This data directory is new. */
-        OF_ALL
+    /** The acknowledged records that a broker may have lost since its previous run. */
+    enum DataLoss {
+        /** None: the broker was stopped cleanly, or the machine kept running. */
+        NONE,
+        /** The machine went down: the last records of topics with durability=memory. */
+        MEMORY_TOPICS,
+        /** The machine went down, and durability=memory is the broker's default: the last records of topics without durability=disk. */
+        ALL_BUT_DISK_TOPICS,
+        /** The data directory is new: all records. */
+        ALL
     }
 
-    /**
-     * A broker is gone for good, or to be forgotten until it registers anew; refused unless it is fenced. Its replicas stay where
-     * they are.
-     */
+    /** Removes a broker for good, or until it registers again. Refused unless it is fenced. Partitions keep it as a replica. */
     record UnregisterBroker(int brokerId) implements MetadataCommand {}
 
     /**
-     * Fences, unfences or begins the controlled shutdown of a broker, with all consequences for its partitions.
+     * Fences or unfences a broker, or starts its controlled shutdown, and updates its partitions.
      *
-     * @param brokerEpoch of the registration that is meant: a later one is not touched
+     * @param brokerEpoch epoch of the registration: the command is refused if the broker has registered again
      */
     record ChangeBrokerState(int brokerId, long brokerEpoch, BrokerState state) implements MetadataCommand {}
 
-    /** Log directories of a broker have failed: their replicas are neither in sync nor leaders. */
-    record LoseDirectories(int brokerId, long brokerEpoch, List<Uuid> directories) implements MetadataCommand {}
+    /** Reports failed log directories. Their replicas leave the in-sync replicas and lose their leadership. */
+    record MarkDirectoriesOffline(int brokerId, long brokerEpoch, List<Uuid> directories) implements MetadataCommand {}
 
-    /** A broker says where its replicas lie; the result is {@link CommandResult.PartitionResults}. */
+    /** Reports in which log directories a broker stores its replicas. The result is {@link CommandResult.PartitionResults}. */
     record AssignDirectories(int brokerId, long brokerEpoch, List<DirectoryAssignment> assignments)
             implements MetadataCommand {}
 
-    /** @param directory {@link PartitionImage#LOST} from {@link FeatureLevel#EMPTY_DISKS} on: the replicas have nothing any more */
+    /**
+     * @param directory id of a log directory, or, from {@link FeatureLevel#LOST_REPLICAS} on, {@link PartitionImage#LOST} if the replicas
+     *     have lost their data
+     */
     record DirectoryAssignment(Uuid directory, Uuid topicId, List<Integer> partitions) {}
 
-    /** A leader changes in-sync sets, each on its own; the result is {@link CommandResult.PartitionResults}. */
+    /** Changes the in-sync replicas of partitions that a broker leads. The result is {@link CommandResult.PartitionResults}. */
     record AlterPartitions(int brokerId, long brokerEpoch, List<InSyncChange> changes) implements MetadataCommand {}
 
     /**
-     * @param leaderEpoch as the leader knows it
-     * @param partitionEpoch as the leader knows it
-     * @param recovering false when the leader is done with what follows from an unclean election
+     * @param leaderEpoch the epoch that the leader knows
+     * @param partitionEpoch the epoch that the leader knows
+     * @param recovering false when the leader has finished the recovery from an unclean election
      */
     record InSyncChange(
             Uuid topicId,
@@ -75,59 +82,60 @@ public sealed interface MetadataCommand {
             List<InSyncReplica> inSync,
             boolean recovering) {}
 
-    /** @param brokerEpoch of the run that caught up (KIP-903), -1 if the leader does not know */
+    /** @param brokerEpoch epoch of the replica that has caught up (KIP-903); -1 if the leader does not know it */
     record InSyncReplica(int brokerId, long brokerEpoch) {}
 
     /**
-     * Elections on request; the result is {@link CommandResult.PartitionResults}.
+     * Elects leaders. The result is {@link CommandResult.PartitionResults}.
      *
-     * @param unclean anybody may lead what nobody leads; otherwise the preferred leader is to lead
-     * @param topics null for all
+     * @param unclean true to elect any available replica for partitions without a leader, false to elect preferred leaders
+     * @param topics null for all topics
      */
     record ElectLeaders(boolean unclean, @Nullable List<TopicPartitions> topics) implements MetadataCommand {}
 
     record TopicPartitions(String topic, List<Integer> partitions) {}
 
     /**
-     * Begins, changes and cancels reassignments, each on its own; the result is {@link CommandResult.PartitionResults}.
+     * Starts, changes and cancels reassignments. The result is {@link CommandResult.PartitionResults}.
      *
-     * @param factorMayChange whether a partition may get more or fewer replicas than it has
+     * @param allowReplicationFactorChange whether a partition can get more or fewer replicas than it has (KIP-860)
      */
-    record AlterReassignments(List<ReplicaTarget> targets, boolean factorMayChange) implements MetadataCommand {}
+    record AlterReassignments(List<ReplicaTarget> targets, boolean allowReplicationFactorChange)
+            implements MetadataCommand {}
 
-    /** @param replicas the preferred leader first; null to cancel */
+    /** @param replicas the new replicas, preferred leader first; null to cancel a reassignment */
     record ReplicaTarget(
             String topic, int partition, @Nullable List<Integer> replicas) {}
 
     /**
-     * A broker asks to belong to the cluster, or says where it is now. The same data directory always gets the same id; the result is
-     * {@link CommandResult.Admitted}.
+     * Adds a broker to the cluster, or updates its address. A data directory keeps its broker id. The result is {@link
+     * CommandResult.Admitted}.
      *
-     * @param id that it must have; {@link #ANY_ID} for the smallest that is free
-     * @param levels feature levels that its program knows
+     * @param id the requested id, or {@link #ANY_ID} for the smallest free one
+     * @param featureLevels feature levels that the broker supports
      */
     record AdmitBroker(
             int id,
             Uuid directory,
             String address,
             @Nullable String rack,
-            LevelRange levels) implements MetadataCommand {
+            FeatureLevelRange featureLevels) implements MetadataCommand {
         public static final int ANY_ID = -1;
     }
 
     /**
-     * Whether a broker may vote on the metadata, or is to listen; refused if nobody were left.
+     * Allows or forbids a broker to be a voter of the metadata quorum. Refused if no possible voter would be left.
      *
-     * @param directory of the broker that is meant
+     * @param directory id of the broker's data directory: the command is refused if the broker has another one
      */
-    record LetVote(int brokerId, Uuid directory, boolean mayVote) implements MetadataCommand {}
+    record ChangeVoterEligibility(int brokerId, Uuid directory, boolean mayVote) implements MetadataCommand {}
 
-    /** Commands behave as of this level from now on. */
+    /** Raises the feature level. All later commands are applied as this level defines. */
     record RaiseFeatureLevel(int level) implements MetadataCommand {}
 
     /**
-     * @param assignment broker ids by partition index, preferred leader first
-     * @param configs the topic's own configuration, validated by who built the command
+     * @param assignment broker ids for each partition, preferred leader first
+     * @param configs configuration of the topic, which the handler has validated
      */
     record CreateTopic(String name, Uuid id, List<List<Integer>> assignment, Map<String, String> configs)
             implements MetadataCommand {}
@@ -135,26 +143,50 @@ public sealed interface MetadataCommand {
     record DeleteTopic(Uuid id) implements MetadataCommand {}
 
     /**
-     * @param firstNew index of the first new partition: refused if the topic has changed meanwhile
-     * @param assignment broker ids of the new partitions
+     * @param firstNew expected index of the first new partition: the command is refused if the topic has changed in the meantime
+     * @param assignment broker ids for each new partition, preferred leader first
      */
     record CreatePartitions(Uuid topicId, int firstNew, List<List<Integer>> assignment) implements MetadataCommand {}
 
-    /** Sets and removes configuration values of several resources, all or none. */
+    /** Changes the dynamic configuration of several resources. If one change is refused, none is applied. */
     record ChangeConfigs(List<ConfigChange> changes) implements MetadataCommand {}
 
     /**
      * @param set values to set
-     * @param remove names to remove
+     * @param remove names of keys to remove
      */
     record ConfigChange(ConfigResource resource, Map<String, String> set, List<String> remove) {}
 
-    /** Reserves a block of producer ids for a broker; the result is a {@link CommandResult.ProducerIds}. */
+    /** Allocates a block of producer ids to a broker. The result is {@link CommandResult.ProducerIds}. */
     record AllocateProducerIds(int brokerId, int count) implements MetadataCommand {}
 
-    /** Makes a user, or gives one another password for this mechanism. */
-    record SetPassword(String user, ScramMechanism mechanism, PasswordVerifier verifier) implements MetadataCommand {}
+    /** Creates a user, or replaces the user's credential for a mechanism. */
+    record SetScramCredential(String user, ScramMechanism mechanism, StoredScramCredential credential)
+            implements MetadataCommand {}
 
-    /** Without the last one the user is gone. */
-    record DeletePassword(String user, ScramMechanism mechanism) implements MetadataCommand {}
+    /** Deletes a credential. The user is deleted with the last one. */
+    record DeleteScramCredential(String user, ScramMechanism mechanism) implements MetadataCommand {}
+
+    /** Adds ACLs. Those that exist already stay as they are. From the first one on, ACLs are enforced. */
+    record CreateAcls(List<AclBinding> acls) implements MetadataCommand {}
+
+    /** Deletes the ACLs that match any filter. The result is {@link CommandResult.DeletedAcls}. */
+    record DeleteAcls(List<AclBindingFilter> filters) implements MetadataCommand {}
+
+    /** Sets and removes quota values of several users, client ids and IP addresses, all or none. */
+    record AlterClientQuotas(List<ClientQuotaChange> changes) implements MetadataCommand {}
+
+    /**
+     * @param set quota values to set, by key
+     * @param remove keys to remove
+     */
+    record ClientQuotaChange(ClientQuotaEntity entity, Map<String, Double> set, List<String> remove) {}
+
+    /** Creates a delegation token, or replaces it after its expiry time has changed. */
+    record SetDelegationToken(DelegationTokenImage token) implements MetadataCommand {}
+
+    record DeleteDelegationTokens(List<String> ids) implements MetadataCommand {}
+
+    /** Sets versions of Kafka features, such as {@code group.version}. */
+    record SetFeatureVersions(Map<String, Integer> versions) implements MetadataCommand {}
 }

@@ -3,59 +3,62 @@ package io.millrace.metadata;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Orders commands, makes them durable and applies them: a local file on a single node, a Raft group in a cluster.
- * Safe for any thread.
+ * Orders commands, makes them durable and applies them. A stand-alone broker writes them to a local file, a cluster uses a Raft group.
+ * Thread-safe.
  */
 public interface MetadataLog extends AutoCloseable {
-    /** The image as of the last applied command. */
+    /** The image after the last command that this broker has applied. */
     ClusterImage image();
 
     /**
-     * The image once it holds all that was acknowledged anywhere before this call. On one of several brokers {@link #image} may be some
-     * milliseconds behind: before a client hears that there is no such thing as it has just made elsewhere, ask here.
+     * Completes with an image that includes every command acknowledged by any broker before this call. In a cluster, {@link #image} can
+     * lag by some milliseconds. Use this before telling a client that something does not exist, which it may just have created on another
+     * broker.
      */
     default CompletableFuture<ClusterImage> latest() {
         return CompletableFuture.completedFuture(image());
     }
 
     /**
-     * Completes when the command is durable and applied here (or was refused). Fails with a KafkaStorageException when the log
-     * cannot be written; the command then may or may not come back after a restart.
+     * Completes when the command is durable and applied on this broker, or refused. Fails with a KafkaStorageException if the log cannot
+     * be written; after a restart the command may then be applied or not.
      */
     CompletableFuture<Applied> submit(MetadataCommand command);
 
     /**
-     * As {@link #submit(MetadataCommand)}, for what the leader of the metadata has decided from what it alone knows: once another leadership
-     * has begun it is refused with NOT_CONTROLLER, however late it comes. Holds from {@link FeatureLevel#LEADERSHIPS} on.
+     * Submits a command that the active controller has derived from its own state. If another controller has been elected in the meantime,
+     * the command is refused with NOT_CONTROLLER. Needs {@link FeatureLevel#CONTROLLER_TERMS}; below it, such commands are applied.
      *
-     * @param term of the leadership in which it was decided
+     * @param term the Raft term of the controller
      */
     default CompletableFuture<Applied> submit(MetadataCommand command, long term) {
         return submit(command);
     }
 
-    /** Called at once with the present image (from this thread), then after every change, in order, on the log's thread. */
+    /** Notifies the listener of the current image on the calling thread, and then of every change, in order, on the log's thread. */
     void subscribe(ImageListener listener);
 
-    /** Completes, with the cause, when nothing more can be written. */
+    /** Completes with the cause when the log can no longer be written. */
     CompletableFuture<Throwable> failure();
 
     @Override
     void close();
 
     /**
-     * @param image the image right after the command
-     * @param touched where it may differ from the image before
+     * The outcome of a command.
+     *
+     * @param image the image after the command
+     * @param delta the parts that may differ from the image before the command
      */
-    record Applied(ClusterImage image, CommandResult result, Touched touched) {
-        /** Of a command that changed nothing. */
+    record Applied(ClusterImage image, CommandResult result, ImageDelta delta) {
+        /** For a command that did not change the image. */
         public Applied(ClusterImage image, CommandResult result) {
-            this(image, result, Touched.NOTHING);
+            this(image, result, ImageDelta.EMPTY);
         }
     }
 
-    /** Sees every image once, in order; quick and never blocking. */
+    /** Is notified of every image once, in order. Must return quickly and never block. */
     interface ImageListener {
-        void changed(ClusterImage before, ClusterImage after, Touched touched);
+        void changed(ClusterImage before, ClusterImage after, ImageDelta delta);
     }
 }

@@ -4,16 +4,16 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Where a partition lies and who leads it.
+ * A partition in the cluster image: its replicas, in-sync replicas and leader.
  *
- * @param replicas broker ids, the preferred leader first; during a reassignment the targets first, then those to be removed
- * @param inSync broker ids of the in-sync set; may be empty from level 2 on, while {@code recovery} says who has the records
- * @param leader broker id, -1 without one
- * @param leaderEpoch grows with every change of the leader or restart of the leading broker
- * @param partitionEpoch grows with every change of this record
- * @param recovery who may lead when nobody is in sync
- * @param reassignment what is about to change
- * @param directories log directory by replica (KIP-858), or empty if all are unassigned
+ * @param replicas broker ids, preferred leader first; during a reassignment the target replicas, then the ones to remove
+ * @param inSync broker ids of the in-sync replicas; can be empty from {@link FeatureLevel#CLUSTER} on
+ * @param leader broker id, or {@link #NO_LEADER}
+ * @param leaderEpoch grows when the leader changes or restarts
+ * @param partitionEpoch grows with every change of the partition
+ * @param recovery candidates for leadership when no replica is in sync
+ * @param reassignment replicas that are being added and removed
+ * @param directories id of the log directory of each replica (KIP-858); empty if all are {@link #UNASSIGNED}
  */
 public record PartitionImage(
         List<Integer> replicas,
@@ -26,10 +26,10 @@ public record PartitionImage(
         List<Uuid> directories) {
     public static final int NO_LEADER = -1;
 
-    /** Directory of a replica whose broker has not said where it lies. */
+    /** Directory of a replica whose broker has not reported it yet. */
     public static final Uuid UNASSIGNED = Uuid.ZERO_UUID;
 
-    /** Of a replica that has nothing: what there was went with a disk. Until it is in sync again. */
+    /** Directory of a replica that has lost all its records with a disk, until it is in sync again. */
     public static final Uuid LOST = new Uuid(0, 1);
 
     public PartitionImage {
@@ -38,7 +38,7 @@ public record PartitionImage(
         directories = directories.stream().allMatch(UNASSIGNED::equals) ? List.<Uuid>of() : List.copyOf(directories);
     }
 
-    /** A partition with nothing out of the ordinary. */
+    /** A partition without recovery, reassignment or known directories. */
     public PartitionImage(
             List<Integer> replicas, List<Integer> inSync, int leader, int leaderEpoch, int partitionEpoch) {
         this(replicas, inSync, leader, leaderEpoch, partitionEpoch, Recovery.NONE, Reassignment.NONE, List.of());
@@ -52,24 +52,24 @@ public record PartitionImage(
         return !reassignment.adding.isEmpty() || !reassignment.removing.isEmpty();
     }
 
-    /** The replicas it has, or will have when its reassignment is done. */
-    public List<Integer> staying() {
-        return PartitionChange.without(replicas, reassignment.removing());
+    /** The replicas after the current reassignment, if there is one. */
+    public List<Integer> targetReplicas() {
+        return PartitionChangeBuilder.without(replicas, reassignment.removing());
     }
 
-    /** Where a broker keeps its replica. */
+    /** The log directory in which a broker stores its replica. */
     public Uuid directory(int brokerId) {
         int index = replicas.indexOf(brokerId);
         return index < 0 || directories.isEmpty() ? UNASSIGNED : directories.get(index);
     }
 
     /**
-     * Who may lead when nobody is in sync (KIP-966).
+     * State for the election of a leader when no replica is in sync (KIP-966).
      *
-     * @param eligible not in sync, but known to have every committed record: they left when fewer than min.insync.replicas were
-     *     in sync, so that nothing was committed without them
-     * @param lastLeader who led last, while nobody leads; or none
-     * @param recovering the leader was elected uncleanly and has not said yet that it is done with what follows from it (KIP-704)
+     * @param eligible eligible leader replicas: not in sync, but with every committed record. They left the in-sync replicas when fewer
+     *     than min.insync.replicas remained, and nothing was committed since
+     * @param lastLeader the last leader, if the partition has none now; at most one
+     * @param recovering whether the leader was elected uncleanly and has not finished the recovery yet (KIP-704)
      */
     public record Recovery(List<Integer> eligible, List<Integer> lastLeader, boolean recovering) {
         public static final Recovery NONE = new Recovery(List.of(), List.of(), false);
@@ -81,10 +81,10 @@ public record PartitionImage(
     }
 
     /**
-     * How the replicas are to change (KIP-455).
+     * A reassignment in progress (KIP-455).
      *
-     * @param adding replicas that it brings
-     * @param removing replicas that go when the others are in sync
+     * @param adding replicas that are being added
+     * @param removing replicas to remove when all others are in sync
      */
     public record Reassignment(List<Integer> adding, List<Integer> removing) {
         public static final Reassignment NONE = new Reassignment(List.of(), List.of());

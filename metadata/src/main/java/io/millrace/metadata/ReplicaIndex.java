@@ -8,19 +8,19 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * Which topics have replicas on a broker, and how many it has in all, so that what befalls one broker or one new topic does not
- * make everybody look at all topics. Follows from the topics; immutable.
+ * Index of replicas by broker. With it, a change of one broker or topic does not require a look at all topics. Derived from the topics
+ * of the cluster image; immutable.
  *
- * @param counts by broker id and topic name, how many of the topic's partitions have a replica there
- * @param loads by broker id, how much lies there; who has nothing is not in it
+ * @param counts number of replicas by broker id and topic name
+ * @param loads totals by broker id; brokers without replicas are missing
  */
 public record ReplicaIndex(PMap<Integer, PMap<String, Integer>> counts, PMap<Integer, Load> loads) {
     public static final ReplicaIndex EMPTY = new ReplicaIndex(HashTreePMap.empty(), HashTreePMap.empty());
 
     /**
-     * What a broker has.
+     * The number of replicas on a broker.
      *
-     * @param preferred how many of its replicas are the first of their partition
+     * @param preferred how many of them are the preferred leader of their partition
      */
     public record Load(int replicas, int preferred) {
         static final Load NONE = new Load(0, 0);
@@ -33,7 +33,7 @@ public record ReplicaIndex(PMap<Integer, PMap<String, Integer>> counts, PMap<Int
     static ReplicaIndex of(Map<String, TopicImage> topics) {
         ReplicaIndex index = EMPTY;
         for (TopicImage topic : topics.values()) {
-            index = index.changed(topic.name(), List.of(), topic.partitions());
+            index = index.withTopic(topic.name(), List.of(), topic.partitions());
         }
         return index;
     }
@@ -47,16 +47,16 @@ public record ReplicaIndex(PMap<Integer, PMap<String, Integer>> counts, PMap<Int
         return loads.getOrDefault(brokerId, Load.NONE);
     }
 
-    /** A topic was made, changed or deleted: it had these partitions and has those. */
-    ReplicaIndex changed(String topic, List<PartitionImage> before, List<PartitionImage> after) {
+    /** The index after a topic was created, changed or deleted. */
+    public ReplicaIndex withTopic(String topic, List<PartitionImage> before, List<PartitionImage> after) {
         Map<Integer, Load> changes = new HashMap<>();
         before.forEach(partition -> add(changes, partition.replicas(), -1));
         after.forEach(partition -> add(changes, partition.replicas(), 1));
         return with(topic, changes);
     }
 
-    /** One partition of a topic has other replicas. */
-    ReplicaIndex moved(String topic, List<Integer> before, List<Integer> after) {
+    /** The index after the replicas of one partition of a topic were changed. */
+    public ReplicaIndex withReplicas(String topic, List<Integer> before, List<Integer> after) {
         if (before.equals(after)) {
             return this;
         }
@@ -73,17 +73,17 @@ public record ReplicaIndex(PMap<Integer, PMap<String, Integer>> counts, PMap<Int
     }
 
     private ReplicaIndex with(String topic, Map<Integer, Load> changes) {
-        PMap<Integer, PMap<String, Integer>> changed = counts;
-        PMap<Integer, Load> changedLoads = loads;
+        PMap<Integer, PMap<String, Integer>> newCounts = counts;
+        PMap<Integer, Load> newLoads = loads;
         for (Map.Entry<Integer, Load> change : changes.entrySet()) {
             int broker = change.getKey();
             if (change.getValue().replicas() != 0) {
-                changed = with(changed, broker, topic, change.getValue().replicas());
+                newCounts = with(newCounts, broker, topic, change.getValue().replicas());
             }
             Load load = load(broker).plus(change.getValue());
-            changedLoads = load.replicas() == 0 ? changedLoads.minus(broker) : changedLoads.plus(broker, load);
+            newLoads = load.replicas() == 0 ? newLoads.minus(broker) : newLoads.plus(broker, load);
         }
-        return new ReplicaIndex(changed, changedLoads);
+        return new ReplicaIndex(newCounts, newLoads);
     }
 
     private static PMap<Integer, PMap<String, Integer>> with(

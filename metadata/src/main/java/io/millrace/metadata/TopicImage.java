@@ -4,8 +4,8 @@ import org.apache.kafka.common.Uuid;
 import org.pcollections.PVector;
 
 /**
- * A topic.
+ * A topic in the cluster image.
  *
- * @param partitions by partition index, 0 to n-1
+ * @param partitions in the order of their indexes, from 0
  */
 public record TopicImage(String name, Uuid id, PVector<PartitionImage> partitions) {}

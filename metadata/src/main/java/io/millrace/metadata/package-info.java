@@ -1,12 +1,13 @@
 /**
- * What the cluster is made of, and the only way to change it.
+ * The replicated metadata of the cluster and the commands that change it.
  *
  * <pre>
- * {@link io.millrace.metadata.MetadataCommand} -> {@link io.millrace.metadata.MetadataLog} (orders, makes durable)
- *      -> apply(image, command), pure -> {@link io.millrace.metadata.ClusterImage} -> subscribers act on the difference
+ * {@link io.millrace.metadata.MetadataCommand} -> {@link io.millrace.metadata.MetadataLog}: orders the command and makes it durable
+ *     -> {@link io.millrace.metadata.command.CommandProcessor}: applies it to the {@link io.millrace.metadata.ClusterImage}
+ *     -> listeners react to the {@link io.millrace.metadata.ImageDelta}
  * </pre>
  *
- * Time and random values travel inside the commands, so that every broker that applies the same log has the same image.
+ * Commands contain all times and random values that they need, so that every broker that applies the same log has the same image.
  */
 @NullMarked
 package io.millrace.metadata;

@@ -4,25 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
-import io.millrace.metadata.MetadataCommand.Loss;
+import io.millrace.metadata.MetadataCommand.DataLoss;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataLog.Applied;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold of the cluster's metadata whatever happens. Remembers a whole history; one for each. */
+/** Checks the invariants of the cluster metadata after each command. Remembers past leaders, so each history needs its own instance. */
 final class ClusterInvariants {
-    private final Map<Term, Integer> leaders = new HashMap<>();
+    private final Map<LeaderEpoch, Integer> leaders = new HashMap<>();
 
-    private record Term(Uuid topic, int partition, int leaderEpoch) {}
+    private record LeaderEpoch(Uuid topic, int partition, int epoch) {}
 
     void check(ClusterImage before, MetadataCommand command, Applied applied) {
         ClusterImage after = applied.image();
@@ -35,23 +32,25 @@ final class ClusterInvariants {
                 check(before, command, after, topic, index);
             }
         }
-        assertThat(after.replicas()).as("index").isEqualTo(ReplicaIndex.of(after.topics()));
-        touched(before, applied);
+        assertThat(after.replicas()).as("replica index").isEqualTo(ReplicaIndex.of(after.topics()));
+        checkDelta(before, applied);
     }
 
     private void check(ClusterImage before, MetadataCommand command, ClusterImage after, TopicImage topic, int index) {
         PartitionImage partition = topic.partitions().get(index);
-        @Nullable PartitionImage earlier = partition(before, topic.id(), index);
+        @Nullable PartitionImage previous = partition(before, topic.id(), index);
         try {
-            consistent(after, partition);
-            oneLeaderPerEpoch(new Term(topic.id(), index, partition.leaderEpoch()), partition.leader());
-            if (earlier != null) {
-                epochsGrow(earlier, partition);
-                reassignmentEndsWhole(earlier, partition, command);
-                eligibleStay(TopicRules.of(after, topic.name()), earlier, partition, command);
+            checkReplicas(after, partition);
+            checkReassignment(partition);
+            checkLeaderExistsIfPossible(after, partition);
+            checkSingleLeader(new LeaderEpoch(topic.id(), index, partition.leaderEpoch()), partition.leader());
+            if (previous != null) {
+                checkEpochs(previous, partition);
+                checkCompletedReassignment(previous, partition, command);
+                checkCompleteReplicas(ElectionSettings.of(after, topic.name()), previous, partition, command);
             }
         } catch (AssertionError e) {
-            throw new AssertionError(topic.name() + "-" + index + ": " + partition + " was " + earlier, e);
+            throw new AssertionError(topic.name() + "-" + index + ": " + partition + ", previously " + previous, e);
         }
     }
 
@@ -62,126 +61,123 @@ final class ClusterInvariants {
                 .orElse(null);
     }
 
-    private static void consistent(ClusterImage image, PartitionImage partition) {
-        Set<Integer> replicas = unique(partition.replicas());
-        Set<Integer> inSync = unique(partition.inSync());
-        Set<Integer> eligible = unique(partition.recovery().eligible());
-        assertThat(replicas).as("replicas").isNotEmpty().containsAll(inSync).containsAll(eligible);
+    private static void checkReplicas(ClusterImage image, PartitionImage partition) {
+        List<Integer> inSync = partition.inSync();
+        List<Integer> eligible = partition.recovery().eligible();
+        assertThat(inSync).as("in-sync replicas").doesNotHaveDuplicates();
+        assertThat(eligible).as("eligible replicas").doesNotHaveDuplicates();
+        assertThat(partition.replicas())
+                .as("replicas")
+                .isNotEmpty()
+                .doesNotHaveDuplicates()
+                .containsAll(inSync)
+                .containsAll(eligible);
         assertThat(Collections.disjoint(inSync, eligible))
-                .as("eligible ones are not in sync")
+                .as("eligible replicas are not in sync")
                 .isTrue();
         if (partition.hasLeader()) {
             assertThat(inSync).as("the leader is in sync").contains(partition.leader());
         }
-        for (int id : inSync) {
-            BrokerRegistration broker = image.brokers().get(id);
-            assertThat(broker != null && broker.active() && broker.hasOnline(partition.directory(id)))
-                    .as("who is in sync serves")
-                    .isTrue();
+        assertThat(inSync).as("in-sync replicas are available").allMatch(id -> isAvailable(image, partition, id));
+    }
+
+    private static void checkLeaderExistsIfPossible(ClusterImage image, PartitionImage partition) {
+        if (!partition.hasLeader()) {
+            Stream<Integer> candidates = partition.inSync().isEmpty()
+                    ? partition.recovery().eligible().stream()
+                    : partition.inSync().stream();
+            assertThat(candidates)
+                    .as("a partition without leader has no available candidate")
+                    .noneMatch(id -> isAvailable(image, partition, id));
         }
-        reassignmentIsOpen(partition);
-        boolean led = partition.hasLeader();
-        boolean couldBeLed = !led
-                && Stream.concat(
-                                partition.inSync().stream(),
-                                partition.inSync().isEmpty()
-                                        ? partition.recovery().eligible().stream()
-                                        : Stream.empty())
-                        .anyMatch(id -> mayLead(image, partition, id));
-        assertThat(couldBeLed).as("nobody leads though somebody may").isFalse();
     }
 
-    private static boolean mayLead(ClusterImage image, PartitionImage partition, int id) {
+    private static boolean isAvailable(ClusterImage image, PartitionImage partition, int id) {
         BrokerRegistration broker = image.brokers().get(id);
-        return broker != null && broker.active() && broker.hasOnline(partition.directory(id));
+        return broker != null && broker.active() && broker.hasOnlineDir(partition.directory(id));
     }
 
-    private static void reassignmentIsOpen(PartitionImage partition) {
+    private static void checkReassignment(PartitionImage partition) {
         List<Integer> adding = partition.reassignment().adding();
         List<Integer> removing = partition.reassignment().removing();
         assertThat(partition.replicas())
-                .as("epochs, replicas, who is complete")
+                .as("replicas in reassignment")
                 .containsAll(adding)
                 .containsAll(removing);
         assertThat(Collections.disjoint(adding, removing))
-                .as("epochs, replicas, who is complete")
+                .as("no replica is both added and removed")
                 .isTrue();
         if (partition.isReassigning()) {
-            assertThat(partition.inSync().containsAll(PartitionChange.without(partition.replicas(), removing)))
-                    .as("a reassignment whose targets are in sync is over")
+            assertThat(partition.inSync().containsAll(partition.targetReplicas()))
+                    .as("a reassignment is complete when all target replicas are in sync")
                     .isFalse();
         }
     }
 
-    /** No replica goes before all that are to stay have its records. */
-    private static void reassignmentEndsWhole(PartitionImage before, PartitionImage after, MetadataCommand command) {
-        boolean ended = before.isReassigning() && !after.isReassigning();
-        if (ended && !(command instanceof AlterReassignments)) {
-            assertThat(after.inSync()).as("the targets are in sync").containsAll(after.replicas());
+    private static void checkCompletedReassignment(
+            PartitionImage before, PartitionImage after, MetadataCommand command) {
+        boolean isCompleted = before.isReassigning() && !after.isReassigning();
+        if (isCompleted && !(command instanceof AlterReassignments)) {
+            assertThat(after.inSync())
+                    .as("replicas are only removed when all target replicas are in sync")
+                    .containsAll(after.replicas());
         }
     }
 
-    private static Set<Integer> unique(Collection<Integer> ids) {
-        assertThat(ids).as("epochs, replicas, who is complete").doesNotHaveDuplicates();
-        return new HashSet<>(ids);
-    }
-
-    private void oneLeaderPerEpoch(Term term, int leader) {
-        assertThat(leaders.putIfAbsent(term, leader))
-                .as("one leader per leader epoch")
+    private void checkSingleLeader(LeaderEpoch epoch, int leader) {
+        assertThat(leaders.putIfAbsent(epoch, leader))
+                .as("a leader epoch has a single leader")
                 .isIn(null, leader);
     }
 
-    private static void epochsGrow(PartitionImage before, PartitionImage after) {
-        assertThat(after.leaderEpoch())
-                .as("epochs, replicas, who is complete")
-                .isGreaterThanOrEqualTo(before.leaderEpoch());
+    private static void checkEpochs(PartitionImage before, PartitionImage after) {
+        assertThat(after.leaderEpoch()).as("leader epoch").isGreaterThanOrEqualTo(before.leaderEpoch());
         if (before.equals(after)) {
             return;
         }
-        assertThat(after.partitionEpoch())
-                .as("epochs, replicas, who is complete")
-                .isGreaterThan(before.partitionEpoch());
+        assertThat(after.partitionEpoch()).as("partition epoch after a change").isGreaterThan(before.partitionEpoch());
         if (before.leader() != after.leader() || !after.replicas().containsAll(before.replicas())) {
             assertThat(after.leaderEpoch())
-                    .as("epochs, replicas, who is complete")
+                    .as("leader epoch after a change of the leader or the removal of a replica")
                     .isGreaterThan(before.leaderEpoch());
         }
     }
 
-    /** Those who are sure to have what is committed do not become fewer than min.insync.replicas but where it cannot be helped. */
-    private static void eligibleStay(
-            TopicRules rules, PartitionImage before, PartitionImage after, MetadataCommand command) {
-        boolean unclean = after.recovery().recovering() && after.leaderEpoch() > before.leaderEpoch();
-        boolean lossy = command instanceof RegisterBroker register && register.loss() != Loss.NOTHING;
-        boolean otherRules = command instanceof ChangeConfigs || command instanceof AlterReassignments;
-        boolean otherReplicas = !after.replicas().equals(before.replicas());
-        if (!unclean && !lossy && !otherRules && !otherReplicas) {
-            int needed = rules.minInSync();
-            assertThat(complete(after))
-                    .as("epochs, replicas, who is complete")
-                    .isGreaterThanOrEqualTo(Math.min(complete(before), needed));
+    /**
+     * Replicas that have all committed records do not become fewer than min.insync.replicas. Exceptions are unclean elections, lost records,
+     * and changes of the configuration or the replicas.
+     */
+    private static void checkCompleteReplicas(
+            ElectionSettings settings, PartitionImage before, PartitionImage after, MetadataCommand command) {
+        boolean isUnclean = after.recovery().recovering() && after.leaderEpoch() > before.leaderEpoch();
+        boolean hasLostRecords = command instanceof RegisterBroker register && register.loss() != DataLoss.NONE;
+        boolean isReconfigured = command instanceof ChangeConfigs || command instanceof AlterReassignments;
+        boolean hasOtherReplicas = !after.replicas().equals(before.replicas());
+        if (!isUnclean && !hasLostRecords && !isReconfigured && !hasOtherReplicas) {
+            assertThat(completeReplicas(after))
+                    .as("replicas with all committed records")
+                    .isGreaterThanOrEqualTo(Math.min(completeReplicas(before), settings.minInSync()));
         }
     }
 
-    private static int complete(PartitionImage partition) {
+    private static int completeReplicas(PartitionImage partition) {
         return partition.inSync().size() + partition.recovery().eligible().size();
     }
 
-    private static void touched(ClusterImage before, Applied applied) {
-        Touched told = applied.touched();
-        Touched differing = Touched.between(before, applied.image());
-        assertThat(told.topics()).as("touched").containsAll(differing.topics());
-        assertThat(told.configs()).as("touched").containsAll(differing.configs());
-        assertThat(told.brokers()).as("touched").containsAll(differing.brokers());
-        told.partitions().forEach((name, partitions) -> {
-            List<PartitionImage> earlier = before.topic(name).orElseThrow().partitions();
-            List<PartitionImage> later =
+    private static void checkDelta(ClusterImage before, Applied applied) {
+        ImageDelta delta = applied.delta();
+        ImageDelta changes = ImageDelta.between(before, applied.image());
+        assertThat(delta.topics()).as("topics in the delta").containsAll(changes.topics());
+        assertThat(delta.configs()).as("resources in the delta").containsAll(changes.configs());
+        assertThat(delta.brokers()).as("brokers in the delta").containsAll(changes.brokers());
+        delta.partitions().forEach((name, partitions) -> {
+            List<PartitionImage> previous = before.topic(name).orElseThrow().partitions();
+            List<PartitionImage> current =
                     applied.image().topic(name).orElseThrow().partitions();
-            assertThat(later).as("touched").hasSameSizeAs(earlier);
-            for (int index = 0; index < later.size(); index++) {
-                assertThat(later.get(index).equals(earlier.get(index)) || partitions.contains(index))
-                        .as("touched")
+            assertThat(current).as("partitions of %s", name).hasSameSizeAs(previous);
+            for (int index = 0; index < current.size(); index++) {
+                assertThat(current.get(index).equals(previous.get(index)) || partitions.contains(index))
+                        .as("the delta contains %s-%d if it has changed", name, index)
                         .isTrue();
             }
         });

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.codec.CommandCodec;
 import io.millrace.metadata.codec.ImageCodec;
+import io.millrace.metadata.command.CommandProcessor;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.Map;
@@ -11,25 +12,25 @@ import java.util.Random;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Random lives of a cluster; a failure names its seed, which {@code -Dseed=N} runs again. */
+/** Tests random histories of a cluster. A failure names the seed of its history; {@code -Dseed=N} repeats only this one. */
 class ClusterModelTest {
-    private static final int LIVES = 100;
+    private static final int HISTORIES = 100;
     private static final int STEPS = 300;
 
     private final long firstSeed = Long.getLong("seed", new Random().nextInt(1 << 30));
-    private final int lives = System.getProperty("seed") == null ? LIVES : 1;
+    private final int histories = System.getProperty("seed") == null ? HISTORIES : 1;
 
     @Test
-    void whateverHappensTheInvariantsHold() {
+    void invariantsHoldInRandomHistories() {
         Map<Errors, Integer> outcomes = new EnumMap<>(Errors.class);
-        for (int life = 0; life < lives; life++) {
-            ModelCluster cluster = new ModelCluster(firstSeed + life);
-            cluster.run(STEPS);
-            cluster.outcomes().forEach((error, count) -> outcomes.merge(error, count, Integer::sum));
+        for (int i = 0; i < histories; i++) {
+            RandomClusterHistory history = new RandomClusterHistory(firstSeed + i);
+            history.run(STEPS);
+            history.outcomes().forEach((error, count) -> outcomes.merge(error, count, Integer::sum));
         }
-        if (lives == LIVES) {
+        if (histories == HISTORIES) {
             assertThat(outcomes.keySet())
-                    .as("the histories have come to all of this, first seed %d: %s", firstSeed, outcomes)
+                    .as("errors that the histories must cover, first seed %d: %s", firstSeed, outcomes)
                     .contains(
                             Errors.NONE,
                             Errors.FENCED_LEADER_EPOCH,
@@ -44,13 +45,13 @@ class ClusterModelTest {
     }
 
     @Test
-    void whenEverybodyIsBackReassignmentsEndAndAllAreInSync() {
-        for (int life = 0; life < Math.min(lives, 50); life++) {
-            long seed = firstSeed + life;
-            ModelCluster cluster = new ModelCluster(seed);
-            cluster.run(STEPS / 2);
-            cluster.heal();
-            cluster.image()
+    void partitionsRecoverCompletelyWhenAllBrokersReturn() {
+        for (int i = 0; i < Math.min(histories, 50); i++) {
+            long seed = firstSeed + i;
+            RandomClusterHistory history = new RandomClusterHistory(seed);
+            history.run(STEPS / 2);
+            history.recover();
+            history.image()
                     .topics()
                     .values()
                     .forEach(topic -> assertThat(topic.partitions())
@@ -65,21 +66,21 @@ class ClusterModelTest {
     }
 
     @Test
-    void theSameCommandsFromTheirBytesGiveTheSameImage() {
-        for (int life = 0; life < Math.min(lives, 20); life++) {
-            long seed = firstSeed + life;
-            ModelCluster cluster = new ModelCluster(seed);
-            cluster.run(STEPS);
+    void encodedCommandsAndImagesGiveTheSameResult() {
+        for (int i = 0; i < Math.min(histories, 20); i++) {
+            long seed = firstSeed + i;
+            RandomClusterHistory history = new RandomClusterHistory(seed);
+            history.run(STEPS);
             ClusterImage image = ClusterImage.EMPTY;
-            for (MetadataCommand command : cluster.history()) {
-                MetadataCommand read = CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(command)));
-                assertThat(read).as("seed %d", seed).isEqualTo(command);
-                image = Commands.apply(image, read).image();
+            for (MetadataCommand command : history.commands()) {
+                MetadataCommand decoded = CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(command)));
+                assertThat(decoded).as("seed %d", seed).isEqualTo(command);
+                image = CommandProcessor.apply(image, decoded).image();
                 if (image.version() % 40 == 0) {
                     image = ImageCodec.decode(ByteBuffer.wrap(ImageCodec.encode(image)));
                 }
             }
-            assertThat(image).as("seed %d", seed).isEqualTo(cluster.image());
+            assertThat(image).as("seed %d", seed).isEqualTo(history.image());
         }
     }
 }

@@ -5,74 +5,76 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * The records of one partition, as numbers: how many each replica has, and how many are committed. Enough to see whether elections
- * lose any: leaders commit what all of the largest set that may be in sync has, and nothing while too few are.
+ * Models the records of one partition by their number: how many each replica has, and how many are committed. This is enough to detect
+ * elections that lose committed records. A leader commits the records that all in-sync replicas have, and none while there are fewer than
+ * min.insync.replicas.
  */
 final class ModelRecords {
-    private final Map<Integer, Integer> has = new HashMap<>();
+    private final Map<Integer, Integer> countByBroker = new HashMap<>();
     private int committed;
 
-    int of(int brokerId) {
-        return has.getOrDefault(brokerId, 0);
+    int count(int brokerId) {
+        return countByBroker.getOrDefault(brokerId, 0);
     }
 
     void produce(int leader, int count) {
-        has.merge(leader, count, Integer::sum);
+        countByBroker.merge(leader, count, Integer::sum);
     }
 
-    /** A follower truncates to its leader's log and takes some of what follows. */
+    /** The follower truncates its log to that of the leader, and then copies some of the missing records. */
     void fetch(int follower, int leader, Random random) {
-        int mine = Math.min(of(follower), of(leader));
-        has.put(follower, mine + random.nextInt(of(leader) - mine + 1));
+        int kept = Math.min(count(follower), count(leader));
+        countByBroker.put(follower, kept + random.nextInt(count(leader) - kept + 1));
     }
 
     void catchUp(int follower, int leader) {
-        has.put(follower, of(leader));
+        countByBroker.put(follower, count(leader));
     }
 
-    /** The machine went down: what was not forced is gone. */
-    void lose(int brokerId, Random random) {
-        has.put(brokerId, random.nextInt(of(brokerId) + 1));
+    /** The machine went down, and records that were only in its memory are lost. */
+    void loseSome(int brokerId, Random random) {
+        countByBroker.put(brokerId, random.nextInt(count(brokerId) + 1));
     }
 
-    /** The disk is another one. */
+    /** The disk was replaced. */
     void loseAll(int brokerId) {
-        has.remove(brokerId);
+        countByBroker.remove(brokerId);
     }
 
-    /** @param inSync those in sync and those whom the leader has asked to be let in or out */
+    /** @param inSync the in-sync replicas, and those that the leader has asked the controller to add or remove */
     void commit(PartitionImage partition, Iterable<Integer> inSync, int minInSync) {
         if (partition.inSync().size() < minInSync) {
             return;
         }
-        int all = of(partition.leader());
+        int replicated = count(partition.leader());
         for (int id : inSync) {
-            all = Math.min(all, of(id));
+            replicated = Math.min(replicated, count(id));
         }
-        committed = Math.max(committed, all);
+        committed = Math.max(committed, replicated);
     }
 
-    boolean mayJoin(int follower, int leader) {
-        return of(follower) >= committed && of(follower) <= of(leader);
+    boolean canJoinInSync(int follower, int leader) {
+        return count(follower) >= committed && count(follower) <= count(leader);
     }
 
-    /** What the leader of an unclean election does not have is given up. */
+    /** Committed records that the leader of an unclean election does not have are lost, as expected. */
     void electedUncleanly(int leader) {
-        committed = Math.min(committed, of(leader));
+        committed = Math.min(committed, count(leader));
     }
 
-    void check(String what, PartitionImage partition) {
+    /** Checks that the leader and all in-sync and eligible replicas have all committed records. */
+    void check(String name, PartitionImage partition) {
         if (partition.hasLeader()) {
-            require(what, partition, partition.leader());
+            checkReplica(name, partition, partition.leader());
         }
-        partition.inSync().forEach(id -> require(what, partition, id));
-        partition.recovery().eligible().forEach(id -> require(what, partition, id));
+        partition.inSync().forEach(id -> checkReplica(name, partition, id));
+        partition.recovery().eligible().forEach(id -> checkReplica(name, partition, id));
     }
 
-    private void require(String what, PartitionImage partition, int brokerId) {
-        if (of(brokerId) < committed) {
-            throw new AssertionError(what + ": broker " + brokerId + " lacks committed records: " + committed
-                    + " are committed, there are " + has + ", " + partition);
+    private void checkReplica(String name, PartitionImage partition, int brokerId) {
+        if (count(brokerId) < committed) {
+            throw new AssertionError(name + ": broker " + brokerId + " lacks committed records. Committed: " + committed
+                    + ", by broker: " + countByBroker + ", " + partition);
         }
     }
 }

@@ -7,17 +7,17 @@ import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreatePartitions;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
-import io.millrace.metadata.MetadataCommand.DeletePassword;
+import io.millrace.metadata.MetadataCommand.DeleteScramCredential;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.metadata.MetadataCommand.ElectLeaders;
-import io.millrace.metadata.MetadataCommand.FoundCluster;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.MetadataCommand.InSyncReplica;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
-import io.millrace.metadata.MetadataCommand.SetPassword;
+import io.millrace.metadata.MetadataCommand.SetScramCredential;
 import io.millrace.metadata.MetadataCommand.TopicPartitions;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
-/** Commands from a seed: most of them fit the image they are made for, some are to be refused. */
+/** Generates random commands from a seed. Most are valid for the given image, some are refused. */
 public final class RandomCommands {
     private final Random random;
 
@@ -39,23 +39,24 @@ public final class RandomCommands {
         random = new Random(seed);
     }
 
-    public static List<MetadataCommand> foundation() {
+    /** The commands that create a cluster with broker 0. */
+    public static List<MetadataCommand> newCluster() {
         return List.of(
-                new FoundCluster(new Uuid(7, 7), FeatureLevel.LATEST), new RegisterBroker(broker(0, null, false)));
+                new CreateCluster(new Uuid(7, 7), FeatureLevel.LATEST), new RegisterBroker(broker(0, null, false)));
     }
 
-    /** Of the kinds that change the image unless they are refused. */
+    /** A command that changes the image unless it is refused. */
     public MetadataCommand next(ClusterImage image) {
-        return ofKind(random.nextInt(10), image);
+        return ofType(random.nextInt(10), image);
     }
 
-    /** Of all kinds: some are neither refused nor change anything. */
+    /** A command of any type. Some succeed without a change. */
     public MetadataCommand nextInCluster(ClusterImage image) {
-        return ofKind(random.nextInt(15), image);
+        return ofType(random.nextInt(15), image);
     }
 
-    private MetadataCommand ofKind(int kind, ClusterImage image) {
-        return switch (kind) {
+    private MetadataCommand ofType(int type, ClusterImage image) {
+        return switch (type) {
             case 0 ->
                 new RegisterBroker(
                         broker(random.nextInt(4), random.nextBoolean() ? "rack" : null, random.nextInt(5) == 0));
@@ -68,7 +69,7 @@ public final class RandomCommands {
             case 11 ->
                 new ElectLeaders(random.nextInt(5) == 0, random.nextBoolean() ? null : List.of(somePartition(image)));
             case 12 -> reassign(image);
-            case 13 -> changePassword();
+            case 13 -> changeCredential();
             default -> alterInSync(image);
         };
     }
@@ -83,14 +84,15 @@ public final class RandomCommands {
                 fenced);
     }
 
-    private MetadataCommand changePassword() {
+    private MetadataCommand changeCredential() {
         String user = "user-" + random.nextInt(3);
         ScramMechanism mechanism = random.nextBoolean() ? ScramMechanism.SCRAM_SHA_256 : ScramMechanism.SCRAM_SHA_512;
         byte[] bytes = new byte[random.nextInt(40)];
         random.nextBytes(bytes);
         return random.nextInt(3) == 0
-                ? new DeletePassword(user, mechanism)
-                : new SetPassword(user, mechanism, new PasswordVerifier(random.nextInt(9000), bytes, bytes, bytes));
+                ? new DeleteScramCredential(user, mechanism)
+                : new SetScramCredential(
+                        user, mechanism, new StoredScramCredential(random.nextInt(9000), bytes, bytes, bytes));
     }
 
     private MetadataCommand changeState(ClusterImage image) {
@@ -144,8 +146,8 @@ public final class RandomCommands {
 
     private MetadataCommand createPartitions(ClusterImage image) {
         Uuid id = someTopic(image);
-        int present = image.topic(id).map(topic -> topic.partitions().size()).orElse(1);
-        return new CreatePartitions(id, present, List.of(List.of(random.nextInt(3))));
+        int existing = image.topic(id).map(topic -> topic.partitions().size()).orElse(1);
+        return new CreatePartitions(id, existing, List.of(List.of(random.nextInt(3))));
     }
 
     private MetadataCommand changeConfigs(ClusterImage image) {

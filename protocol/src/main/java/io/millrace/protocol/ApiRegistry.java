@@ -6,7 +6,7 @@ import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** The API keys this broker serves, each with its range of versions. Immutable. */
+/** API keys that this broker supports, each with its range of versions. Immutable. */
 public final class ApiRegistry {
     private final List<VersionRange> ranges;
     private final @Nullable VersionRange[] byKey;
@@ -19,27 +19,27 @@ public final class ApiRegistry {
         this.byKey = new VersionRange[highest + 1];
         for (VersionRange range : this.ranges) {
             if (byKey[range.key().id] != null) {
-                throw new IllegalArgumentException("two handlers for " + range.key());
+                throw new IllegalArgumentException("Two handlers are registered for " + range.key());
             }
             byKey[range.key().id] = range;
         }
     }
 
-    /** In the order of the keys. */
+    /** Ordered by API key. */
     public List<VersionRange> ranges() {
         return ranges;
     }
 
-    /** Null for a key that is not served. */
+    /** Null for an unsupported key. */
     public @Nullable VersionRange range(short apiKey) {
         return apiKey >= 0 && apiKey < byKey.length ? byKey[apiKey] : null;
     }
 
     /**
-     * What is served of one key, both ends included.
+     * Supported versions of one API key, from oldest to latest.
      *
-     * @param advertisedOldest what ApiVersions says; lower than {@code oldest} for Produce, because librdkafka takes a
-     *     broker without Produce 0 for one that cannot compress (KAFKA-18659)
+     * @param advertisedOldest oldest version in ApiVersions responses. Lower than {@code oldest} for Produce, since
+     *     librdkafka does not compress for brokers without Produce version 0 (KAFKA-18659)
      */
     public record VersionRange(ApiKeys key, short oldest, short latest, short advertisedOldest) {
         public static VersionRange of(ApiKeys key, short oldest, short latest) {

@@ -5,12 +5,12 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /**
- * Reads a request whose lengths may lie. The generated classes compare an array's length with {@link #remaining()} right after
- * having read it; that is where the elements of all arrays of a request are counted, because a few bytes on the wire can
- * become an object of dozens on the heap.
+ * Reads a request without trusting its length fields, and limits the number of array elements, since an element of a
+ * few bytes can become a much larger object on the heap. Counts the elements in {@link #remaining()}: the generated
+ * message classes call it right after they have read the length of an array, to compare the two.
  */
 final class BoundedReadable extends ByteBufferAccessor {
-    /** All array elements of one request together. */
+    /** Limit for the elements of all arrays in one request. */
     static final int ELEMENTS_MAX = 1_000_000;
 
     private int lastLength;
@@ -39,7 +39,7 @@ final class BoundedReadable extends ByteBufferAccessor {
         if (lastLength > 0 && lastLength <= remaining) {
             elements += Math.min(lastLength, ELEMENTS_MAX);
             if (elements > ELEMENTS_MAX) {
-                throw new InvalidRequestException("more than " + ELEMENTS_MAX + " array elements");
+                throw new InvalidRequestException("The request has more than " + ELEMENTS_MAX + " array elements");
             }
         }
         return remaining;
@@ -48,13 +48,9 @@ final class BoundedReadable extends ByteBufferAccessor {
     @Override
     public ByteBuffer readByteBuffer(int length) {
         if (length < 0 || length > super.remaining()) {
-            throw new InvalidRequestException(
-                    "a field of " + length + " bytes, of which " + super.remaining() + " came");
+            throw new InvalidRequestException("A field has the length " + length + ", but only " + super.remaining()
+                    + " bytes are left in the request");
         }
         return super.readByteBuffer(length);
-    }
-
-    int left() {
-        return super.remaining();
     }
 }

@@ -1,18 +1,28 @@
 package io.millrace.protocol;
 
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Asks other brokers, as a client would. Safe for any thread. */
+/** Sends requests to other brokers. Safe for any thread. */
 public interface BrokerRequests {
+    /** Client id of brokers that fetch as followers. */
+    String FOLLOWER_CLIENT_ID = "replica";
+
+    /** Client id of brokers in other requests. */
+    String BROKER_CLIENT_ID = "broker";
+
+    Set<String> CLIENT_IDS = Set.of(FOLLOWER_CLIENT_ID, BROKER_CLIENT_ID);
+
     /**
-     * Sends a request and reads its answer. Fails if the broker is not known, cannot be reached or is silent for too long: the request may
-     * have had its effect all the same. Who waits is called on a connection's event loop and must not block it.
+     * Sends a request and reads its response. Fails if the broker is unknown, unreachable, or does not respond in time;
+     * it may have processed the request nevertheless. The future completes on the connection's event loop, which
+     * dependent actions must not block.
      *
-     * @param brokerId this broker's own id will do, too
-     * @param version one that every broker of the cluster has
-     * @param response empty; the answer is read into it
+     * @param brokerId may be this broker's own id
+     * @param version a version that every broker of the cluster supports
+     * @param response an empty message, which the response is read into
      */
     <T extends ApiMessage> CompletableFuture<T> send(
             int brokerId, ApiKeys key, short version, ApiMessage request, T response);

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The header of a record batch in format v2 (magic 2), as it lies on the wire and on disk; big-endian.
+ * Header of a record batch in format v2 (magic 2), on the wire and on disk. Big-endian.
  *
  * <pre>
  *   0   8  base offset             written by the broker, outside the CRC
@@ -23,8 +23,9 @@ import java.util.zip.CRC32C;
  *  61      records
  * </pre>
  *
- * Source: Kafka protocol guide, "Record Batch"; KIP-98. The accessors take the position of the batch's first byte in
- * the buffer, use absolute reads, and check nothing: who calls them has made sure that the header is there.
+ * Source: Kafka protocol guide, "Record Batch"; KIP-98. The methods take the position of the batch's first byte in the
+ * buffer. They do not change the buffer's position, and check nothing: the caller must know that the buffer contains
+ * the whole header.
  */
 public final class RecordBatchFormat {
     public static final int BASE_OFFSET = 0;
@@ -42,7 +43,7 @@ public final class RecordBatchFormat {
     public static final int RECORD_COUNT = 57;
     public static final int RECORDS = 61;
 
-    /** Base offset and batch length: what a batch's length field does not count. */
+    /** Size of base offset and batch length, which the batch length does not include. */
     public static final int LOG_OVERHEAD = 12;
 
     /** Size of the whole header. */
@@ -62,7 +63,7 @@ public final class RecordBatchFormat {
         return buffer.getLong(at + BASE_OFFSET);
     }
 
-    /** Bytes of the whole batch, with the fields before the length. */
+    /** Size of the whole batch. */
     public static int sizeInBytes(ByteBuffer buffer, int at) {
         return buffer.getInt(at + LENGTH) + LOG_OVERHEAD;
     }
@@ -132,25 +133,30 @@ public final class RecordBatchFormat {
         return (attributes(buffer, at) & CONTROL_MASK) != 0;
     }
 
-    /** Whether the base timestamp is the time from which tombstones and markers in the batch may go (KIP-534). */
+    /**
+     * Whether the base timestamp is the time from which compaction may delete the tombstones and markers in the batch
+     * (KIP-534).
+     */
     public static boolean hasDeleteHorizon(ByteBuffer buffer, int at) {
         return (attributes(buffer, at) & DELETE_HORIZON_MASK) != 0;
     }
 
-    /** Writes what the leader decides, both outside the CRC. */
+    /** Sets base offset and leader epoch, which lie outside the CRC. */
     public static void assign(ByteBuffer buffer, int at, long baseOffset, int leaderEpoch) {
         buffer.putLong(at + BASE_OFFSET, baseOffset);
         buffer.putInt(at + LEADER_EPOCH, leaderEpoch);
     }
 
-    /** The CRC that the batch should have. */
     public static int computeCrc(ByteBuffer buffer, int at) {
         CRC32C crc = new CRC32C();
         crc.update(buffer.slice(at + ATTRIBUTES, sizeInBytes(buffer, at) - ATTRIBUTES));
         return (int) crc.getValue();
     }
 
-    /** Gives all records of the batch the time at which it is appended, which changes its CRC. */
+    /**
+     * Sets the timestamps of all records to the time of the append (message.timestamp.type=LogAppendTime), and updates
+     * the CRC.
+     */
     public static void stampAppendTime(ByteBuffer buffer, int at, long appendTimeMs) {
         buffer.putShort(at + ATTRIBUTES, (short) (attributes(buffer, at) | LOG_APPEND_TIME_MASK));
         buffer.putLong(at + MAX_TIMESTAMP, appendTimeMs);

@@ -10,10 +10,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Decodes request frames. Header versions and formats follow the protocol guide and KIP-482; a newer ApiVersions than served is
- * let through with an empty body, to be answered in version 0 (KIP-511). Immutable.
+ * Decodes request frames. Accepts an ApiVersions request of an unsupported version, with an empty body, since it gets a
+ * response in version 0 (KIP-511). Ignores bytes after the last field, as Kafka does. Immutable.
  *
- * <p>Open for what is no request of Kafka's and yet stands for one.
+ * <p>Subclasses can accept frames that are not Kafka requests.
  */
 public class RequestDecoder {
     private static final int KEY_AND_VERSION = 4;
@@ -25,46 +25,44 @@ public class RequestDecoder {
     }
 
     /**
-     * @param frame one frame without its size; record data is not copied out of it
-     * @throws InvalidRequestException for anything the client should not have sent: the connection is of no more use
+     * @param frame a frame without its size field. The request refers to its records rather than copying them
+     * @throws InvalidRequestException if the request is invalid. The connection must be closed then
      */
     public ApiRequest decode(ByteBuffer frame) {
         if (frame.remaining() < KEY_AND_VERSION) {
-            throw new InvalidRequestException("a frame of " + frame.remaining() + " bytes");
+            throw new InvalidRequestException("The request has only " + frame.remaining() + " bytes");
         }
         short key = frame.getShort(frame.position());
         short version = frame.getShort(frame.position() + 2);
         VersionRange range = registry.range(key);
         if (range == null) {
-            throw new InvalidRequestException("API key " + key + " is not served");
+            throw new InvalidRequestException("API key " + key + " is not supported");
         }
-        boolean served = range.contains(version);
-        if (!served && (range.key() != ApiKeys.API_VERSIONS || version < 0)) {
-            throw new InvalidRequestException("version " + version + " of " + range.key().name + " is not served");
+        boolean supported = range.contains(version);
+        if (!supported && range.key() != ApiKeys.API_VERSIONS) {
+            throw new InvalidRequestException("Version " + version + " of " + range.key().name
+                    + " is not supported; supported are " + range.oldest() + " to " + range.latest());
         }
         try {
-            return decode(range.key(), version, served, new BoundedReadable(frame));
-        } catch (ApiException refused) {
-            throw refused;
+            return decode(range.key(), version, supported, new BoundedReadable(frame));
+        } catch (ApiException invalid) {
+            throw invalid;
         } catch (RuntimeException malformed) {
             throw new InvalidRequestException(
-                    "malformed " + range.key().name + " version " + version + ": " + malformed.getMessage(), malformed);
+                    "Malformed " + range.key().name + " request of version " + version + ": " + malformed.getMessage(),
+                    malformed);
         }
     }
 
-    private static ApiRequest decode(ApiKeys key, short version, boolean served, BoundedReadable in) {
+    private static ApiRequest decode(ApiKeys key, short version, boolean supported, BoundedReadable in) {
         RequestHeaderData data = new RequestHeaderData(in, key.requestHeaderVersion(version));
         String clientId = data.clientId() == null ? "" : data.clientId();
-        if (!served) {
+        if (!supported) {
             RequestHeader header = new RequestHeader(key, version, (short) 0, data.correlationId(), clientId);
             return new ApiRequest(header, new ApiVersionsRequestData());
         }
         ApiMessage body = key.messageType.newRequest();
         body.read(in, version);
-        if (in.left() > 0) {
-            throw new InvalidRequestException(
-                    in.left() + " bytes behind the end of " + key.name + " version " + version);
-        }
         return new ApiRequest(new RequestHeader(key, version, version, data.correlationId(), clientId), body);
     }
 }

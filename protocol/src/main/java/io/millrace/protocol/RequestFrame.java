@@ -9,13 +9,13 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
-/** What one broker asks another, as bytes and back: the client's side of the protocol. */
+/** Encodes requests and decodes responses, for requests between brokers. */
 public final class RequestFrame {
     private static final int SIZE_FIELD = 4;
 
     private RequestFrame() {}
 
-    /** A whole request, with its size field, between position and limit. */
+    /** Encodes a request with its size field. */
     public static ByteBuffer encode(ApiKeys key, short version, int correlationId, String clientId, ApiMessage body) {
         RequestHeaderData header = new RequestHeaderData()
                 .setRequestApiKey(key.id)
@@ -35,9 +35,10 @@ public final class RequestFrame {
     }
 
     /**
-     * Reads an answer; its records stay the bytes that came.
+     * Decodes a response. Its records refer to the frame.
      *
-     * @param frame without its size
+     * @param frame a frame without its size field
+     * @param body an empty message, which the response is read into
      * @return the correlation id
      */
     public static int decode(ApiKeys key, short version, ByteBuffer frame, ApiMessage body) {

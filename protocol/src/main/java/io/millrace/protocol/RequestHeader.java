@@ -3,10 +3,11 @@ package io.millrace.protocol;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * What precedes a request's body.
+ * Header of a request.
  *
- * @param apiVersion as the client sent it; outside the served range for ApiVersions only (KIP-511)
- * @param responseVersion version to answer in: {@code apiVersion}, or 0 to an ApiVersions request that is too new
- * @param clientId empty if the client gave none
+ * @param apiVersion the request's version. Unsupported versions are possible only for ApiVersions (KIP-511)
+ * @param responseVersion version of the response: {@code apiVersion}, or 0 for an ApiVersions request of an unsupported
+ *     version
+ * @param clientId empty if the request has none
  */
 public record RequestHeader(ApiKeys key, short apiVersion, short responseVersion, int correlationId, String clientId) {}

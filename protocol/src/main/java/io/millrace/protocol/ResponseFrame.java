@@ -1,5 +1,6 @@
 package io.millrace.protocol;
 
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
@@ -7,8 +8,8 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.protocol.Writable;
 
 /**
- * A response about to be written: measured once, so that who writes it can allocate the right amount. The records of a fetch
- * reach the {@link Writable} as they are, to be sent from their file.
+ * Encodes a response. Computes its size first, so that the caller can allocate the buffer. Passes the records of a
+ * fetch to the {@link Writable} as objects, so that they can be sent directly from their file.
  */
 public final class ResponseFrame {
     private static final int SIZE_FIELD = 4;
@@ -18,8 +19,9 @@ public final class ResponseFrame {
     private final ApiMessage body;
     private final short version;
     private final ObjectSerializationCache cache = new ObjectSerializationCache();
-    private final MessageSizeAccumulator size = new MessageSizeAccumulator();
+    private final MessageSizeAccumulator size = new FrameSize();
 
+    /** @throws InvalidRequestException if the response is too large for a frame */
     public ResponseFrame(RequestHeader request, ApiMessage body) {
         this.version = request.responseVersion();
         this.headerVersion = request.key().responseHeaderVersion(version);
@@ -29,20 +31,42 @@ public final class ResponseFrame {
         body.addSize(size, cache, version);
     }
 
-    /** Bytes of the whole frame, its size field included. */
+    /** Size in bytes, including the size field. */
     public int totalSize() {
         return SIZE_FIELD + size.totalSize();
     }
 
-    /** Bytes without record data and other zero-copy fields. */
+    /** Size in bytes without records and other zero-copy fields. */
     public int sizeExcludingZeroCopy() {
         return SIZE_FIELD + size.sizeExcludingZeroCopy();
     }
 
-    /** Writes the frame, once. */
+    /** Writes the frame. To be called once. */
     public void writeTo(Writable target) {
         target.writeInt(size.totalSize());
         header.write(target, cache, headerVersion);
         body.write(target, cache, version);
+    }
+
+    /** Rejects responses that are too large for the size field. */
+    private static final class FrameSize extends MessageSizeAccumulator {
+        @Override
+        public void addBytes(int bytes) {
+            checkFits(bytes);
+            super.addBytes(bytes);
+        }
+
+        @Override
+        public void addZeroCopyBytes(int bytes) {
+            checkFits(bytes);
+            super.addZeroCopyBytes(bytes);
+        }
+
+        private void checkFits(int bytes) {
+            if (bytes > Integer.MAX_VALUE - SIZE_FIELD - totalSize()) {
+                throw new InvalidRequestException("The response would be larger than " + (Integer.MAX_VALUE >> 20)
+                        + " MB. Request less at once.");
+            }
+        }
     }
 }

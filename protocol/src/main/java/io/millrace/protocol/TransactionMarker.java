@@ -10,12 +10,15 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a transaction has ended, as a control batch of its own says it in every partition that took part (KIP-98).
+ * Marker that commits or aborts a transaction in a partition. A control batch with one record (KIP-98).
  *
- * @param coordinatorEpoch leader epoch of the coordinator's partition when it decided so
+ * @param coordinatorEpoch leader epoch of the coordinator's partition at the time of the decision
  */
 public record TransactionMarker(boolean commit, int coordinatorEpoch) {
-    /** The marker in a control batch; null for one that is empty, damaged, or about something else. */
+    /**
+     * Reads the marker from a control batch. Null if the batch is empty or corrupt, or has another type of control
+     * record.
+     */
     public static @Nullable TransactionMarker read(ByteBuffer batches, int at) {
         ByteBuffer batch = batches.slice(at, RecordBatchFormat.sizeInBytes(batches, at));
         try {
@@ -38,7 +41,7 @@ public record TransactionMarker(boolean commit, int coordinatorEpoch) {
         return new TransactionMarker(type == ControlRecordType.COMMIT, epoch);
     }
 
-    /** A control batch that ends this producer's transaction. */
+    /** Creates the control batch for a producer. */
     public ByteBuffer batch(long timestampMs, long producerId, short producerEpoch) {
         ControlRecordType type = commit ? ControlRecordType.COMMIT : ControlRecordType.ABORT;
         return MemoryRecords.withEndTransactionMarker(

@@ -1,13 +1,13 @@
 /**
- * The Kafka wire protocol, up to but not including what a request means.
+ * Kafka's wire protocol. Opens no sockets and no files. The classes for message bodies come from kafka-clients.
  *
  * <pre>
- * frame (size, bytes) -> request header -> request body     message classes and codecs are kafka-clients'
- * response body -> response header -> frame
- * record batch (format v2) header access                     {@link io.millrace.protocol.RecordBatchFormat}
+ * RequestDecoder     frame -> header and body, checked against the ApiRegistry
+ * ResponseFrame      header and body -> frame
+ * RequestFrame       the same for requests between brokers
+ * ErrorMapping       exceptions -> error codes and error responses
+ * RecordBatchFormat  header fields of record batches
  * </pre>
- *
- * Nothing here opens a socket or a file.
  */
 @NullMarked
 package io.millrace.protocol;

@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** Valid requests with random contents, made from the schemas alone: what the decoder must take. */
+/** Creates valid requests with random contents from Kafka's schemas. */
 final class RandomRequests {
     private static final int ELEMENTS_MAX = 3;
 
@@ -30,7 +30,7 @@ final class RandomRequests {
         this.random = random;
     }
 
-    /** A frame without its size. */
+    /** Creates a frame without its size field. */
     ByteBuffer frame(ApiKeys key, short version) {
         RequestHeaderData header = new RequestHeaderData()
                 .setRequestApiKey(key.id)

@@ -16,14 +16,19 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.junit.jupiter.api.Test;
 
-/** Every key and version of a broker: what is valid is taken as it is, what is damaged is refused cleanly and cheaply. */
+/**
+ * Decodes valid and damaged requests of every API key and version. Damaged ones must fail cleanly, and without
+ * allocating much memory.
+ */
 class RequestDecoderFuzzTest {
     private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 40);
-    /** What decoding may allocate: some for each byte that came, and the first slots of a lying array. */
+    /** Memory that decoding may allocate for each byte of the request. */
     private static final long ALLOCATED_PER_BYTE = 200;
 
+    /** Includes the first elements of an array with a false length. */
     private static final long ALLOCATED_FIXED = 200_000;
-    private static final int[] LIES = {Integer.MIN_VALUE, -2, -1, 0, 1, 999_999, 1_000_001, Integer.MAX_VALUE};
+
+    private static final int[] WRONG_VALUES = {Integer.MIN_VALUE, -2, -1, 0, 1, 999_999, 1_000_001, Integer.MAX_VALUE};
 
     private final long seed = Long.getLong("seed", System.nanoTime());
     private final Random random = new Random(seed);
@@ -35,7 +40,7 @@ class RequestDecoderFuzzTest {
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     @Test
-    void validRequestsSurviveARoundTrip() {
+    void decodesValidRequests() {
         forEachVersion((key, version) -> {
             ByteBuffer frame = requests.frame(key, version);
             ApiRequest request = decoder.decode(frame.duplicate());
@@ -49,11 +54,11 @@ class RequestDecoderFuzzTest {
     }
 
     @Test
-    void damagedRequestsAreTakenOrRefusedButNeverWorse() {
+    void rejectsDamagedRequestsWithInvalidRequestAndLittleMemory() {
         forEachVersion((key, version) -> {
             ByteBuffer frame = damaged(requests.frame(key, version));
             frame.putShort(0, key.id).putShort(2, version);
-            String outcome = outcome(frame); // loads classes, which the second time does not
+            String outcome = outcome(frame); // the first call also loads classes
             long before = threads.getCurrentThreadAllocatedBytes();
             outcome(frame);
             long allocated = threads.getCurrentThreadAllocatedBytes() - before;
@@ -67,23 +72,23 @@ class RequestDecoderFuzzTest {
     private String outcome(ByteBuffer frame) {
         try {
             decoder.decode(frame.duplicate());
-            return "taken";
-        } catch (InvalidRequestException refused) {
-            return "refused: " + refused.getMessage();
-        } catch (RuntimeException | Error worse) {
-            return fail("seed " + seed + ", " + hex(frame), worse);
+            return "accepted";
+        } catch (InvalidRequestException rejected) {
+            return "rejected: " + rejected.getMessage();
+        } catch (RuntimeException | Error unexpected) {
+            return fail("seed " + seed + ", " + hex(frame), unexpected);
         }
     }
 
     private ByteBuffer damaged(ByteBuffer frame) {
         ByteBuffer damaged = ByteBuffer.allocate(frame.limit() + 8).put(frame);
         damaged.limit(frame.limit());
-        for (int wounds = 1 + random.nextInt(4); wounds > 0; wounds--) {
+        for (int changes = 1 + random.nextInt(4); changes > 0; changes--) {
             int at = 4 + random.nextInt(Math.max(1, damaged.limit() - 4));
             switch (random.nextInt(5)) {
                 case 0 -> damaged.put(Math.min(at, damaged.limit() - 1), (byte) random.nextInt());
-                case 1 -> lie(damaged, at, 4);
-                case 2 -> lie(damaged, at, 2);
+                case 1 -> putWrongValue(damaged, at, 4);
+                case 2 -> putWrongValue(damaged, at, 2);
                 case 3 -> damaged.limit(Math.max(4, at));
                 default -> damaged.limit(Math.min(damaged.capacity(), damaged.limit() + random.nextInt(4)));
             }
@@ -91,13 +96,13 @@ class RequestDecoderFuzzTest {
         return damaged.position(0);
     }
 
-    private void lie(ByteBuffer frame, int at, int bytes) {
-        int lie = LIES[random.nextInt(LIES.length)];
+    private void putWrongValue(ByteBuffer frame, int at, int bytes) {
+        int value = WRONG_VALUES[random.nextInt(WRONG_VALUES.length)];
         if (at + bytes <= frame.limit()) {
             if (bytes == 2) {
-                frame.putShort(at, (short) lie);
+                frame.putShort(at, (short) value);
             } else {
-                frame.putInt(at, lie);
+                frame.putInt(at, value);
             }
         }
     }

@@ -16,6 +16,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ class RequestDecoderTest {
     }
 
     @Test
-    void aMissingClientIdIsEmpty() {
+    void returnsEmptyClientIdIfMissing() {
         ByteBuffer frame = ByteBuffer.allocate(14);
         frame.putShort(ApiKeys.METADATA.id).putShort((short) 1).putInt(17).putShort((short) -1);
         frame.putInt(-1).flip();
@@ -49,7 +50,7 @@ class RequestDecoderTest {
     }
 
     @Test
-    void recordsAreASliceOfTheFrame() {
+    void recordsReferToFrame() {
         ProduceRequestData body = new ProduceRequestData().setAcks((short) 1);
         TopicProduceData topic = new TopicProduceData().setName("t");
         topic.partitionData().add(new PartitionProduceData().setRecords(MemoryRecords.readableRecords(bytes(100))));
@@ -67,63 +68,78 @@ class RequestDecoderTest {
     }
 
     @Test
-    void aNewerApiVersionsIsLetThroughToBeAnsweredInVersion0() {
-        ByteBuffer frame = frame(ApiKeys.API_VERSIONS, (short) 4, "c", new ApiVersionsRequestData());
-        frame.putShort(2, (short) 77);
+    void acceptsApiVersionsOfAnyVersionForResponseInVersion0() {
+        for (short version : new short[] {77, Short.MAX_VALUE, -1}) {
+            ByteBuffer frame = frame(ApiKeys.API_VERSIONS, (short) 4, "c", new ApiVersionsRequestData());
+            frame.putShort(2, version);
 
-        ApiRequest request = decoder.decode(frame);
+            ApiRequest request = decoder.decode(frame);
 
-        assertThat(request.header().apiVersion()).isEqualTo((short) 77);
-        assertThat(request.header().responseVersion()).isZero();
+            assertThat(request.header().apiVersion()).isEqualTo(version);
+            assertThat(request.header().responseVersion()).isZero();
+        }
     }
 
     @Test
-    void refusesKeysThatAreNotServed() {
+    void ignoresUnknownTaggedFields() {
+        MetadataRequestData known = new MetadataRequestData().setTopics(null);
+        MetadataRequestData newer = known.duplicate();
+        newer.unknownTaggedFields().add(new RawTaggedField(99, new byte[] {1, 2, 3}));
+
+        MetadataRequestData decoded = (MetadataRequestData)
+                decoder.decode(frame(ApiKeys.METADATA, (short) 9, "c", newer)).body();
+
+        assertThat(decoded.topics()).isNull();
+    }
+
+    @Test
+    void rejectsUnsupportedKeys() {
         for (short key : new short[] {-1, 1, 400, Short.MAX_VALUE, Short.MIN_VALUE}) {
             ByteBuffer frame = frame(ApiKeys.METADATA, (short) 9, "c", new MetadataRequestData());
             frame.putShort(0, key);
-            assertRefused(frame, "is not served");
+            assertRejected(frame, "is not supported");
         }
     }
 
     @Test
-    void refusesVersionsThatAreNotServed() {
+    void rejectsUnsupportedVersions() {
         for (short version : new short[] {-1, 14, Short.MAX_VALUE}) {
             ByteBuffer frame = frame(ApiKeys.METADATA, (short) 9, "c", new MetadataRequestData());
             frame.putShort(2, version);
-            assertRefused(frame, "is not served");
+            assertRejected(frame, "is not supported");
         }
         ByteBuffer produce = frame(ApiKeys.PRODUCE, (short) 3, "c", new ProduceRequestData());
         produce.putShort(2, (short) 2);
-        assertRefused(produce, "is not served");
+        assertRejected(produce, "is not supported");
     }
 
     @Test
-    void refusesBytesBehindTheEnd() {
+    void ignoresBytesAfterTheLastField() {
         ByteBuffer frame = frame(ApiKeys.METADATA, (short) 9, "c", new MetadataRequestData());
-        ByteBuffer longer = ByteBuffer.allocate(frame.remaining() + 1)
-                .put(frame)
-                .put((byte) 0)
+        ByteBuffer longer = ByteBuffer.allocate(frame.remaining() + 3)
+                .put(frame.duplicate())
+                .put(new byte[] {1, 2, 3})
                 .flip();
 
-        assertRefused(longer, "1 bytes behind the end");
+        assertThat(decoder.decode(longer).body())
+                .isEqualTo(decoder.decode(frame).body());
     }
 
     @Test
-    void refusesTruncatedFramesOfAnyLength() {
+    void rejectsTruncatedFrames() {
         ByteBuffer frame = frame(ApiKeys.METADATA, (short) 9, "client", new MetadataRequestData());
         for (int length = 0; length < frame.limit(); length++) {
-            assertRefused(frame.slice(0, length), "");
+            assertRejected(frame.slice(0, length), "");
         }
     }
 
     @Test
-    void refusesMoreArrayElementsThanARequestMayHave() {
+    void rejectsTooManyArrayElements() {
         ByteBuffer frame = ByteBuffer.allocate(14 + 3 * BoundedReadable.ELEMENTS_MAX);
         frame.putShort(ApiKeys.METADATA.id).putShort((short) 1).putInt(17).putShort((short) -1);
         frame.putInt(BoundedReadable.ELEMENTS_MAX + 1).position(0);
 
-        assertRefused(frame, "");
+        assertRejected(frame, "");
     }
 
     @Test
@@ -134,10 +150,10 @@ class RequestDecoderTest {
         assertThat(produce.contains((short) 2)).isFalse();
     }
 
-    private void assertRefused(ByteBuffer frame, String why) {
+    private void assertRejected(ByteBuffer frame, String message) {
         assertThatThrownBy(() -> decoder.decode(frame))
                 .isInstanceOf(InvalidRequestException.class)
-                .hasMessageContaining(why);
+                .hasMessageContaining(message);
     }
 
     private static ByteBuffer bytes(int length) {

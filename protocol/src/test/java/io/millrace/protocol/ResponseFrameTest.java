@@ -1,10 +1,16 @@
 package io.millrace.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -19,24 +25,24 @@ class ResponseFrameTest {
     private static final RequestHeader REQUEST = new RequestHeader(ApiKeys.FETCH, (short) 13, (short) 13, 99, "c");
 
     @Test
-    void recordsReachTheWriterAsTheyAre() {
+    void passesRecordsToWriterAsObjects() {
         MemoryRecords records = MemoryRecords.readableRecords(ByteBuffer.allocate(1000));
         ResponseFrame frame = new ResponseFrame(REQUEST, fetched(records));
-        Collected collected = new Collected(ByteBuffer.allocate(frame.totalSize()));
+        RecordCollector target = new RecordCollector(ByteBuffer.allocate(frame.totalSize()));
 
-        frame.writeTo(collected);
+        frame.writeTo(target);
 
-        assertThat(collected.records).containsExactly(records);
-        assertThat(collected.buffer().position()).isEqualTo(frame.sizeExcludingZeroCopy());
+        assertThat(target.records).containsExactly(records);
+        assertThat(target.buffer().position()).isEqualTo(frame.sizeExcludingZeroCopy());
         assertThat(frame.totalSize()).isEqualTo(frame.sizeExcludingZeroCopy() + 1000);
-        assertThat(collected.buffer().getInt(0)).isEqualTo(frame.totalSize() - 4);
+        assertThat(target.buffer().getInt(0)).isEqualTo(frame.totalSize() - 4);
     }
 
     @Test
-    void clientsCanReadIt() {
+    void encodesResponseThatClientsCanRead() {
         ResponseFrame frame = new ResponseFrame(REQUEST, fetched(MemoryRecords.EMPTY));
         ByteBuffer bytes = ByteBuffer.allocate(frame.totalSize());
-        frame.writeTo(new Collected(bytes));
+        frame.writeTo(new RecordCollector(bytes));
 
         bytes.flip().position(4);
         assertThat(ResponseHeader.parse(bytes, ApiKeys.FETCH.responseHeaderVersion((short) 13))
@@ -52,6 +58,20 @@ class ResponseFrameTest {
         assertThat(bytes.hasRemaining()).isFalse();
     }
 
+    @Test
+    void rejectsResponseAboveMaximumFrameSize() {
+        DescribedGroupMember member = new DescribedGroupMember().setMemberAssignment(new byte[1 << 20]);
+        DescribedGroup group = new DescribedGroup().setMembers(Collections.nCopies(2048, member));
+        DescribeGroupsResponseData response = new DescribeGroupsResponseData().setGroups(List.of(group));
+        RequestHeader request = new RequestHeader(ApiKeys.DESCRIBE_GROUPS, (short) 5, (short) 5, 1, "c");
+
+        assertThatThrownBy(() -> new ResponseFrame(request, response))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("larger than 2047 MB");
+        assertThat(new ResponseFrame(request, response.setGroups(List.of())).totalSize())
+                .isLessThan(100);
+    }
+
     private static FetchResponseData fetched(BaseRecords records) {
         FetchableTopicResponse topic = new FetchableTopicResponse();
         topic.partitions().add(new PartitionData().setPartitionIndex(3).setRecords(records));
@@ -60,10 +80,10 @@ class ResponseFrameTest {
         return response;
     }
 
-    private static final class Collected extends ByteBufferAccessor {
+    private static final class RecordCollector extends ByteBufferAccessor {
         private final List<BaseRecords> records = new ArrayList<>();
 
-        Collected(ByteBuffer buffer) {
+        RecordCollector(ByteBuffer buffer) {
             super(buffer);
         }
 

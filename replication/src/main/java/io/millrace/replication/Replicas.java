@@ -1,10 +1,13 @@
 package io.millrace.replication;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.metadata.Touched;
+import io.millrace.replication.partition.LeaderAndEpoch;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.TopicSettings;
 import io.millrace.storage.LogStore;
 import java.util.Collection;
 import java.util.HashSet;
@@ -24,74 +27,79 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Every partition this broker hosts, as the cluster image says. Look-ups from any thread; {@link #changed} on the metadata
- * log's thread alone. Nothing is opened here: a log opens when it is first used.
+ * Holds every partition that the cluster image assigns to this broker. Any thread may look partitions up; only the
+ * metadata log's thread calls {@link #changed}. Opens no logs: a log is opened at its first use.
  */
 public final class Replicas implements MetadataLog.ImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
 
     private final int brokerId;
     private final LogStore logs;
-    private final TopicSettingsSource settings;
+    private final TopicSettingsSource settingsSource;
     private final Map<String, TopicReplicas> byName = new ConcurrentHashMap<>();
     private final Map<Uuid, TopicReplicas> byId = new ConcurrentHashMap<>();
 
-    public Replicas(int brokerId, LogStore logs, TopicSettingsSource settings) {
+    public Replicas(int brokerId, LogStore logs, TopicSettingsSource settingsSource) {
         this.brokerId = brokerId;
         this.logs = logs;
-        this.settings = settings;
-    }
-
-    /** Null if there is no such topic: UNKNOWN_TOPIC_OR_PARTITION. */
-    public @Nullable TopicReplicas topic(String name) {
-        return byName.get(name);
-    }
-
-    /** Null if there is no such topic: UNKNOWN_TOPIC_ID. */
-    public @Nullable TopicReplicas topic(Uuid id) {
-        return byId.get(id);
-    }
-
-    /** The partition if this broker hosts it. */
-    public @Nullable Partition partition(String topic, int index) {
-        TopicReplicas replicas = byName.get(topic);
-        return replicas == null ? null : replicas.partition(index);
-    }
-
-    /** Whether this broker hosts the partition, and the disk that has its log has failed. */
-    public boolean isOffline(String topic, int index) {
-        Partition partition = partition(topic, index);
-        return partition != null && partition.isOffline();
+        this.settingsSource = settingsSource;
     }
 
     public int brokerId() {
         return brokerId;
     }
 
-    /** Creates, changes and deletes partitions until they are as the second image says. */
+    /** Null if the topic does not exist (UNKNOWN_TOPIC_OR_PARTITION). */
+    public @Nullable TopicReplicas topic(String name) {
+        return byName.get(name);
+    }
+
+    /** Null if the topic does not exist (UNKNOWN_TOPIC_ID). */
+    public @Nullable TopicReplicas topic(Uuid id) {
+        return byId.get(id);
+    }
+
+    /** Null if this broker does not host the partition. */
+    public @Nullable Partition partition(String topic, int index) {
+        TopicReplicas replicas = byName.get(topic);
+        return replicas == null ? null : replicas.partition(index);
+    }
+
+    /** Whether this broker hosts the partition, and its log directory is offline. */
+    public boolean isOffline(String topic, int index) {
+        Partition partition = partition(topic, index);
+        return partition != null && partition.isOffline();
+    }
+
+    /** Creates, updates and deletes partitions to match the new image. */
     @Override
-    public void changed(ClusterImage before, ClusterImage after, Touched touched) {
-        for (String name : touched.topics()) {
-            TopicImage gone = before.topics().get(name);
-            if (gone != null && !sameTopic(gone, after)) {
-                delete(gone);
+    public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
+        for (String name : delta.topics()) {
+            TopicImage previous = before.topics().get(name);
+            if (previous != null && !exists(previous, after)) {
+                delete(previous);
             }
         }
-        for (String name : toUpdate(after, touched)) {
+        for (String name : topicsToUpdate(after, delta)) {
             TopicImage topic = after.topics().get(name);
             if (topic != null) {
-                update(topic, after, touched);
+                update(topic, after, delta);
             }
         }
     }
 
-    /** Brokers' configurations hold for all topics that say nothing else. */
-    private static Set<String> toUpdate(ClusterImage after, Touched touched) {
-        if (touched.hasBrokerConfigs()) {
-            return after.topics().keySet();
+    /** Whether the image has this topic, and not a new one of the same name. */
+    private static boolean exists(TopicImage topic, ClusterImage image) {
+        TopicImage sameName = image.topics().get(topic.name());
+        return sameName != null && sameName.id().equals(topic.id());
+    }
+
+    private static Set<String> topicsToUpdate(ClusterImage after, ImageDelta delta) {
+        if (delta.hasBrokerConfigs()) {
+            return after.topics().keySet(); // brokers' configurations are the topics' defaults
         }
-        Set<String> topics = new HashSet<>(touched.topics());
-        for (ConfigResource resource : touched.configs()) {
+        Set<String> topics = new HashSet<>(delta.topics());
+        for (ConfigResource resource : delta.configs()) {
             if (resource.type() == ConfigResource.Type.TOPIC) {
                 topics.add(resource.name());
             }
@@ -99,108 +107,78 @@ public final class Replicas implements MetadataLog.ImageListener {
         return topics;
     }
 
-    /**
-     * Deletes the files of partitions that are not to be here: a deletion that a stop has interrupted. Call it at start-up, after
-     * the first image that is at least as new as what this broker saw before it stopped: that of its registration.
-     */
-    public CompletableFuture<Void> deleteStrays(ClusterImage image) {
-        Set<TopicIdPartition> strays = strays(image);
-        strays.forEach(stray -> LOG.info("{} does not belong here: its files are deleted", stray));
-        return CompletableFuture.allOf(strays.stream().map(logs::delete).toArray(CompletableFuture[]::new));
-    }
-
-    /** Partitions that have files here and are not to be here. */
-    public Set<TopicIdPartition> strays(ClusterImage image) {
-        return logs.stored().stream()
-                .filter(partition -> !isHosted(partition, image))
-                .collect(Collectors.toSet());
-    }
-
-    private boolean isHosted(TopicIdPartition partition, ClusterImage image) {
-        return image.topic(partition.topicId())
-                .filter(topic -> partition.partition() < topic.partitions().size())
-                .filter(topic ->
-                        topic.partitions().get(partition.partition()).replicas().contains(brokerId))
-                .isPresent();
-    }
-
-    private static boolean sameTopic(TopicImage topic, ClusterImage in) {
-        TopicImage other = in.topics().get(topic.name());
-        return other != null && other.id().equals(topic.id());
-    }
-
-    private void update(TopicImage topic, ClusterImage image, Touched touched) {
-        TopicReplicas known = byName.get(topic.name());
-        TopicSettings topicSettings = settings.settings(image, topic.name());
-        if (known == null || known.partitionCount() != topic.partitions().size()) {
-            TopicReplicas grown = grown(topic, known, topicSettings);
-            byId.put(topic.id(), grown);
-            byName.put(topic.name(), grown);
-            known = grown;
+    private void update(TopicImage topic, ClusterImage image, ImageDelta delta) {
+        TopicReplicas replicas = byName.get(topic.name());
+        TopicSettings settings = settingsSource.settings(image, topic.name());
+        if (replicas == null || replicas.partitionCount() != topic.partitions().size()) {
+            replicas = withNewPartitions(topic, replicas, settings);
+            byId.put(topic.id(), replicas);
+            byName.put(topic.name(), replicas);
         }
-        for (int index : changed(topic, touched)) {
-            update(topic, known, index, topicSettings);
+        for (int index : changedPartitions(topic, delta)) {
+            update(topic, replicas, index, settings);
         }
     }
 
-    /** Partitions that may have changed: all of them, unless it is said which, and the configuration is as before. */
-    private static Collection<Integer> changed(TopicImage topic, Touched touched) {
-        Set<Integer> named = touched.partitions().get(topic.name());
-        boolean configured = touched.configs().stream()
+    /** All partitions if the topic's configuration may have changed, or the delta does not name single ones. */
+    private static Collection<Integer> changedPartitions(TopicImage topic, ImageDelta delta) {
+        Set<Integer> changed = delta.partitions().get(topic.name());
+        boolean configChanged = delta.configs().stream()
                 .anyMatch(resource -> resource.type() != ConfigResource.Type.TOPIC
                         || resource.name().equals(topic.name()));
-        return named == null || configured
+        return changed == null || configChanged
                 ? IntStream.range(0, topic.partitions().size()).boxed().toList()
-                : named;
+                : changed;
     }
 
-    private void update(TopicImage topic, TopicReplicas known, int index, TopicSettings topicSettings) {
-        Partition partition = known.partition(index);
+    private void update(TopicImage topic, TopicReplicas replicas, int index, TopicSettings settings) {
+        Partition partition = replicas.partition(index);
         PartitionImage image = topic.partitions().get(index);
         if (!image.replicas().contains(brokerId)) {
-            known.set(index, null);
+            replicas.set(index, null);
             remove(partition, Errors.NOT_LEADER_OR_FOLLOWER);
         } else if (partition == null) {
-            known.set(index, created(topic, index, topicSettings));
+            replicas.set(index, createIfAssigned(topic, index, settings));
         } else {
-            partition.lead(image, topicSettings);
+            partition.update(image, settings);
         }
     }
 
-    private TopicReplicas grown(TopicImage topic, @Nullable TopicReplicas known, TopicSettings topicSettings) {
+    private TopicReplicas withNewPartitions(
+            TopicImage topic, @Nullable TopicReplicas existing, TopicSettings settings) {
         int count = topic.partitions().size();
         AtomicReferenceArray<@Nullable Partition> partitions = new AtomicReferenceArray<>(count);
         for (int index = 0; index < count; index++) {
-            Partition existing = known == null ? null : known.partition(index);
-            partitions.set(index, existing == null ? created(topic, index, topicSettings) : existing);
+            Partition partition = existing == null ? null : existing.partition(index);
+            partitions.set(index, partition == null ? createIfAssigned(topic, index, settings) : partition);
         }
         return new TopicReplicas(topic.name(), topic.id(), partitions);
     }
 
-    private @Nullable Partition created(TopicImage topic, int index, TopicSettings topicSettings) {
+    private @Nullable Partition createIfAssigned(TopicImage topic, int index, TopicSettings settings) {
         PartitionImage image = topic.partitions().get(index);
         if (!image.replicas().contains(brokerId)) {
             return null;
         }
         TopicIdPartition id = new TopicIdPartition(topic.id(), index, topic.name());
-        return new Partition(id, logs, new Leadership(brokerId, image), topicSettings);
+        return new Partition(id, logs, new LeaderAndEpoch(brokerId, image), settings);
     }
 
     private void delete(TopicImage topic) {
-        TopicReplicas gone = byId.remove(topic.id());
-        if (gone == null) {
+        TopicReplicas deleted = byId.remove(topic.id());
+        if (deleted == null) {
             return;
         }
-        byName.remove(topic.name(), gone);
-        for (int index = 0; index < gone.partitionCount(); index++) {
-            remove(gone.partition(index), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        byName.remove(topic.name(), deleted);
+        for (int index = 0; index < deleted.partitionCount(); index++) {
+            remove(deleted.partition(index), Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
     }
 
-    /** The partition is not here any more, and neither are its files. */
-    private void remove(@Nullable Partition partition, Errors why) {
+    /** @param error for the partition's waiting requests */
+    private void remove(@Nullable Partition partition, Errors error) {
         if (partition != null) {
-            partition.stop(why);
+            partition.stop(error);
             deleteFiles(partition.id());
         }
     }
@@ -208,8 +186,34 @@ public final class Replicas implements MetadataLog.ImageListener {
     private void deleteFiles(TopicIdPartition id) {
         var _ = logs.delete(id).whenComplete((_, failure) -> {
             if (failure != null) {
-                LOG.warn("{}: files not deleted; the next start tries again", id, failure);
+                LOG.warn("{}: cannot delete the log's files; the broker tries again at its next start", id, failure);
             }
         });
+    }
+
+    /**
+     * Deletes the {@linkplain #strays stray} logs, which a deletion has left that was interrupted by a shutdown. To be
+     * called at startup, when the image contains this broker's new registration: an older image may lack assignments
+     * that the broker had already seen.
+     */
+    public CompletableFuture<Void> deleteStrays(ClusterImage image) {
+        Set<TopicIdPartition> strays = strays(image);
+        strays.forEach(stray -> LOG.info("{}: this broker is no longer a replica; deleting the log's files", stray));
+        return CompletableFuture.allOf(strays.stream().map(logs::delete).toArray(CompletableFuture[]::new));
+    }
+
+    /** Partitions that have files on this broker but are not assigned to it. */
+    public Set<TopicIdPartition> strays(ClusterImage image) {
+        return logs.stored().stream()
+                .filter(partition -> !isAssigned(partition, image))
+                .collect(Collectors.toSet());
+    }
+
+    private boolean isAssigned(TopicIdPartition partition, ClusterImage image) {
+        return image.topic(partition.topicId())
+                .filter(topic -> partition.partition() < topic.partitions().size())
+                .filter(topic ->
+                        topic.partitions().get(partition.partition()).replicas().contains(brokerId))
+                .isPresent();
     }
 }

@@ -2,11 +2,19 @@ package io.millrace.replication;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataCommand.AlterPartitions;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
-import io.millrace.metadata.Touched;
+import io.millrace.replication.follower.ReplicaFetchers;
+import io.millrace.replication.follower.ReplicaId;
+import io.millrace.replication.follower.ReplicationConfig;
+import io.millrace.replication.follower.ReplicationEnvironment;
+import io.millrace.replication.partition.FollowerFetch;
+import io.millrace.replication.partition.FollowerPosition;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.throttle.ReplicationThrottle;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -22,47 +30,50 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this broker's partitions have to do with those of other brokers: it copies from their leaders, and looks after the in-sync
- * sets of those it leads. Follows the image behind {@link Replicas}, so that every partition has its role when it is looked at here.
- * {@link #changed} on the metadata log's thread, the rest on any.
+ * Replicates the partitions of this broker: fetches those that other brokers lead, and maintains the in-sync sets of
+ * those that it leads.
+ *
+ * <p>Must receive image changes after {@link Replicas}, whose partitions then have their new role. {@link #changed}
+ * runs on the metadata log's thread, everything else on any thread.
  */
 public final class Replication implements MetadataLog.ImageListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
 
-    /** What {@link #preferredReplica} says if it is this one. */
+    /** Result of {@link #preferredReplica}: the consumer stays with this replica. */
     public static final int THIS_REPLICA = -1;
 
-    private static final long LOOK_MS = 500;
+    private static final long CHECK_INTERVAL_MS = 500;
 
     private final Replicas replicas;
-    private final ReplicationPorts ports;
+    private final ReplicationEnvironment environment;
     private final ReplicationConfig config;
     private final long lagMaxNanos;
-    private final InSyncChanges changes;
+    private final IsrUpdates isrUpdates;
     private final ReplicaFetchers fetchers;
     private final ReplicationThrottle throttle = new ReplicationThrottle();
-    /** Partitions that are led here and have followers. */
-    private final Map<ReplicaId, Partition> followedHere = new ConcurrentHashMap<>();
+    /** Partitions that this broker leads and that have followers. */
+    private final Map<ReplicaId, Partition> ledPartitions = new ConcurrentHashMap<>();
 
     private volatile ClusterImage image = ClusterImage.EMPTY;
     private volatile boolean closed;
-    private boolean looks;
+    private boolean checksScheduled;
 
-    public Replication(Replicas replicas, ReplicationPorts ports, ReplicationConfig config) {
+    public Replication(Replicas replicas, ReplicationEnvironment environment, ReplicationConfig config) {
         this.replicas = replicas;
-        this.ports = ports;
+        this.environment = environment;
         this.config = config;
         this.lagMaxNanos = TimeUnit.MILLISECONDS.toNanos(config.lagTimeMaxMs());
-        this.changes = new InSyncChanges(ports, () -> new AlterPartitions(replicas.brokerId(), epoch(), List.of()));
+        this.isrUpdates =
+                new IsrUpdates(environment, () -> new AlterPartitions(replicas.brokerId(), brokerEpoch(), List.of()));
         this.fetchers = new ReplicaFetchers(
-                ports,
+                environment,
                 config,
                 throttle,
-                () -> new ReplicaState().setReplicaId(replicas.brokerId()).setReplicaEpoch(epoch()));
+                () -> new ReplicaState().setReplicaId(replicas.brokerId()).setReplicaEpoch(brokerEpoch()));
     }
 
-    /** Of this broker's registration, -1 without one. */
-    private long epoch() {
+    /** This broker's epoch; -1 before its registration. */
+    private long brokerEpoch() {
         BrokerRegistration self = image.brokers().get(replicas.brokerId());
         return self == null ? -1 : self.epoch();
     }
@@ -71,44 +82,49 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         return replicas;
     }
 
-    // ---- the image
-
     @Override
-    public void changed(ClusterImage before, ClusterImage after, Touched touched) {
+    public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
         image = after;
-        throttle.changed(after, touched);
-        for (String name : touched.topics()) {
-            TopicImage gone = before.topics().get(name);
+        throttle.changed(after, delta);
+        for (String name : delta.topics()) {
+            TopicImage previous = before.topics().get(name);
             TopicImage topic = after.topics().get(name);
-            if (gone != null && (topic == null || !topic.id().equals(gone.id()))) {
-                forget(gone);
+            if (previous != null && (topic == null || !topic.id().equals(previous.id()))) {
+                remove(previous);
             }
             if (topic != null) {
-                changed(topic, touched.partitions().get(name));
+                update(topic, delta.partitions().get(name));
             }
         }
-        if (!followedHere.isEmpty() && !looks) {
-            looks = true;
-            lookLater();
+        if (!ledPartitions.isEmpty() && !checksScheduled) {
+            checksScheduled = true;
+            scheduleCheck();
         }
     }
 
-    /** @param only the partitions to look at; null for all */
-    private void changed(TopicImage topic, @Nullable Set<Integer> only) {
-        Collection<Integer> indexes = only != null
-                ? only
+    private void remove(TopicImage topic) {
+        for (int index = 0; index < topic.partitions().size(); index++) {
+            update(new ReplicaId(topic.id(), index), null);
+        }
+    }
+
+    /** @param changed indexes of the partitions that have changed; null for all */
+    private void update(TopicImage topic, @Nullable Set<Integer> changed) {
+        Collection<Integer> indexes = changed != null
+                ? changed
                 : IntStream.range(0, topic.partitions().size()).boxed().toList();
         for (int index : indexes) {
-            settle(new ReplicaId(topic.id(), index), replicas.partition(topic.name(), index));
+            update(new ReplicaId(topic.id(), index), replicas.partition(topic.name(), index));
         }
     }
 
-    private void settle(ReplicaId id, @Nullable Partition partition) {
+    /** @param partition null if this broker does not host it */
+    private void update(ReplicaId id, @Nullable Partition partition) {
         boolean leads = partition != null && partition.leader() == replicas.brokerId();
-        if (partition != null && leads && partition.progress().hasFollowers()) {
-            followedHere.put(id, partition);
+        if (partition != null && leads && partition.inSyncReplicas().hasFollowers()) {
+            ledPartitions.put(id, partition);
         } else {
-            followedHere.remove(id);
+            ledPartitions.remove(id);
         }
         if (partition != null && !leads && partition.leader() >= 0) {
             fetchers.follow(id, partition, partition.leader(), partition.leaderEpoch());
@@ -117,117 +133,126 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         }
     }
 
-    private void forget(TopicImage gone) {
-        for (int index = 0; index < gone.partitions().size(); index++) {
-            settle(new ReplicaId(gone.id(), index), null);
-        }
-    }
-
     // ---- as leader
 
     /**
-     * A follower fetches from where its log and this one are the same.
+     * Takes in the position of a follower whose log matches the leader's up to there.
      *
-     * @param brokerEpoch of the run of that broker, -1 if it does not say
-     * @return NONE if it counts
+     * @param brokerEpoch the follower's; -1 if the request has none
+     * @return NONE if the position was accepted
      */
     public Errors fetched(Partition partition, int brokerId, long brokerEpoch, FollowerPosition position) {
-        long nowNanos = ports.nanoTime().getAsLong();
+        long nowNanos = environment.nanoTime().getAsLong();
         BrokerRegistration broker = image.brokers().get(brokerId);
         boolean mayJoin = broker != null && broker.active() && broker.epoch() == brokerEpoch;
-        Errors refused =
-                partition.progress().fetched(new FollowerFetch(brokerId, brokerEpoch, position, mayJoin), nowNanos);
-        if (refused == Errors.NONE && !partition.progress().settled()) {
-            review(partition, nowNanos);
+        Errors error = partition
+                .inSyncReplicas()
+                .fetched(new FollowerFetch(brokerId, brokerEpoch, position, mayJoin), nowNanos);
+        if (error == Errors.NONE && !partition.inSyncReplicas().isComplete()) {
+            updateInSyncSet(partition, nowNanos);
         }
-        partition.reviewDeletions();
-        return refused;
+        partition.completeDeletions();
+        return error;
     }
 
-    private void review(Partition partition, long nowNanos) {
-        InSyncChange change = partition.progress().inSyncChange(nowNanos, lagMaxNanos, image.brokers());
+    private void updateInSyncSet(Partition partition, long nowNanos) {
+        InSyncChange change = partition.inSyncReplicas().proposeChange(nowNanos, lagMaxNanos, image.brokers());
         if (change != null) {
-            LOG.info("{}: to be in sync: {}", partition.id(), change.inSync());
-            changes.ask(partition.progress(), change);
+            LOG.info("{}: requesting the in-sync set {}", partition.id(), change.inSync());
+            isrUpdates.send(partition.inSyncReplicas(), change);
         }
     }
 
-    private void lookLater() {
+    private void scheduleCheck() {
         try {
-            var _ = ports.scheduler().schedule(this::look, LOOK_MS, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException stopping) {
-            LOG.debug("in-sync sets stay as they are");
+            var _ = environment
+                    .scheduler()
+                    .schedule(this::checkLedPartitions, CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException shutdown) {
+            LOG.debug("The broker is shutting down: followers are no longer checked for lag");
         }
     }
 
-    /** Finds what time alone has changed: followers that have fallen behind, appends that have waited for too long. */
-    private void look() {
+    /** Finds what no request reports: followers that have fallen behind, and appends that have timed out. */
+    private void checkLedPartitions() {
         if (closed) {
             return;
         }
-        long nowNanos = ports.nanoTime().getAsLong();
-        for (Partition partition : followedHere.values()) {
-            partition.progress().expire(nowNanos);
-            review(partition, nowNanos);
+        long nowNanos = environment.nanoTime().getAsLong();
+        for (Partition partition : ledPartitions.values()) {
+            partition.expireAppends(nowNanos);
+            updateInSyncSet(partition, nowNanos);
         }
-        lookLater();
+        scheduleCheck();
     }
 
+    // ---- quotas and fetchers
+
     /**
-     * How fast replicas are filled, in bytes a second.
+     * Sets the replication quotas, in bytes per second.
      *
      * @param leaderRate leader.replication.throttled.rate
      * @param followerRate follower.replication.throttled.rate
      * @param addedRate added.replica.max.bytes.per.second
      */
-    public void limit(long leaderRate, long followerRate, long addedRate) {
+    public void throttle(long leaderRate, long followerRate, long addedRate) {
         throttle.limit(leaderRate, followerRate, addedRate);
     }
 
-    /** Whether a follower gets nothing of a partition for now, since it is throttled and others need the way. */
-    public boolean mustWait(Partition partition, int brokerId) {
-        return throttle.isThrottledAtLeader(partition, brokerId)
-                && throttle.sent().restNanos(ports.nanoTime().getAsLong()) > 0;
+    /** @param fetchersPerLeader num.replica.fetchers */
+    public void resizeFetchers(int fetchersPerLeader) {
+        fetchers.resize(fetchersPerLeader);
     }
 
-    /** A follower is sent so many bytes of a partition. */
+    /** Whether a follower gets no records of a partition for now, because the leader's quota is exceeded. */
+    public boolean isThrottled(Partition partition, int brokerId) {
+        return throttle.isThrottledAtLeader(partition, brokerId)
+                && throttle.sent().waitNanos(environment.nanoTime().getAsLong()) > 0;
+    }
+
+    /** Counts the bytes sent to a follower towards the leader's quota. */
     public void sent(Partition partition, int brokerId, int bytes) {
         if (bytes > 0 && throttle.isThrottledAtLeader(partition, brokerId)) {
-            throttle.sent().take(bytes, ports.nanoTime().getAsLong());
+            throttle.sent().take(bytes, environment.nanoTime().getAsLong());
         }
     }
 
+    // ---- reads from followers
+
     /**
-     * Where a consumer should rather read (KIP-392): an in-sync replica in its own rack, if this one is elsewhere.
+     * Selects the replica that a consumer should read from (KIP-392): an in-sync one in its own rack, if this one is in
+     * another.
      *
-     * @param rack the consumer's, empty if it does not say
-     * @param fetchOffset what the replica must have
+     * @param rack the consumer's; empty if the request has none
+     * @param fetchOffset the offset from which the replica must have the records
      * @return a broker id or {@link #THIS_REPLICA}
      */
     public int preferredReplica(Partition partition, String rack, long fetchOffset) {
-        if (!config.rackAware() || rack.isEmpty() || isIn(rack, replicas.brokerId())) {
+        if (!config.rackAware() || rack.isEmpty() || isInRack(rack, replicas.brokerId())) {
             return THIS_REPLICA;
         }
-        return partition.progress().followersWith(fetchOffset).stream()
-                .filter(follower -> isIn(rack, follower))
+        return partition.inSyncReplicas().followersWith(fetchOffset).stream()
+                .filter(follower -> isInRack(rack, follower))
                 .findFirst()
                 .orElse(THIS_REPLICA);
     }
 
-    /**
-     * A consumer wanted to read here what this replica has deleted already. The leader learns it with the next fetch, and sends nobody
-     * else for that; of a partition without new records it would not hear.
-     */
-    public void deletedHere(Partition partition) {
-        fetchers.tell(new ReplicaId(partition.id().topicId(), partition.id().partition()));
-    }
-
-    private boolean isIn(String rack, int brokerId) {
+    private boolean isInRack(String rack, int brokerId) {
         BrokerRegistration broker = image.brokers().get(brokerId);
         return broker != null && broker.active() && rack.equals(broker.rack());
     }
 
-    /** Nothing more is fetched or asked of the metadata. */
+    /**
+     * Reports this follower's log start offset to the leader at once. To be called when a consumer was sent here for
+     * records that this replica has already deleted: without new records, the leader would not learn of it, and would
+     * send more consumers.
+     */
+    public void reportLogStart(Partition partition) {
+        fetchers.reportPosition(
+                new ReplicaId(partition.id().topicId(), partition.id().partition()));
+    }
+
+    /** Stops fetching and checking. */
     @Override
     public void close() {
         closed = true;

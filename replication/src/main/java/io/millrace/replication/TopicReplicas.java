@@ -1,11 +1,12 @@
 package io.millrace.replication;
 
+import io.millrace.replication.partition.Partition;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** The partitions of one topic that this broker hosts. Safe for any thread; changed by {@link Replicas} alone. */
+/** Partitions of one topic that this broker hosts. Safe for any thread; only {@link Replicas} changes it. */
 public final class TopicReplicas {
     private final String name;
     private final Uuid topicId;
@@ -25,22 +26,22 @@ public final class TopicReplicas {
         return topicId;
     }
 
-    /** Number of the topic's partitions, wherever they are. */
+    /** Number of the topic's partitions in the whole cluster. */
     public int partitionCount() {
         return partitions.length();
     }
 
-    /** Null if there is no such partition or it is on other brokers: {@link #missing} tells which. */
+    /** Null if the partition does not exist or is on other brokers only; {@link #missing} tells which. */
     public @Nullable Partition partition(int index) {
         return index >= 0 && index < partitions.length() ? partitions.get(index) : null;
     }
 
-    /** A replica has come to this broker, or gone from it. */
+    /** @param partition null if this broker no longer hosts the partition */
     void set(int index, @Nullable Partition partition) {
         partitions.set(index, partition);
     }
 
-    /** Why {@link #partition} has given null. */
+    /** Error for a partition that {@link #partition} does not find. */
     public Errors missing(int index) {
         return index >= 0 && index < partitions.length()
                 ? Errors.NOT_LEADER_OR_FOLLOWER

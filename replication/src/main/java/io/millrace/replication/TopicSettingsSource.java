@@ -1,17 +1,21 @@
 package io.millrace.replication;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.replication.partition.TopicSettings;
 import io.millrace.storage.LogConfig;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
-/** Resolves a topic's configuration: its own values, the brokers' defaults, Kafka's defaults. Quick, for any thread. */
+/**
+ * Resolves the configuration of a topic from its own values, the brokers' values and Kafka's defaults. Fast, and safe
+ * for any thread.
+ */
 @FunctionalInterface
 public interface TopicSettingsSource {
-    /** Equal results for equal inputs: what changed is found by comparing. */
+    /** Returns equal results for equal inputs, since callers find changes by comparing. */
     TopicSettings settings(ClusterImage image, String topic);
 
-    /** What the logs of a topic are told, if it is there. */
+    /** Log configuration of a topic; empty if the topic does not exist. */
     default Optional<LogConfig> log(ClusterImage image, Uuid topicId) {
         return image.topic(topicId).map(topic -> settings(image, topic.name()).log());
     }

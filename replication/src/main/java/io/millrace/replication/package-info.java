@@ -1,12 +1,15 @@
 /**
- * The partitions of this broker, as leader and as follower.
+ * Partitions of this broker, as leader and as follower.
  *
  * <pre>
- * {@link io.millrace.replication.Replicas}         every partition of this broker, following the cluster image
- * {@link io.millrace.replication.Partition}        append -> log -> durable here and at followers -> high watermark -> acknowledgements
- * {@link io.millrace.replication.Replication}      copies from other leaders, in-sync sets of those led here
- * {@link io.millrace.replication.ReplicationPorts} what it needs of the world
- * {@link io.millrace.replication.RecordBatchValidation}  what a producer sent, checked before it may enter the log
+ * Replicas      all partitions of this broker; follows the cluster image
+ * Replication   fetchers for the partitions that other brokers lead, in-sync sets for those that this broker leads
+ * IsrUpdates    sends changes of in-sync sets to the controller
+ *
+ * partition     one partition: append -> log -> durable here and at followers -> high watermark -> acknowledgement
+ * follower      fetchers, one or more for each leader
+ * throttle      replication quotas
+ * validation    checks of the batches that producers send
  * </pre>
  */
 @NullMarked

@@ -2,6 +2,14 @@ package io.millrace.replication;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.replication.follower.DurableOffsetField;
+import io.millrace.replication.follower.ReplicationEnvironment;
+import io.millrace.replication.follower.SingleLogStore;
+import io.millrace.replication.partition.DelayedFetch;
+import io.millrace.replication.partition.FetchIsolation;
+import io.millrace.replication.partition.FollowerPosition;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.TopicSettings;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PartitionLog.EpochEnd;
@@ -22,7 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/** A broker of the model: the real replicas on a log in memory, and a stand-in for the handler of fetches. One partition. */
+/** A broker with one partition: real replication, with a log in memory and a simple fetch handler. */
 final class ModelBroker {
     private static final int BATCHES_MAX = 20;
 
@@ -32,7 +40,7 @@ final class ModelBroker {
     private final TopicSettings settings;
     private Run run;
 
-    /** What a crash ends. */
+    /** State that a crash destroys. */
     private final class Run {
         final ModelMetadata.View metadata = cluster.metadata.new View();
         final Replicas replicas;
@@ -41,13 +49,13 @@ final class ModelBroker {
         long highWatermark;
 
         Run() {
-            replicas = new Replicas(id, new OneLog(log), (image, topic) -> settings);
-            ReplicationPorts ports = new ReplicationPorts(
+            replicas = new Replicas(id, new SingleLogStore(log), (image, topic) -> settings);
+            ReplicationEnvironment environment = new ReplicationEnvironment(
                     (leader, request) -> cluster.fetch(ModelBroker.this, leader, request),
                     cluster.time,
                     cluster.time::nowNanos,
                     metadata);
-            replication = new Replication(replicas, ports, ModelCluster.CONFIG);
+            replication = new Replication(replicas, environment, ModelCluster.CONFIG);
             metadata.subscribe(replicas);
             metadata.subscribe(replication);
         }
@@ -61,14 +69,14 @@ final class ModelBroker {
         this.log = new ModelLog(
                 new TopicIdPartition(ModelCluster.TOPIC_ID, 0, ModelCluster.TOPIC),
                 cluster.time,
-                () -> 1 + cluster.random.nextInt(cluster.slowestFlushMs));
+                () -> 1 + cluster.random.nextInt(cluster.flushMsMax));
         this.run = new Run();
     }
 
     void start() {
         run = new Run();
         run.metadata.catchUp();
-        run.metadata.catchUpLater();
+        run.metadata.scheduleCatchUp();
     }
 
     void crash() {
@@ -91,88 +99,90 @@ final class ModelBroker {
         return run.alive ? run.replicas.partition(ModelCluster.TOPIC, 0) : null;
     }
 
-    /** The high watermark, which never goes back while a broker runs. */
+    /** Returns the high watermark, and checks that it never decreases while the broker runs. */
     long highWatermark() {
         Partition partition = Objects.requireNonNull(partition());
         long now = partition.highWatermark().offset();
         if (now < run.highWatermark) {
-            throw new AssertionError("broker " + id + ": high watermark " + now + " after " + run.highWatermark);
+            throw new AssertionError(
+                    "broker " + id + ": high watermark " + now + " is lower than before: " + run.highWatermark);
         }
         run.highWatermark = now;
         return now;
     }
 
-    /** Answers a fetch, after a while if there is nothing yet. */
+    /** Responds to a fetch. Waits for records if there are none yet. */
     CompletableFuture<FetchResponseData> fetch(FetchRequestData request) {
         FetchTopic topic = request.topics().getFirst();
-        FetchPartition asked = topic.partitions().getFirst();
-        Run serving = run;
+        FetchPartition target = topic.partitions().getFirst();
+        Run server = run;
         Partition partition = partition();
         if (partition == null) {
-            return CompletableFuture.failedFuture(new IOException("no such broker"));
+            return CompletableFuture.failedFuture(new IOException("broker " + id + " is down"));
         }
         return partition.log().thenCompose(open -> {
-            PartitionData first = look(serving, partition, open, request, asked, true);
-            CompletableFuture<PartitionData> answer = new CompletableFuture<>();
+            PartitionData first = read(server, partition, open, request, target, true);
+            CompletableFuture<PartitionData> result = new CompletableFuture<>();
             if (first.errorCode() != 0
                     || first.divergingEpoch().epoch() >= 0
                     || first.records().sizeInBytes() > 0) {
-                answer.complete(first);
+                result.complete(first);
             } else {
-                Runnable again = () -> answer.complete(look(serving, partition, open, request, asked, false));
-                FetchWaiter waiter = new FetchWaiter(1, 0, 1, () -> cluster.time.execute(again));
-                waiter.watch(partition, FetchIsolation.LOG_END, open.end(), 1 << 20);
+                Runnable again = () -> result.complete(read(server, partition, open, request, target, false));
+                DelayedFetch delayed = new DelayedFetch(1, 0, 1, () -> cluster.time.execute(again));
+                delayed.watch(partition, FetchIsolation.LOG_END, open.end(), 1 << 20);
                 var _ = cluster.time.schedule(again, request.maxWaitMs(), TimeUnit.MILLISECONDS);
             }
-            return answer.thenApply(data -> {
+            return result.thenApply(data -> {
                 FetchResponseData response = new FetchResponseData();
-                FetchableTopicResponse answered = new FetchableTopicResponse().setTopicId(topic.topicId());
-                answered.partitions().add(data);
-                response.responses().add(answered);
+                FetchableTopicResponse topicResponse = new FetchableTopicResponse().setTopicId(topic.topicId());
+                topicResponse.partitions().add(data);
+                response.responses().add(topicResponse);
                 return response;
             });
         });
     }
 
-    private PartitionData look(
-            Run serving,
+    private PartitionData read(
+            Run server,
             Partition partition,
             PartitionLog open,
             FetchRequestData request,
-            FetchPartition asked,
+            FetchPartition target,
             boolean first) {
-        PartitionData answer = new PartitionData().setRecords(MemoryRecords.EMPTY);
-        Errors refused = partition.check(asked.currentLeaderEpoch());
-        if (refused != Errors.NONE || !serving.alive) {
-            return answer.setErrorCode((refused == Errors.NONE ? Errors.NOT_LEADER_OR_FOLLOWER : refused).code());
+        PartitionData response = new PartitionData().setRecords(MemoryRecords.EMPTY);
+        Errors error = partition.check(target.currentLeaderEpoch());
+        if (error != Errors.NONE || !server.alive) {
+            return response.setErrorCode((error == Errors.NONE ? Errors.NOT_LEADER_OR_FOLLOWER : error).code());
         }
-        if (asked.lastFetchedEpoch() >= 0) {
-            EpochEnd end = open.endOf(asked.lastFetchedEpoch(), partition.leaderEpoch())
+        if (target.lastFetchedEpoch() >= 0) {
+            EpochEnd end = open.endOf(target.lastFetchedEpoch(), partition.leaderEpoch())
                     .orElse(new EpochEnd(0, 0));
-            if (end.leaderEpoch() < asked.lastFetchedEpoch() || end.endOffset() < asked.fetchOffset()) {
-                return answer.setDivergingEpoch(
+            if (end.leaderEpoch() < target.lastFetchedEpoch() || end.endOffset() < target.fetchOffset()) {
+                return response.setDivergingEpoch(
                         new EpochEndOffset().setEpoch(end.leaderEpoch()).setEndOffset(end.endOffset()));
             }
         }
         if (first) {
             FollowerPosition position = new FollowerPosition(
-                    asked.currentLeaderEpoch(),
-                    asked.logStartOffset(),
-                    asked.fetchOffset(),
-                    DurableOffsetField.read(asked));
-            Errors unheard = serving.replication.fetched(
+                    target.currentLeaderEpoch(),
+                    target.logStartOffset(),
+                    target.fetchOffset(),
+                    DurableOffsetField.read(target));
+            Errors rejected = server.replication.fetched(
                     partition,
                     request.replicaState().replicaId(),
                     request.replicaState().replicaEpoch(),
                     position);
-            if (unheard != Errors.NONE) {
-                return answer.setErrorCode(unheard.code());
+            if (rejected != Errors.NONE) {
+                return response.setErrorCode(rejected.code());
             }
         }
-        return answer.setHighWatermark(partition.highWatermark().offset()).setRecords(from(asked.fetchOffset()));
+        return response.setHighWatermark(partition.highWatermark().offset())
+                .setRecords(batchesFrom(target.fetchOffset()));
     }
 
-    private MemoryRecords from(long offset) {
+    private MemoryRecords batchesFrom(long offset) {
         ByteBuffer records = ByteBuffer.allocate(1 << 16);
         log.batches().stream()
                 .filter(batch -> RecordBatchFormat.baseOffset(batch, 0) >= offset)

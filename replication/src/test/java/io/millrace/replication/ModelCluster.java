@@ -2,16 +2,21 @@ package io.millrace.replication;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerState;
-import io.millrace.metadata.Commands;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
-import io.millrace.metadata.MetadataCommand.FoundCluster;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.protocol.RecordBatchFormat;
-import io.millrace.replication.ReplicationConfig.FetchLimits;
+import io.millrace.replication.follower.FetchedRecords;
+import io.millrace.replication.follower.ReplicationConfig;
+import io.millrace.replication.follower.ReplicationConfig.FetchLimits;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.PartitionAppend;
+import io.millrace.replication.validation.TestBatches;
 import io.millrace.storage.LogAppend.Origin;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,8 +36,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three brokers with a partition of three replicas, in one thread and from one seed: messages get lost and take their time, brokers
- * crash and lose what was not flushed. Checks after each step that what was committed anywhere stays what it was, everywhere.
+ * Cluster of three brokers that replicate one partition, in one thread and reproducible by its seed. Messages are
+ * delayed or lost; brokers crash and lose the records that were not flushed. Checks after each step that committed
+ * records never change on any broker.
  */
 final class ModelCluster {
     static final String TOPIC = "t";
@@ -44,20 +50,22 @@ final class ModelCluster {
     final Random random;
     final ModelMetadata metadata;
     private final List<ModelBroker> brokers = new ArrayList<>();
-    /** Values by offset, as far as any broker has taken them for committed. */
+    /** Committed values by offset. */
     private final List<Long> committed = new ArrayList<>();
 
+    /** Offsets by value, of acknowledged records that no broker has shown as committed yet. */
     private final Map<Long, Long> acknowledged = new HashMap<>();
+
     private long nextValue = 1;
-    final int slowestFlushMs;
+    final int flushMsMax;
     private boolean lossy = true;
 
     ModelCluster(long seed) {
         random = new Random(seed);
         metadata = new ModelMetadata(time, random);
         int minInSync = 1 + random.nextInt(2);
-        slowestFlushMs = 1 + random.nextInt(40);
-        metadata.apply(new FoundCluster(Uuid.randomUuid(), Commands.LATEST_FEATURE_LEVEL));
+        flushMsMax = 1 + random.nextInt(40);
+        metadata.apply(new CreateCluster(Uuid.randomUuid(), FeatureLevel.LATEST));
         for (int id = 1; id <= 3; id++) {
             brokers.add(new ModelBroker(id, this, minInSync));
             register(id);
@@ -84,29 +92,29 @@ final class ModelCluster {
         metadata.apply(new ChangeBrokerState(id, epoch, state));
     }
 
-    // ---- the network
+    // ---- network
 
     CompletableFuture<FetchedRecords> fetch(ModelBroker from, int leader, FetchRequestData request) {
-        CompletableFuture<FetchedRecords> answer = new CompletableFuture<>();
+        CompletableFuture<FetchedRecords> result = new CompletableFuture<>();
         ModelBroker to = brokers.get(leader - 1);
-        deliver(answer, () -> {
+        deliver(result, () -> {
             var _ = to.fetch(request).whenComplete((response, failure) -> {
                 if (failure == null) {
-                    deliver(answer, () -> answer.complete(new Sent(response)));
+                    deliver(result, () -> result.complete(new Response(response)));
                 } else {
-                    answer.completeExceptionally(failure);
+                    result.completeExceptionally(failure);
                 }
             });
         });
-        return answer;
+        return result;
     }
 
-    private void deliver(CompletableFuture<FetchedRecords> answer, Runnable message) {
+    private void deliver(CompletableFuture<FetchedRecords> result, Runnable message) {
         boolean lost = lossy && random.nextInt(50) == 0;
         var _ = time.schedule(
                 () -> {
                     if (lost) {
-                        answer.completeExceptionally(new IOException("lost"));
+                        result.completeExceptionally(new IOException("lost"));
                     } else {
                         message.run();
                     }
@@ -115,32 +123,34 @@ final class ModelCluster {
                 TimeUnit.MILLISECONDS);
     }
 
-    private record Sent(FetchResponseData response) implements FetchedRecords {
+    private record Response(FetchResponseData response) implements FetchedRecords {
         @Override
         public void release() {
-            // the heap's
+            // no buffer
         }
     }
 
-    // ---- what happens
+    // ---- events
 
-    /** One step of some ms, with a record for whoever leads and perhaps a misfortune. */
+    /**
+     * Produces a record to a random broker, sometimes causes a failure, and advances the time by a few milliseconds.
+     */
     void step() {
         ModelBroker any = brokers.get(random.nextInt(3));
         if (random.nextInt(80) == 0) {
-            misfortune(any);
+            fail(any);
         }
         produce(any);
         time.run(random.nextInt(5));
         check();
     }
 
-    private void misfortune(ModelBroker any) {
+    private void fail(ModelBroker any) {
         int kind = random.nextInt(4);
         if (kind == 0) {
-            brokers.forEach(this::crash); // the power fails
+            brokers.forEach(this::crash); // power failure
         } else if (kind == 1 && any.isAlive()) {
-            changeState(any.id, BrokerState.FENCED); // it runs, and is taken for dead
+            changeState(any.id, BrokerState.FENCED); // it still runs, like after a network partition
             var _ = time.schedule(() -> unfence(any), random.nextInt(500), TimeUnit.MILLISECONDS);
         } else {
             crash(any);
@@ -188,7 +198,7 @@ final class ModelCluster {
         partition.append(new PartitionAppend(TestBatches.batch(1, value), Origin.CLIENT, PartitionAppend.ACKS_ALL) {
             @Override
             protected void bufferFree() {
-                // the heap's
+                // no buffer
             }
 
             @Override
@@ -200,43 +210,44 @@ final class ModelCluster {
         });
     }
 
-    // ---- what must hold
+    // ---- checks
 
     private void check() {
         for (ModelBroker broker : brokers) {
             if (broker.isAlive() && broker.partition() != null) {
-                compare(broker, broker.highWatermark());
+                checkCommitted(broker, broker.highWatermark());
             }
         }
         acknowledged.entrySet().removeIf(entry -> {
             long offset = entry.getValue();
             boolean known = offset < committed.size();
             if (known && !committed.get((int) offset).equals(entry.getKey())) {
-                throw new AssertionError("record " + entry.getKey() + " was acknowledged at " + offset + ", where now "
-                        + committed.get((int) offset) + " is");
+                throw new AssertionError("record " + entry.getKey() + " was acknowledged at offset " + offset
+                        + ", but record " + committed.get((int) offset) + " is committed there");
             }
             return known;
         });
     }
 
-    private void compare(ModelBroker broker, long upTo) {
+    private void checkCommitted(ModelBroker broker, long upTo) {
         List<ByteBuffer> log = broker.log.batches();
         if (log.size() < upTo) {
-            throw new AssertionError("broker " + broker.id + " has committed more than it has");
+            throw new AssertionError(
+                    "broker " + broker.id + "'s high watermark " + upTo + " is beyond its log end " + log.size());
         }
         for (int offset = 0; offset < upTo; offset++) {
             long value = RecordBatchFormat.baseTimestamp(log.get(offset), 0);
             if (offset == committed.size()) {
                 committed.add(value);
             } else if (committed.get(offset) != value) {
-                throw new AssertionError("broker " + broker.id + " has " + value + " at " + offset + ", where "
-                        + committed.get(offset) + " was committed");
+                throw new AssertionError("broker " + broker.id + " has record " + value + " at offset " + offset
+                        + ", but record " + committed.get(offset) + " was committed there");
             }
         }
     }
 
-    /** Nothing goes wrong any more: in the end everybody has the same, and is in sync. */
-    void settle() {
+    /** Ends all failures, and checks that all brokers get the same log and are in sync. */
+    void recover() {
         lossy = false;
         metadata.reliable = true;
         time.run(3_000);
@@ -251,15 +262,15 @@ final class ModelCluster {
         PartitionImage partition =
                 metadata.image().topic(TOPIC).orElseThrow().partitions().getFirst();
         if (!acknowledged.isEmpty()) {
-            throw new AssertionError("acknowledged and lost: " + acknowledged);
+            throw new AssertionError("acknowledged records were lost, with their offsets: " + acknowledged);
         }
         if (partition.inSync().size() < 3) {
-            throw new AssertionError("in the end only " + partition.inSync() + " are in sync");
+            throw new AssertionError("only " + partition.inSync() + " are in sync after recovery");
         }
         for (ModelBroker broker : brokers) {
             if (broker.log.batches().size() != committed.size()) {
-                throw new AssertionError("in the end broker " + broker.id + " has "
-                        + broker.log.batches().size() + " records of " + committed.size());
+                throw new AssertionError("after recovery broker " + broker.id + " has "
+                        + broker.log.batches().size() + " of " + committed.size() + " records");
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.millrace.replication;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.replication.validation.TestBatches;
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogAppend.Origin;
@@ -22,58 +23,58 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log in memory whose batches are real: it writes at once, flushes a while later, and a crash takes what was not flushed. What its
- * broker hears of it ends with the broker's run.
+ * Log in memory. Appends are written at once and flushed after a delay; a crash removes the batches that were not
+ * flushed, and the listener.
  */
-final class ModelLog extends PlainLog {
+public final class ModelLog extends TestPartitionLog {
     private final TopicIdPartition partition;
     private final VirtualTime time;
     private final LongSupplier flushMs;
     private final List<ByteBuffer> batches = new ArrayList<>();
     private final List<LogAppend> waiting = new ArrayList<>();
-    private long start;
+    private long logStartOffset;
     private long durable;
     private long committed;
     private int fence = -1;
-    private int cutting;
+    private int truncations;
     private int run;
     private @Nullable LogListener listener;
 
-    ModelLog(TopicIdPartition partition, VirtualTime time, LongSupplier flushMs) {
+    public ModelLog(TopicIdPartition partition, VirtualTime time, LongSupplier flushMs) {
         this.partition = partition;
         this.time = time;
         this.flushMs = flushMs;
     }
 
-    List<ByteBuffer> batches() {
+    public List<ByteBuffer> batches() {
         return batches;
     }
 
-    /** The machine goes down: what was not flushed is gone, and nobody listens any more. */
     void crash() {
-        cutTo(durable);
+        removeFrom(durable);
         listener = null;
         waiting.clear();
-        cutting = 0;
+        truncations = 0;
         fence = -1;
         run++;
         committed = Math.min(committed, durable);
     }
 
-    private void cutTo(long offset) {
+    private void removeFrom(long offset) {
         batches.removeIf(batch -> RecordBatchFormat.lastOffset(batch, 0) >= offset);
         durable = Math.min(durable, endOffset());
     }
 
     private long endOffset() {
-        return batches.isEmpty() ? start : RecordBatchFormat.lastOffset(batches.getLast(), 0) + 1;
+        return batches.isEmpty() ? logStartOffset : RecordBatchFormat.lastOffset(batches.getLast(), 0) + 1;
     }
 
-    private void later(Runnable task) {
-        int begun = run;
+    /** Runs a task after the delay of a flush, unless the broker crashes before. */
+    private void afterFlush(Runnable task) {
+        int started = run;
         var _ = time.schedule(
                 () -> {
-                    if (run == begun) {
+                    if (run == started) {
                         task.run();
                     }
                 },
@@ -81,45 +82,46 @@ final class ModelLog extends PlainLog {
                 TimeUnit.MILLISECONDS);
     }
 
-    private void tell(Consumer<LogListener> news) {
+    private void notifyListener(Consumer<LogListener> event) {
         if (listener != null) {
-            news.accept(listener);
+            event.accept(listener);
         }
     }
 
     @Override
     public void append(LogAppend append) {
-        if (cutting > 0) {
+        if (truncations > 0) {
             waiting.add(append);
             return;
         }
-        AppendOutcome refused = refusal(append);
-        if (refused != null) {
-            append.completion().accept(refused);
+        AppendOutcome rejection = rejection(append);
+        if (rejection != null) {
+            append.completion().accept(rejection);
             return;
         }
-        ByteBuffer brought = append.batches();
-        for (int at = brought.position(); at < brought.limit(); at += RecordBatchFormat.sizeInBytes(brought, at)) {
-            ByteBuffer batch = TestBatches.copy(brought.slice(at, RecordBatchFormat.sizeInBytes(brought, at)));
+        ByteBuffer appended = append.batches();
+        for (int at = appended.position(); at < appended.limit(); at += RecordBatchFormat.sizeInBytes(appended, at)) {
+            ByteBuffer batch = TestBatches.copy(appended.slice(at, RecordBatchFormat.sizeInBytes(appended, at)));
             if (append.origin() != Origin.REPLICATION) {
                 RecordBatchFormat.assign(batch, 0, endOffset(), append.leaderEpoch());
             }
             batches.add(batch);
         }
         LogPosition end = end();
-        tell(heard -> heard.appended(end));
+        notifyListener(target -> target.appended(end));
         append.completion().accept(new AppendOutcome.Appended(end.offset() - 1, -1, end));
-        later(() -> flushed(Math.min(end.offset(), endOffset())));
+        afterFlush(() -> flushed(Math.min(end.offset(), endOffset())));
     }
 
-    private @Nullable AppendOutcome refusal(LogAppend append) {
+    private @Nullable AppendOutcome rejection(LogAppend append) {
         if (append.leaderEpoch() < fence) {
             return new AppendOutcome.Refused(Errors.NOT_LEADER_OR_FOLLOWER, "fenced");
         }
         long base =
                 RecordBatchFormat.baseOffset(append.batches(), append.batches().position());
         if (append.origin() == Origin.REPLICATION && base != endOffset()) {
-            throw new AssertionError("offset " + base + " came where " + endOffset() + " is next");
+            throw new AssertionError(
+                    "a batch at offset " + base + " was appended to a log that ends at " + endOffset());
         }
         return null;
     }
@@ -127,7 +129,7 @@ final class ModelLog extends PlainLog {
     private void flushed(long offset) {
         if (offset > durable) {
             durable = offset;
-            tell(heard -> heard.durable(position(offset)));
+            notifyListener(target -> target.durable(position(offset)));
         }
     }
 
@@ -138,16 +140,16 @@ final class ModelLog extends PlainLog {
     @Override
     public CompletableFuture<LogPosition> truncate(long offset) {
         CompletableFuture<LogPosition> done = new CompletableFuture<>();
-        cutting++;
-        later(() -> {
-            cutTo(offset);
+        truncations++;
+        afterFlush(() -> {
+            removeFrom(offset);
             durable = endOffset();
             committed = Math.min(committed, durable);
-            tell(heard -> heard.truncated(end()));
-            cutting--;
-            List<LogAppend> waited = List.copyOf(waiting);
+            notifyListener(target -> target.truncated(end()));
+            truncations--;
+            List<LogAppend> queued = List.copyOf(waiting);
             waiting.clear();
-            waited.forEach(this::append);
+            queued.forEach(this::append);
             done.complete(end());
         });
         return done;
@@ -156,7 +158,7 @@ final class ModelLog extends PlainLog {
     @Override
     public CompletableFuture<LogPosition> restart(long offset) {
         return truncate(0).thenApply(_ -> {
-            start = offset;
+            logStartOffset = offset;
             durable = offset;
             return end();
         });
@@ -172,16 +174,16 @@ final class ModelLog extends PlainLog {
         if (leaderEpoch == currentLeaderEpoch) {
             return Optional.of(new EpochEnd(leaderEpoch, endOffset()));
         }
-        int found = -1;
+        int lastEpoch = -1;
         for (ByteBuffer batch : batches) {
             int epoch = RecordBatchFormat.leaderEpoch(batch, 0);
             if (epoch > leaderEpoch) {
                 return Optional.of(
-                        new EpochEnd(found < 0 ? leaderEpoch : found, RecordBatchFormat.baseOffset(batch, 0)));
+                        new EpochEnd(lastEpoch < 0 ? leaderEpoch : lastEpoch, RecordBatchFormat.baseOffset(batch, 0)));
             }
-            found = epoch;
+            lastEpoch = epoch;
         }
-        return found < 0 ? Optional.empty() : Optional.of(new EpochEnd(found, endOffset()));
+        return lastEpoch < 0 ? Optional.empty() : Optional.of(new EpochEnd(lastEpoch, endOffset()));
     }
 
     @Override
@@ -200,10 +202,10 @@ final class ModelLog extends PlainLog {
     }
 
     @Override
-    public void listen(LogListener heard) {
-        listener = Objects.requireNonNull(heard);
-        heard.appended(end());
-        heard.durable(durableEnd());
+    public void listen(LogListener next) {
+        listener = Objects.requireNonNull(next);
+        next.appended(end());
+        next.durable(durableEnd());
     }
 
     @Override
@@ -213,7 +215,7 @@ final class ModelLog extends PlainLog {
 
     @Override
     public long logStartOffset() {
-        return start;
+        return logStartOffset;
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.millrace.replication;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.Commands;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.MetadataLog.ImageListener;
+import io.millrace.metadata.command.CommandProcessor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,15 +13,18 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** What a cluster agrees on: one order of commands, which each broker hears of in its own time, and sometimes no answer. */
-final class ModelMetadata {
+/**
+ * A metadata log in memory. Brokers receive the committed commands after random delays. Submitted commands and their
+ * results can get lost.
+ */
+public final class ModelMetadata {
     private final VirtualTime time;
     private final Random random;
     private final List<Applied> applied = new ArrayList<>();
     private ClusterImage image = ClusterImage.EMPTY;
     boolean reliable;
 
-    ModelMetadata(VirtualTime time, Random random) {
+    public ModelMetadata(VirtualTime time, Random random) {
         this.time = time;
         this.random = random;
     }
@@ -31,35 +34,35 @@ final class ModelMetadata {
     }
 
     Applied apply(MetadataCommand command) {
-        Applied result = Commands.apply(image, command);
+        Applied result = CommandProcessor.apply(image, command);
         image = result.image();
         applied.add(result);
         return result;
     }
 
-    /** One broker's view, for one run of it. */
-    final class View implements MetadataLog {
+    /** The metadata log of one broker, until that broker crashes. */
+    public final class View implements MetadataLog {
         private final List<ImageListener> listeners = new ArrayList<>();
-        private ClusterImage seen = ClusterImage.EMPTY;
+        private ClusterImage current = ClusterImage.EMPTY;
         private int next;
         private boolean closed;
 
-        /** Applies what has been agreed on up to now. */
+        /** Applies all committed commands. */
         void catchUp() {
             while (next < applied.size() && !closed) {
-                Applied each = applied.get(next++);
-                ClusterImage before = seen;
-                seen = each.image();
-                listeners.forEach(listener -> listener.changed(before, each.image(), each.touched()));
+                Applied command = applied.get(next++);
+                ClusterImage before = current;
+                current = command.image();
+                listeners.forEach(listener -> listener.changed(before, command.image(), command.delta()));
             }
         }
 
-        void catchUpLater() {
+        void scheduleCatchUp() {
             var _ = time.schedule(
                     () -> {
                         catchUp();
                         if (!closed) {
-                            catchUpLater();
+                            scheduleCatchUp();
                         }
                     },
                     1 + random.nextInt(reliable ? 5 : 40),
@@ -68,26 +71,27 @@ final class ModelMetadata {
 
         @Override
         public ClusterImage image() {
-            return seen;
+            return current;
         }
 
         @Override
         public CompletableFuture<Applied> submit(MetadataCommand command) {
-            CompletableFuture<Applied> answer = new CompletableFuture<>();
+            CompletableFuture<Applied> response = new CompletableFuture<>();
+            // 0 loses the command, 1 only its result.
             int fate = reliable ? 10 : random.nextInt(20);
             var _ = time.schedule(
                     () -> {
                         Applied result = fate == 0 ? null : apply(command);
                         if (fate <= 1 || result == null) {
-                            answer.completeExceptionally(new IOException("no answer"));
+                            response.completeExceptionally(new IOException("timed out"));
                         } else if (!closed) {
                             catchUp();
-                            answer.complete(result);
+                            response.complete(result);
                         }
                     },
                     1 + random.nextInt(20),
                     TimeUnit.MILLISECONDS);
-            return answer;
+            return response;
         }
 
         @Override

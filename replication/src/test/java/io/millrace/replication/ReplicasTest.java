@@ -3,10 +3,12 @@ package io.millrace.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.ClusterImage.Founding;
+import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.metadata.Touched;
+import io.millrace.replication.partition.FakeLogStore;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.TopicSettings;
 import io.millrace.storage.LogConfig;
 import java.util.List;
 import java.util.Objects;
@@ -20,19 +22,19 @@ import org.pcollections.PMap;
 import org.pcollections.TreePVector;
 
 class ReplicasTest {
-    private static final int ME = 1;
+    private static final int BROKER = 1;
     private static final Uuid A = new Uuid(1, 1);
     private static final Uuid B = new Uuid(2, 2);
-    private static final PartitionImage MINE = new PartitionImage(List.of(1), List.of(1), ME, 0, 0);
-    private static final PartitionImage THEIRS = new PartitionImage(List.of(2), List.of(2), 2, 0, 0);
+    private static final PartitionImage LOCAL = new PartitionImage(List.of(1), List.of(1), BROKER, 0, 0);
+    private static final PartitionImage REMOTE = new PartitionImage(List.of(2), List.of(2), 2, 0, 0);
 
     private final FakeLogStore store = new FakeLogStore();
-    private final Replicas replicas = new Replicas(ME, store, ReplicasTest::settings);
+    private final Replicas replicas = new Replicas(BROKER, store, ReplicasTest::settings);
     private ClusterImage image = ClusterImage.EMPTY;
 
     @Test
-    void topicsAreFoundByNameAndId() {
-        change(image("a", A, MINE, MINE));
+    void findsTopicByNameAndId() {
+        change(image("a", A, LOCAL, LOCAL));
 
         TopicReplicas topic = Objects.requireNonNull(replicas.topic("a"));
         assertThat(replicas.topic(A)).isSameAs(topic);
@@ -43,8 +45,8 @@ class ReplicasTest {
     }
 
     @Test
-    void whatIsNotHereIsToldApart() {
-        change(image("a", A, MINE, THEIRS));
+    void distinguishesMissingPartitionFromPartitionOfOtherBroker() {
+        change(image("a", A, LOCAL, REMOTE));
 
         TopicReplicas topic = Objects.requireNonNull(replicas.topic("a"));
         assertThat(topic.partition(1)).isNull();
@@ -55,27 +57,27 @@ class ReplicasTest {
     }
 
     @Test
-    void newPartitionsJoinTheOldOnes() {
-        change(image("a", A, MINE));
+    void keepsExistingPartitionsWhenPartitionsAreAdded() {
+        change(image("a", A, LOCAL));
         Partition first = Objects.requireNonNull(replicas.partition("a", 0));
-        change(image("a", A, MINE, MINE));
+        change(image("a", A, LOCAL, LOCAL));
 
         assertThat(replicas.partition("a", 0)).isSameAs(first);
         assertThat(replicas.partition("a", 1)).isNotNull();
     }
 
     @Test
-    void aNewLeaderEpochReachesThePartition() {
-        change(image("a", A, MINE));
-        change(image("a", A, new PartitionImage(List.of(1), List.of(1), ME, 7, 1)));
+    void updatesLeaderEpochOfPartition() {
+        change(image("a", A, LOCAL));
+        change(image("a", A, new PartitionImage(List.of(1), List.of(1), BROKER, 7, 1)));
 
         assertThat(Objects.requireNonNull(replicas.partition("a", 0)).leaderEpoch())
                 .isEqualTo(7);
     }
 
     @Test
-    void deletedTopicsAreGoneWithTheirFiles() {
-        change(image("a", A, MINE, THEIRS));
+    void deletesTopicWithItsFiles() {
+        change(image("a", A, LOCAL, REMOTE));
         change(with(HashTreePMap.empty(), image.configs()));
 
         assertThat(replicas.topic("a")).isNull();
@@ -84,10 +86,10 @@ class ReplicasTest {
     }
 
     @Test
-    void aTopicCreatedAnewIsAnotherTopic() {
-        change(image("a", A, MINE));
+    void replacesTopicThatWasDeletedAndCreatedAgain() {
+        change(image("a", A, LOCAL));
         Partition before = Objects.requireNonNull(replicas.partition("a", 0));
-        change(image("a", B, MINE));
+        change(image("a", B, LOCAL));
 
         assertThat(replicas.partition("a", 0)).isNotSameAs(before);
         assertThat(replicas.topic(A)).isNull();
@@ -95,8 +97,8 @@ class ReplicasTest {
     }
 
     @Test
-    void changedConfigurationsReachThePartitions() {
-        change(image("a", A, MINE));
+    void appliesTopicConfiguration() {
+        change(image("a", A, LOCAL));
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, "a");
         PMap<String, String> two = HashTreePMap.<String, String>empty().plus("min.insync.replicas", "2");
         change(with(image.topics(), image.configs().plus(resource, two)));
@@ -106,8 +108,8 @@ class ReplicasTest {
     }
 
     @Test
-    void changedConfigurationsOfTheBrokersReachAllPartitions() {
-        change(image("a", A, MINE));
+    void appliesBrokerConfigurationToAllPartitions() {
+        change(image("a", A, LOCAL));
         ConfigResource brokers = new ConfigResource(ConfigResource.Type.BROKER, "");
         PMap<String, String> two = HashTreePMap.<String, String>empty().plus("min.insync.replicas", "2");
         change(with(image.topics(), image.configs().plus(brokers, two)));
@@ -117,17 +119,17 @@ class ReplicasTest {
     }
 
     @Test
-    void filesOfTopicsThatAreGoneAreDeletedAtStartUp() {
+    void deletesStrayLogsAtStartup() {
         TopicIdPartition stray = new TopicIdPartition(B, 3, "b");
         store.stored.add(stray);
         store.stored.add(new TopicIdPartition(A, 0, "a"));
 
-        assertThat(replicas.deleteStrays(image("a", A, MINE))).isDone();
+        assertThat(replicas.deleteStrays(image("a", A, LOCAL))).isDone();
         assertThat(store.deleted).containsExactly(stray);
     }
 
     private void change(ClusterImage next) {
-        replicas.changed(image, next, Touched.between(image, next));
+        replicas.changed(image, next, ImageDelta.between(image, next));
         image = next;
     }
 
@@ -138,7 +140,7 @@ class ReplicasTest {
 
     private static ClusterImage with(
             PMap<String, TopicImage> topics, PMap<ConfigResource, PMap<String, String>> configs) {
-        return ClusterImage.of(1, new Founding(A, 1), List.of(), topics.values(), configs, 0);
+        return ClusterImage.of(1, A, 1, List.of(), topics.values(), configs, 0);
     }
 
     private static TopicSettings settings(ClusterImage image, String topic) {

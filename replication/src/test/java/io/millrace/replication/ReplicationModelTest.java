@@ -5,22 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /**
- * What is acknowledged stays, whatever happens to three brokers. One seed again: {@code -Dmillrace.seed=N}; more of them: {@code
- * -Dmillrace.seeds=N}.
+ * Runs random failures of a cluster of three brokers, and checks that acknowledged records survive. {@code
+ * -Dmillrace.seed=N} repeats one seed, {@code -Dmillrace.seeds=N} runs more of them.
  */
 class ReplicationModelTest {
     private static final long SEEDS = Long.getLong("millrace.seeds", 60);
     private static final int STEPS = 1_500;
 
     @Test
-    void noAcknowledgedRecordIsLost() {
+    void keepsAcknowledgedRecordsThroughFailures() {
         long first = Long.getLong("millrace.seed", 1);
         long last = System.getProperty("millrace.seed") == null ? SEEDS : first;
         for (long seed = first; seed <= last; seed++) {
             try {
                 run(seed);
-            } catch (AssertionError | RuntimeException found) {
-                throw new AssertionError("seed " + seed + ": " + found.getMessage(), found);
+            } catch (AssertionError | RuntimeException failure) {
+                throw new AssertionError("seed " + seed + ": " + failure.getMessage(), failure);
             }
         }
     }
@@ -30,7 +30,7 @@ class ReplicationModelTest {
         for (int step = 0; step < STEPS; step++) {
             cluster.step();
         }
-        cluster.settle();
+        cluster.recover();
         assertThat(cluster.committedRecords()).isGreaterThan(100);
     }
 }

@@ -12,8 +12,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Runs what was scheduled in the order of its time, on the thread that asks for it. */
-final class VirtualTime extends AbstractExecutorService implements ScheduledExecutorService {
+/**
+ * Scheduler with a clock of its own: {@link #run} advances the time and runs the tasks that are due, on the calling
+ * thread.
+ */
+public final class VirtualTime extends AbstractExecutorService implements ScheduledExecutorService {
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number));
     private long nowNanos;
@@ -49,13 +52,13 @@ final class VirtualTime extends AbstractExecutorService implements ScheduledExec
         }
     }
 
-    long nowNanos() {
+    public long nowNanos() {
         return nowNanos;
     }
 
-    /** Runs everything up to a time from now. */
-    void run(long forMs) {
-        long until = nowNanos + TimeUnit.MILLISECONDS.toNanos(forMs);
+    /** Advances the time. */
+    public void run(long durationMs) {
+        long until = nowNanos + TimeUnit.MILLISECONDS.toNanos(durationMs);
         while (!events.isEmpty() && events.peek().atNanos <= until) {
             Event next = events.remove();
             nowNanos = next.atNanos;

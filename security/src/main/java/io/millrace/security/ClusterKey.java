@@ -10,31 +10,34 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A secret that the brokers of a cluster share and nobody else has. Two that have a TLS connection prove to each other that they know it without
- * sending it: by a code over what TLS derives for this very connection (RFC 9266), so that a proof is worth nothing on any other, and nobody
- * can stand between the two whatever certificates there are. Immutable.
+ * Secret that the brokers of a cluster share, and authenticate each other with.
+ *
+ * <p>A broker proves that it knows the key without sending it: with an HMAC over the channel binding of the TLS
+ * connection (RFC 9266). The proof is therefore invalid on every other connection, which rules out a man in the middle,
+ * whatever certificates are used. Immutable.
  */
 public final class ClusterKey {
-    /** Of a proof. */
+    /** Size of a proof. */
     public static final int PROOF_BYTES = 32;
 
     private static final int KEY_BYTES = 32;
     private static final String ALGORITHM = "HmacSHA256";
-    private static final byte PURPOSE = 'P';
+    /** Separates {@link #secret derived secrets} from proofs. */
+    private static final byte SECRET_PREFIX = 'P';
 
     private final byte[] key;
 
-    /** Each end has a proof of its own: nobody can send one back. */
+    /** End of a connection. The two ends have different proofs, so a received proof cannot be sent back. */
     public enum End {
-        /** Who has opened the connection. */
+        /** The broker that has opened the connection. */
         CLIENT('C'),
-        /** Who has accepted it. */
+        /** The broker that has accepted the connection. */
         SERVER('S');
 
-        private final byte sign;
+        private final byte prefix;
 
-        End(char sign) {
-            this.sign = (byte) sign;
+        End(char prefix) {
+            this.prefix = (byte) prefix;
         }
     }
 
@@ -49,58 +52,59 @@ public final class ClusterKey {
     }
 
     /**
-     * Reads what {@link #text()} gave; space around it is left out.
+     * Parses the result of {@link #text()}. Ignores white space around it.
      *
-     * @throws IllegalArgumentException if it is none, without repeating it
+     * @throws IllegalArgumentException if the text is no key. The message does not contain the text
      */
     public static ClusterKey parse(String text) {
         byte[] key;
         try {
             key = Base64.getUrlDecoder().decode(text.strip());
         } catch (IllegalArgumentException e) {
-            key = new byte[0]; // the decoder's message would show a part of the secret
+            key = new byte[0]; // the decoder's message would contain a part of the secret
         }
         if (key.length != KEY_BYTES) {
-            throw new IllegalArgumentException("This is no cluster key: it has 43 letters and digits, with - and _");
+            throw new IllegalArgumentException(
+                    "Invalid cluster key: it must have 43 characters, which are letters, digits, - or _");
         }
         return new ClusterKey(key);
     }
 
-    /** The secret itself, for a file or an environment that only its owner reads. */
+    /** The key in text form, for a file or environment variable that only the owner can read. */
     public String text() {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(key);
     }
 
-    /** @param connection what TLS derives for the connection: no two have the same */
-    public byte[] proof(End end, byte[] connection) {
-        return code(end.sign, connection);
+    /** @param channelBinding keying material that TLS exports for the connection, and for no other */
+    public byte[] proof(End end, byte[] channelBinding) {
+        return hmac(end.prefix, channelBinding);
     }
 
-    /** Another secret, the same on every broker, that tells nothing of the key nor of those for other purposes. */
+    /** Derives another secret, which is the same on every broker and does not reveal the key. */
     public byte[] secret(String purpose) {
-        return code(PURPOSE, purpose.getBytes(StandardCharsets.UTF_8));
+        return hmac(SECRET_PREFIX, purpose.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** @param sign keeps what is made for one use from being of any in another */
-    private byte[] code(byte sign, byte[] text) {
+    /** @param prefix different for each use of the key, so that a result for one use is invalid for the others */
+    private byte[] hmac(byte prefix, byte[] text) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(new SecretKeySpec(key, ALGORITHM));
-            mac.update(sign);
+            mac.update(prefix);
             return mac.doFinal(text);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Every JDK has " + ALGORITHM, e);
+            throw new IllegalStateException("The JDK must support " + ALGORITHM, e);
         }
     }
 
-    /** Whether it is the other end's proof. Takes as long for a wrong one as for a right one. */
-    public boolean isProof(byte[] proof, End end, byte[] connection) {
-        return MessageDigest.isEqual(proof, proof(end, connection));
+    /** Verifies the proof of the other end, in constant time. */
+    public boolean isProof(byte[] proof, End end, byte[] channelBinding) {
+        return MessageDigest.isEqual(proof, proof(end, channelBinding));
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof ClusterKey same && MessageDigest.isEqual(key, same.key);
+        return other instanceof ClusterKey that && MessageDigest.isEqual(key, that.key);
     }
 
     @Override
@@ -108,7 +112,7 @@ public final class ClusterKey {
         return Arrays.hashCode(key);
     }
 
-    /** Does not tell it. */
+    /** Does not contain the key. */
     @Override
     public String toString() {
         return "ClusterKey";

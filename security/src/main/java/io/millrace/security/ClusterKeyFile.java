@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Where a broker keeps its cluster's secrets: {@code meta/cluster.key}, which only its owner reads. */
+/** The file {@code meta/cluster.key} with the cluster's secrets, which only its owner can read. */
 public final class ClusterKeyFile {
     private static final String NAME = "cluster.key";
 
@@ -16,11 +16,11 @@ public final class ClusterKeyFile {
     }
 
     /**
-     * The key of a broker that speaks TLS.
+     * Returns the secrets of a broker with TLS, and creates the file if necessary.
      *
-     * @param given by the operator: it holds, and is kept; another that was there lies beside it from then on
-     * @param joins whether there are others, or will be: then there is nothing to invent here
-     * @throws IOException if there is none, saying where it comes from
+     * @param given secrets from the operator. They replace those in the file, which then gets a backup beside it
+     * @param joins whether the broker belongs to a cluster of several brokers, and so cannot create a key itself
+     * @throws IOException if there are no secrets. The message tells the operator where to get them
      */
     public static ClusterSecrets open(Path metaDirectory, Optional<ClusterSecrets> given, boolean joins)
             throws IOException {
@@ -30,39 +30,42 @@ public final class ClusterKeyFile {
             return kept.get();
         }
         if (given.isEmpty() && joins) {
-            throw new IOException("To be in a cluster over TLS, a broker needs the cluster's key: give it with"
-                    + " --join-key-file FILE or in MILLRACE_JOIN_KEY. Each broker of the cluster has it in its data"
-                    + " directory, in meta/" + NAME
-                    + ". If none has, because it spoke no TLS so far or all start at once,"
-                    + " 'millrace cluster key --data DIR' makes it for one of them, and the others get a copy");
+            throw new IOException(
+                    "This broker has no cluster key, which it needs to join a cluster with TLS. Copy meta/" + NAME
+                            + " from the data directory of another broker, and pass it with --join-key-file FILE or in"
+                            + " MILLRACE_JOIN_KEY. If no broker has that file, because the cluster is new or did not"
+                            + " use TLS so far, create it on one broker with 'millrace cluster key --data DIR'");
         }
         ClusterSecrets secrets = given.orElseGet(() -> new ClusterSecrets(ClusterKey.random(), ""));
-        if (kept.isPresent() && kept.get().hasAllOf(secrets)) {
+        if (kept.isPresent() && kept.get().containsAll(secrets)) {
             return kept.get();
         }
         if (kept.isPresent()) {
-            putAside(file, kept.get());
+            backUp(file, kept.get());
         }
         write(metaDirectory, secrets);
         return secrets;
     }
 
-    /** What was given may be wrong, and the authority be nowhere else. Named by when it was written, so that none replaces another. */
-    private static void putAside(Path file, ClusterSecrets kept) throws IOException {
+    /**
+     * Keeps the old secrets: the new ones may be wrong, and no other copy of the authority may exist. The name has the
+     * time of the last change.
+     */
+    private static void backUp(Path file, ClusterSecrets kept) throws IOException {
         String written = Files.getLastModifiedTime(file).toString();
-        OwnerFile.write(file.resolveSibling(NAME + "-" + written), kept.text());
+        OwnerOnlyFile.write(file.resolveSibling(NAME + "-" + written), kept.text());
     }
 
     private static ClusterSecrets read(Path file) throws IOException {
         try {
             return ClusterSecrets.parse(Files.readString(file));
         } catch (IllegalArgumentException e) {
-            throw new IOException(file + " is damaged: " + e.getMessage(), e);
+            throw new IOException(file + " is invalid: " + e.getMessage(), e);
         }
     }
 
-    /** Instead of what was there. */
+    /** Replaces the file. */
     public static void write(Path metaDirectory, ClusterSecrets secrets) throws IOException {
-        OwnerFile.write(of(metaDirectory), secrets.text());
+        OwnerOnlyFile.write(of(metaDirectory), secrets.text());
     }
 }

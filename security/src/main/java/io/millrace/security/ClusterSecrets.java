@@ -1,38 +1,38 @@
 package io.millrace.security;
 
 /**
- * What all brokers of a cluster know and nobody else: the key, and, where brokers bring no certificates of their own, the authority that
- * gives them theirs.
+ * Secrets that the brokers of a cluster share: the cluster key, and the certificate authority that issues certificates
+ * to brokers without configured ones.
  *
- * @param authority its key and certificate in PEM; empty if there is none
+ * @param authority private key and certificate of the authority in PEM; empty if there is none
  */
 public record ClusterSecrets(ClusterKey key, String authority) {
     /**
-     * Reads what {@link #text} gave, or a key alone.
+     * Parses the result of {@link #text}, or a cluster key alone.
      *
-     * @throws IllegalArgumentException if there is no key, without repeating anything of it
+     * @throws IllegalArgumentException if the text does not start with a key. The message does not contain the text
      */
     public static ClusterSecrets parse(String text) {
-        String whole = text.strip();
-        int end = whole.indexOf('\n');
-        return end < 0
-                ? new ClusterSecrets(ClusterKey.parse(whole), "")
+        String stripped = text.strip();
+        int lineEnd = stripped.indexOf('\n');
+        return lineEnd < 0
+                ? new ClusterSecrets(ClusterKey.parse(stripped), "")
                 : new ClusterSecrets(
-                        ClusterKey.parse(whole.substring(0, end)),
-                        whole.substring(end + 1).strip() + '\n');
+                        ClusterKey.parse(stripped.substring(0, lineEnd)),
+                        stripped.substring(lineEnd + 1).strip() + '\n');
     }
 
-    /** For a file that only its owner reads. */
+    /** The secrets in text form, for a file that only its owner can read. */
     public String text() {
         return key.text() + '\n' + authority;
     }
 
-    /** Whether nothing new is in others, which may be the key alone. */
-    boolean hasAllOf(ClusterSecrets others) {
+    /** Whether these contain the other secrets, which may lack the authority. */
+    boolean containsAll(ClusterSecrets others) {
         return key.equals(others.key) && (others.authority.isEmpty() || others.authority.equals(authority));
     }
 
-    /** Does not tell them. */
+    /** Does not contain the secrets. */
     @Override
     public String toString() {
         return "ClusterSecrets";

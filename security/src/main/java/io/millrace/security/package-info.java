@@ -1,9 +1,13 @@
 /**
- * Who is at the other end of a connection, and what they may do. Nothing here owns a socket or a thread: the broker's network asks.
+ * Authentication of brokers and clients. Has no sockets and no threads: the broker's network package calls it.
  *
  * <pre>
- * {@link io.millrace.security.ClusterKey}   what brokers of one cluster know, and prove to each other
- * {@link io.millrace.security.ClusterSecrets}   that and the authority for their certificates; ClusterKeyFile: where each keeps them
+ * ClusterKey       shared secret with which brokers authenticate each other
+ * BrokerKey        the same for brokers that use no TLS among each other
+ * ClusterSecrets   the cluster key and the cluster's certificate authority, stored in the ClusterKeyFile
+ *
+ * sasl             authentication of clients by user name and password
+ * tls              certificates, and authentication of clients by certificate
  * </pre>
  */
 @NullMarked

@@ -27,10 +27,10 @@ class ClusterKeyFileTest {
     }
 
     @Test
-    void whoIsAloneMakesAKeyAndKeepsItForItsOwnerAlone() throws IOException {
-        ClusterSecrets made = ClusterKeyFile.open(meta, Optional.empty(), false);
+    void createsKeyForStandaloneBrokerThatOnlyOwnerCanRead() throws IOException {
+        ClusterSecrets created = ClusterKeyFile.open(meta, Optional.empty(), false);
 
-        assertThat(ClusterKeyFile.open(meta, Optional.empty(), true)).isEqualTo(made);
+        assertThat(ClusterKeyFile.open(meta, Optional.empty(), true)).isEqualTo(created);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(meta.resolve("cluster.key"))))
                 .isEqualTo("rw-------");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(meta)))
@@ -38,7 +38,7 @@ class ClusterKeyFileTest {
     }
 
     @Test
-    void whoJoinsNeedsTheClustersAndKeepsIt() throws IOException {
+    void requiresKeyToJoinClusterAndStoresIt() throws IOException {
         assertThatThrownBy(() -> ClusterKeyFile.open(meta, Optional.empty(), true))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("--join-key-file")
@@ -50,7 +50,7 @@ class ClusterKeyFileTest {
     }
 
     @Test
-    void theKeyAloneDoesNotTakeTheAuthorityAwayAndAnotherKeyReplacesAll() throws IOException {
+    void keepsAuthorityWhenSameKeyIsGivenAndBacksUpReplacedSecrets() throws IOException {
         ClusterKeyFile.open(meta, Optional.of(GIVEN), true);
         ClusterSecrets same = new ClusterSecrets(GIVEN.key(), "");
         ClusterSecrets other = new ClusterSecrets(ClusterKey.random(), "");
@@ -61,7 +61,7 @@ class ClusterKeyFileTest {
         try (Stream<Path> files = Files.list(meta)) {
             assertThat(files.filter(file -> !file.equals(ClusterKeyFile.of(meta))))
                     .singleElement()
-                    .satisfies(aside -> assertThat(aside).hasContent(GIVEN.text()));
+                    .satisfies(backup -> assertThat(backup).hasContent(GIVEN.text()));
         }
     }
 }

@@ -7,34 +7,35 @@ import io.millrace.security.ClusterKey.End;
 import org.junit.jupiter.api.Test;
 
 class ClusterKeyTest {
-    private static final byte[] CONNECTION = {1, 2, 3};
+    private static final byte[] CHANNEL_BINDING = {1, 2, 3};
 
     private final ClusterKey key = ClusterKey.random();
 
     @Test
-    void whoHasTheSameKeyBelievesTheProof() {
+    void acceptsProofOfSameKey() {
         ClusterKey same = ClusterKey.parse(" " + key.text() + "\n");
 
         assertThat(same).isEqualTo(key);
-        assertThat(same.isProof(key.proof(End.CLIENT, CONNECTION), End.CLIENT, CONNECTION))
+        assertThat(same.isProof(key.proof(End.CLIENT, CHANNEL_BINDING), End.CLIENT, CHANNEL_BINDING))
                 .isTrue();
     }
 
     @Test
-    void aProofIsWorthNothingToAnybodyElse() {
-        byte[] proof = key.proof(End.CLIENT, CONNECTION);
+    void rejectsProofOfOtherKeyEndOrConnection() {
+        byte[] proof = key.proof(End.CLIENT, CHANNEL_BINDING);
 
-        assertThat(ClusterKey.random().isProof(proof, End.CLIENT, CONNECTION)).isFalse();
-        assertThat(key.isProof(proof, End.SERVER, CONNECTION)).isFalse();
+        assertThat(ClusterKey.random().isProof(proof, End.CLIENT, CHANNEL_BINDING))
+                .isFalse();
+        assertThat(key.isProof(proof, End.SERVER, CHANNEL_BINDING)).isFalse();
         assertThat(key.isProof(proof, End.CLIENT, new byte[] {1, 2, 4})).isFalse();
-        assertThat(key.isProof(new byte[0], End.CLIENT, CONNECTION)).isFalse();
+        assertThat(key.isProof(new byte[0], End.CLIENT, CHANNEL_BINDING)).isFalse();
     }
 
     @Test
-    void itDoesNotShowInMessages() {
-        String half = key.text().substring(20) + "!";
+    void messagesDoNotContainKey() {
+        String part = key.text().substring(20) + "!";
 
         assertThat(key).hasToString("ClusterKey");
-        assertThatThrownBy(() -> ClusterKey.parse(half)).hasMessageNotContaining(half.substring(0, 5));
+        assertThatThrownBy(() -> ClusterKey.parse(part)).hasMessageNotContaining(part.substring(0, 5));
     }
 }

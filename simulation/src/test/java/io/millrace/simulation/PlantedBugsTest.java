@@ -2,30 +2,33 @@ package io.millrace.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.simulation.check.Invariant;
+import io.millrace.simulation.check.Violation;
+import io.millrace.simulation.cluster.PlantedBug;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Would the simulation find a bug? It does find the classic ones, each within a few seeds. */
+/** Tests the simulation itself: it must find each classic bug within a few seeds. */
 class PlantedBugsTest {
     private static final int SEEDS = 200;
 
-    /** What says that data was lost or mixed up, rather than that something takes too long. */
-    private static final Set<Invariant> LOSSES = EnumSet.complementOf(EnumSet.of(Invariant.HEALS));
+    /** Violations that mean lost or wrong data. A slow recovery alone does not prove that a bug was found. */
+    private static final Set<Invariant> DATA_INVARIANTS = EnumSet.complementOf(EnumSet.of(Invariant.CLUSTER_RECOVERS));
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void isFound(PlantedBug bug) {
-        assertThat(firstSeed(bug)).as("%s is found", bug).isLessThan(SEEDS);
+    void findsTheBug(PlantedBug bug) {
+        assertThat(firstFailingSeed(bug)).as("first seed that finds %s", bug).isLessThan(SEEDS);
     }
 
-    private static long firstSeed(PlantedBug bug) {
+    private static long firstFailingSeed(PlantedBug bug) {
         for (long seed = 0; seed < SEEDS; seed++) {
             try {
                 new Simulation(seed, bug, false).run();
             } catch (Violation found) {
-                if (LOSSES.contains(found.invariant())) {
+                if (DATA_INVARIANTS.contains(found.invariant())) {
                     System.out.printf("%s: seed %d, %s%n", bug, seed, found.getMessage());
                     return seed;
                 }

@@ -4,8 +4,28 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.PartitionImage;
-import io.millrace.metadata.config.TopicConfigs;
-import io.millrace.replication.Partition;
+import io.millrace.metadata.config.keys.TopicConfigs;
+import io.millrace.replication.partition.Partition;
+import io.millrace.simulation.check.Invariant;
+import io.millrace.simulation.check.LogChecker;
+import io.millrace.simulation.check.RecordChecker;
+import io.millrace.simulation.check.Violation;
+import io.millrace.simulation.check.Violations;
+import io.millrace.simulation.client.Client;
+import io.millrace.simulation.client.GroupWorkload;
+import io.millrace.simulation.client.PartitionConsumer;
+import io.millrace.simulation.client.PartitionProducer;
+import io.millrace.simulation.client.RecordDeleter;
+import io.millrace.simulation.client.TransactionalWorkload;
+import io.millrace.simulation.cluster.Broker;
+import io.millrace.simulation.cluster.BrokerComponents;
+import io.millrace.simulation.cluster.Cluster;
+import io.millrace.simulation.cluster.PlantedBug;
+import io.millrace.simulation.cluster.SimulatedHost;
+import io.millrace.simulation.cluster.WorkloadTopics;
+import io.millrace.simulation.runtime.Timeline;
+import io.millrace.simulation.runtime.Trace;
+import io.millrace.simulation.runtime.TraceAppender;
 import io.millrace.storage.PartitionLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,14 +37,17 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
 
-/** One life of a cluster: it is founded, used while all kinds of things go wrong, mended, and must then be as if nothing had been. */
+/**
+ * One run of a simulated cluster: starts it, runs clients while faults are injected, repairs the faults, and waits until the cluster has
+ * recovered. All invariants are checked after each event.
+ */
 final class Simulation {
-    private static final int FIRST_CLIENT = 100;
-    private static final int FIRST_DELETER = 300;
-    private static final long HEALED_WITHIN = 60 * Timeline.SECONDS;
-    private static final long LOOK_NANOS = 100 * Timeline.MILLIS;
+    private static final int FIRST_CLIENT_HOST = 100;
+    private static final int FIRST_DELETER_HOST = 300;
+    private static final long RECOVERY_TIMEOUT_NANOS = 60 * Timeline.SECONDS;
+    private static final long POLL_NANOS = 100 * Timeline.MILLIS;
 
-    /** What coordinators write, as soon as a little of it has been replaced. */
+    /** The internal topics are compacted as soon as a few records were replaced. */
     private static final Map<String, String> COMPACTED = Map.of(
             TopicConfig.CLEANUP_POLICY_CONFIG,
             TopicConfig.CLEANUP_POLICY_COMPACT,
@@ -33,122 +56,127 @@ final class Simulation {
 
     private final Timeline timeline;
     private final Trace trace;
-    private final Plan plan;
+    private final SimulationPlan plan;
     private final Violations violations;
-    private final Ledger ledger;
+    private final RecordChecker records;
     private final Cluster cluster;
-    private final LogWatch watch;
-    private final TransactionalWork work;
-    private final GroupWork groups;
-    private final List<Producer> producers = new ArrayList<>();
-    private final List<Consumer> consumers = new ArrayList<>();
+    private final LogChecker logs;
+    private final TransactionalWorkload transactions;
+    private final GroupWorkload group;
+    private final List<PartitionProducer> producers = new ArrayList<>();
+    private final List<PartitionConsumer> consumers = new ArrayList<>();
 
+    /** @param traced whether to record a trace, which slows the run down */
     Simulation(long seed, PlantedBug bug, boolean traced) {
         timeline = new Timeline(seed);
         trace = new Trace(timeline, traced);
-        ProgramLog.into(trace, timeline);
-        plan = Plan.random(timeline.random());
-        trace.note("%s", plan);
+        TraceAppender.install(trace, timeline);
+        plan = SimulationPlan.random(timeline.random());
+        trace.add("%s", plan);
         violations = new Violations(trace);
-        ledger = new Ledger(violations);
-        cluster = new Cluster(timeline, trace, plan.brokers(), bug, new Narrator(trace)::tell);
-        watch = new LogWatch(cluster, Records.TOPIC, plan.partitions(), ledger, (broker, batches, at) -> {});
-        groups = new GroupWork(cluster, plan.partitions(), violations);
-        work = new TransactionalWork(cluster, plan.jobs(), ledger);
+        records = new RecordChecker(violations);
+        cluster = new Cluster(timeline, trace, plan.brokers(), bug);
+        logs = new LogChecker(
+                cluster, WorkloadTopics.PLAIN, plan.partitions(), records, (broker, batches, position) -> {});
+        group = new GroupWorkload(cluster, plan.partitions(), violations);
+        transactions = new TransactionalWorkload(cluster, plan.jobs(), records);
     }
 
     String trace() {
         return trace.text();
     }
 
-    int events() {
-        return timeline.happened();
+    int eventCount() {
+        return timeline.eventCount();
     }
 
-    /** As {@link Timeline#course}. */
-    long course() {
-        return timeline.course();
+    /** See {@link Timeline#fingerprint}. */
+    long fingerprint() {
+        return timeline.fingerprint();
     }
 
-    /** Throws a {@link Violation} if something is not as it must be. */
+    /** Throws a {@link Violation} if an invariant is violated. */
     void run() {
-        cluster.found();
-        await("all brokers serve", this::allServe);
+        cluster.start();
+        await("all brokers are active", this::allBrokersAreActive);
         createTopics();
         startClients();
-        Faults faults = new Faults(cluster, ledger, plan.onDisk());
-        timeline.after(Timeline.SECONDS, faults::begin);
+        FaultInjector faults = new FaultInjector(cluster, records, plan.isDurableOnDisk());
+        timeline.after(Timeline.SECONDS, faults::start);
         long end = timeline.nowNanos() + plan.faultsNanos();
         while (timeline.nowNanos() < end) {
             step();
         }
-        faults.end();
-        producers.forEach(Producer::stop);
-        work.stop();
-        await("all is written, in sync and read", this::hasHealed);
-        producers.forEach(Producer::check);
-        work.check();
+        faults.repairAll();
+        producers.forEach(PartitionProducer::stop);
+        transactions.stop();
+        await("all replicas are in sync, and all records are written and read", this::hasRecovered);
+        producers.forEach(PartitionProducer::checkRecords);
+        transactions.checkTransactions();
         violations.check();
     }
 
     private void step() {
         timeline.step();
-        watch.look();
-        work.look();
+        logs.check();
+        transactions.checkLogs();
         violations.check();
     }
 
-    private void await(String what, BooleanSupplier condition) {
-        long deadline = timeline.nowNanos() + HEALED_WITHIN;
-        long nextLook = 0;
-        while (timeline.nowNanos() < nextLook || !condition.getAsBoolean()) {
-            nextLook = timeline.nowNanos() < nextLook ? nextLook : timeline.nowNanos() + LOOK_NANOS;
+    private void await(String description, BooleanSupplier condition) {
+        long deadline = timeline.nowNanos() + RECOVERY_TIMEOUT_NANOS;
+        long nextPoll = 0;
+        while (timeline.nowNanos() < nextPoll || !condition.getAsBoolean()) {
+            nextPoll = timeline.nowNanos() < nextPoll ? nextPoll : timeline.nowNanos() + POLL_NANOS;
             if (timeline.nowNanos() > deadline) {
-                violations.add(Invariant.HEALS, "within a minute, %s; but: %s", what, state());
+                violations.add(
+                        Invariant.CLUSTER_RECOVERS,
+                        "not within a minute: %s. Current state: %s",
+                        description,
+                        describeProblems());
                 violations.check();
             }
             step();
         }
     }
 
-    /** What is not as it should be. */
-    private String state() {
-        List<String> wrong = new ArrayList<>();
-        ClusterImage image = cluster.group().latest();
+    private String describeProblems() {
+        List<String> problems = new ArrayList<>();
+        ClusterImage image = cluster.quorum().latest();
         image.brokers().values().stream()
                 .filter(broker -> !broker.active())
-                .forEach(broker -> wrong.add("broker " + broker.id() + " is " + broker.state()));
+                .forEach(broker -> problems.add("broker " + broker.id() + " is " + broker.state()));
         image.topics()
                 .values()
                 .forEach(topic -> topic.partitions().stream()
-                        .filter(partition -> !isWhole(partition))
-                        .forEach(partition -> wrong.add(topic.name() + " has " + partition)));
+                        .filter(partition -> !isInSync(partition))
+                        .forEach(partition -> problems.add(topic.name() + " has " + partition)));
         producers.stream()
                 .filter(producer -> !producer.isDone())
-                .forEach(producer -> wrong.add(producer + " still writes"));
+                .forEach(producer -> problems.add(producer + " has not finished"));
         consumers.stream()
                 .filter(consumer -> !hasReadAll(consumer))
-                .forEach(consumer -> wrong.add(consumer + " still reads"));
-        wrong.addAll(work.left());
-        groups.unowned().forEach(partition -> wrong.add("nobody owns partition " + partition));
-        cluster.hosts().forEach(host -> wrong.add("broker " + host.id() + " has " + logs(host)));
-        return String.join("; ", wrong);
+                .forEach(consumer -> problems.add(consumer + " has not read all records"));
+        problems.addAll(transactions.unfinished());
+        group.unassignedPartitions().forEach(partition -> problems.add("partition " + partition + " has no owner"));
+        cluster.hosts().forEach(host -> problems.add("broker " + host.id() + " has " + describeLogs(host)));
+        return String.join("; ", problems);
     }
 
-    private List<String> logs(Host host) {
+    private List<String> describeLogs(SimulatedHost host) {
         Broker broker = host.broker();
         return broker == null
                 ? List.of()
                 : IntStream.range(0, plan.partitions())
-                        .mapToObj(index -> broker.replicas().partition(Records.TOPIC, index))
+                        .mapToObj(index -> broker.replicas().partition(WorkloadTopics.PLAIN, index))
                         .filter(Objects::nonNull)
-                        .map(Simulation::log)
+                        .map(Simulation::describeLog)
                         .toList();
     }
 
-    private static String log(Partition partition) {
+    private static String describeLog(Partition partition) {
         PartitionLog log = partition.logIfOpen();
-        return "%d: %s, committed %d, epoch %d"
+        return "%d: %s, high watermark %d, leader epoch %d"
                 .formatted(
                         partition.id().partition(),
                         log == null
@@ -159,76 +187,76 @@ final class Simulation {
                         partition.leaderEpoch());
     }
 
-    private boolean allServe() {
-        ClusterImage image = cluster.group().latest();
+    private boolean allBrokersAreActive() {
+        ClusterImage image = cluster.quorum().latest();
         return image.brokers().size() == plan.brokers()
                 && image.brokers().values().stream().allMatch(BrokerRegistration::active);
     }
 
     private void createTopics() {
-        createTopic(Records.TOPIC, plan.partitions(), Map.of());
-        createTopic(Records.OUTPUT, Records.OUTPUT_PARTITIONS, Map.of());
-        createTopic(Topic.TRANSACTION_STATE_TOPIC_NAME, BrokerParts.OFFSETS_PARTITIONS, COMPACTED);
-        createTopic(Topic.GROUP_METADATA_TOPIC_NAME, BrokerParts.OFFSETS_PARTITIONS, COMPACTED);
+        createTopic(WorkloadTopics.PLAIN, plan.partitions(), Map.of());
+        createTopic(WorkloadTopics.TRANSACTIONAL, WorkloadTopics.TRANSACTIONAL_PARTITIONS, Map.of());
+        createTopic(Topic.TRANSACTION_STATE_TOPIC_NAME, BrokerComponents.COORDINATOR_PARTITIONS, COMPACTED);
+        createTopic(Topic.GROUP_METADATA_TOPIC_NAME, BrokerComponents.COORDINATOR_PARTITIONS, COMPACTED);
     }
 
     private void createTopic(String name, int partitions, Map<String, String> configs) {
         List<List<Integer>> assignment = IntStream.range(0, partitions)
-                .mapToObj(index -> IntStream.range(0, Plan.REPLICATION_FACTOR)
+                .mapToObj(index -> IntStream.range(0, SimulationPlan.REPLICATION_FACTOR)
                         .mapToObj(replica -> (index + replica) % plan.brokers())
                         .toList())
                 .toList();
+        boolean allowsUncleanElection = cluster.bug() == PlantedBug.ELECTS_OUT_OF_SYNC_REPLICAS;
         Map<String, String> all = new TreeMap<>(configs);
-        all.put(TopicConfigs.DURABILITY, plan.onDisk() ? "disk" : "memory");
-        all.put(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, Integer.toString(Plan.MIN_IN_SYNC));
-        all.put(
-                TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG,
-                Boolean.toString(cluster.bug() == PlantedBug.ELECTS_FROM_OUTSIDE));
-        cluster.group().put(new CreateTopic(name, Records.topicId(name), assignment, all));
+        all.put(TopicConfigs.DURABILITY, plan.isDurableOnDisk() ? "disk" : "memory");
+        all.put(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, Integer.toString(SimulationPlan.MIN_IN_SYNC_REPLICAS));
+        all.put(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, Boolean.toString(allowsUncleanElection));
+        cluster.quorum().append(new CreateTopic(name, WorkloadTopics.topicId(name), assignment, all));
     }
 
     private void startClients() {
         for (int partition = 0; partition < plan.partitions(); partition++) {
-            for (int i = 0; i < 2; i++) {
-                boolean idempotent = i == 0;
-                String name = (idempotent ? "once" : "plain") + partition;
-                Producer.Manner manner =
-                        new Producer.Manner(idempotent, 1 + timeline.random().nextInt(4), plan.pauseNanos());
-                producers.add(new Producer(client(name), partition, manner, ledger));
+            for (boolean idempotent : new boolean[] {true, false}) {
+                String name = (idempotent ? "idempotent" : "plain") + partition;
+                PartitionProducer.Settings settings = new PartitionProducer.Settings(
+                        idempotent, 1 + timeline.random().nextInt(4), plan.pauseNanos());
+                producers.add(new PartitionProducer(client(name), partition, settings, records));
             }
-            consumers.add(new Consumer(client("reader" + partition), partition, ledger));
+            consumers.add(new PartitionConsumer(client("reader" + partition), partition, records));
         }
-        producers.forEach(Producer::start);
-        consumers.forEach(Consumer::start);
-        for (Consumer consumer : consumers) {
+        producers.forEach(PartitionProducer::start);
+        consumers.forEach(PartitionConsumer::start);
+        for (PartitionConsumer consumer : consumers) {
             int partition = consumer.partition();
-            Client client = new Client(cluster, "deleter" + partition, FIRST_DELETER + partition, Records.TOPIC);
-            new Deleter(client, consumer, ledger).start();
+            Client client =
+                    new Client(cluster, "deleter" + partition, FIRST_DELETER_HOST + partition, WorkloadTopics.PLAIN);
+            new RecordDeleter(client, consumer, records).start();
         }
-        work.start();
-        groups.start();
+        transactions.start();
+        group.start();
     }
 
     private Client client(String name) {
-        return new Client(cluster, name, FIRST_CLIENT + producers.size() + consumers.size(), Records.TOPIC);
+        int host = FIRST_CLIENT_HOST + producers.size() + consumers.size();
+        return new Client(cluster, name, host, WorkloadTopics.PLAIN);
     }
 
-    private boolean hasHealed() {
-        return allServe()
-                && producers.stream().allMatch(Producer::isDone)
-                && work.left().isEmpty()
-                && groups.unowned().isEmpty()
-                && cluster.group().latest().topics().values().stream()
+    private boolean hasRecovered() {
+        return allBrokersAreActive()
+                && producers.stream().allMatch(PartitionProducer::isDone)
+                && transactions.unfinished().isEmpty()
+                && group.unassignedPartitions().isEmpty()
+                && cluster.quorum().latest().topics().values().stream()
                         .flatMap(topic -> topic.partitions().stream())
-                        .allMatch(Simulation::isWhole)
+                        .allMatch(Simulation::isInSync)
                 && consumers.stream().allMatch(this::hasReadAll);
     }
 
-    private boolean hasReadAll(Consumer consumer) {
-        return consumer.offset() == ledger.committed(consumer.partition()).size();
+    private boolean hasReadAll(PartitionConsumer consumer) {
+        return consumer.offset() == records.committed(consumer.partition()).size();
     }
 
-    private static boolean isWhole(PartitionImage partition) {
+    private static boolean isInSync(PartitionImage partition) {
         return partition.hasLeader()
                 && !partition.isReassigning()
                 && partition.inSync().containsAll(partition.replicas());

@@ -3,38 +3,54 @@ package io.millrace.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.millrace.simulation.cluster.PlantedBug;
+import io.millrace.simulation.runtime.Timeline;
 import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Many lives of a cluster. {@code -Dseeds=} says how many, {@code -Dseed=} which one, with all that happened. */
+/**
+ * Runs many simulated clusters. {@code -Dseeds=N} sets their number and {@code -Dfirst=N} the first seed. {@code -Dseed=N} repeats one run
+ * and prints its trace.
+ */
 class SimulationTest {
     private static final int SEEDS = Integer.getInteger("seeds", 60);
 
     @Test
-    void nothingAcknowledgedIsLostWhateverHappens() {
-        Long one = Long.getLong("seed");
-        if (one != null) {
-            replay(one);
+    void invariantsHoldUnderRandomFaults() {
+        Long only = Long.getLong("seed");
+        if (only != null) {
+            runWithTrace(only);
             return;
         }
-        long events = 0;
-        long course = 0;
         long first = Long.getLong("first", 0L);
-        for (long seed = first; seed < first + SEEDS; seed++) {
-            Simulation life = live(seed, false);
-            events += life.events();
-            course = 31 * course + life.course();
+        List<Outcome> outcomes = LongStream.range(first, first + SEEDS)
+                .parallel()
+                .mapToObj(seed -> Outcome.of(run(seed, false)))
+                .toList();
+        long events = outcomes.stream().mapToLong(Outcome::events).sum();
+        long fingerprint = 0;
+        for (Outcome outcome : outcomes) {
+            fingerprint = 31 * fingerprint + outcome.fingerprint();
         }
-        System.out.printf("%d seeds, %d events, course %x, %d s of CPU%n", SEEDS, events, course, cpuSeconds());
+        System.out.printf(
+                "%d seeds, %d events, fingerprint %x, %d s of CPU%n", SEEDS, events, fingerprint, cpuSeconds());
     }
 
-    /** Else nobody could look at what has failed. */
+    private record Outcome(long events, long fingerprint) {
+        static Outcome of(Simulation simulation) {
+            return new Outcome(simulation.eventCount(), simulation.fingerprint());
+        }
+    }
+
+    /** Otherwise a failure could not be repeated with a trace. */
     @Test
-    void aSeedGivesTheSameLifeWheneverItIsRun() {
+    void runsWithTheSameSeedAreEqual() {
         for (long seed = 0; seed < 5; seed++) {
-            assertThat(live(seed, true).course())
-                    .as("seed %d, traced", seed)
-                    .isEqualTo(live(seed, false).course());
+            assertThat(run(seed, true).fingerprint())
+                    .as("seed %d with a trace", seed)
+                    .isEqualTo(run(seed, false).fingerprint());
         }
     }
 
@@ -42,17 +58,17 @@ class SimulationTest {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime() / Timeline.SECONDS;
     }
 
-    private static Simulation live(long seed, boolean traced) {
+    private static Simulation run(long seed, boolean traced) {
         Simulation simulation = new Simulation(seed, PlantedBug.NONE, traced);
         try {
             simulation.run();
         } catch (RuntimeException | Error e) {
-            throw new AssertionError("seed " + seed + " fails; to see what happened: -Dseed=" + seed, e);
+            throw new AssertionError("The simulation has failed. Repeat it with a trace: -Dseed=" + seed, e);
         }
         return simulation;
     }
 
-    private static void replay(long seed) {
+    private static void runWithTrace(long seed) {
         Simulation simulation = new Simulation(seed, PlantedBug.NONE, true);
         try {
             simulation.run();

@@ -2,24 +2,24 @@ package io.millrace.storage;
 
 import org.apache.kafka.common.protocol.Errors;
 
-/** How an append ended. */
+/** The result of an append. */
 public sealed interface AppendOutcome {
     /**
-     * In the log.
+     * The records were written.
      *
      * @param baseOffset offset of the first record
-     * @param appendTimeMs the append time, if the topic uses it, else -1
-     * @param end the log's end after this append: durable when the log's durable end reaches it
+     * @param appendTimeMs the append time if the topic uses it, else -1
+     * @param end the log's end after this append. The records are durable when the log's durable end reaches it
      */
     record Appended(long baseOffset, long appendTimeMs, LogPosition end) implements AppendOutcome {}
 
     /**
-     * An idempotent producer's retry of a batch that is already in the log: answered as it was the first time.
+     * The batch is a retry of one that is already in the log. The response is the same as for the first attempt.
      *
-     * @param endOffset the offset behind the first copy: the answer waits until the log is durable up to it
+     * @param endOffset offset behind the batch in the log, up to which the log must be durable before the response
      */
     record Duplicate(long baseOffset, long appendTimeMs, long endOffset) implements AppendOutcome {}
 
-    /** Refused; the log is as it was. */
+    /** The append was rejected, and the log is unchanged. */
     record Refused(Errors error, String message) implements AppendOutcome {}
 }

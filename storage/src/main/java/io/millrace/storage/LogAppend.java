@@ -6,33 +6,32 @@ import java.util.function.Consumer;
 /**
  * A request to append to a log.
  *
- * @param batches one or more whole, checked format v2 batches between position and limit. The log writes base offset and
- *     leader epoch into it (not for {@link Origin#REPLICATION}) and, where the topic says so, the append time and a new CRC.
- *     It belongs to the log until {@code completion} is called.
- * @param leaderEpoch the leader's epoch under which this is appended
- * @param terms what is known of the transaction that the batches are of
- * @param completion called once, when the outcome is known, on the appender thread or, for a client's or a leader's append to a log of
- *     durability=memory, on whichever thread appends at that time, perhaps the caller's; a success says that the bytes are in
- *     the log, not that they are durable
+ * @param batches one or more complete, validated batches of format v2 between position and limit. Unless the origin is
+ *     {@link Origin#REPLICATION}, the log writes base offset and leader epoch into them, and the append time with a new CRC if
+ *     the topic uses it. The buffer belongs to the log until {@code completion} is called
+ * @param leaderEpoch the leader epoch of this append
+ * @param transaction the verification state of the batches' transaction
+ * @param completion called once with the result. Records of a successful append can be read, but may not be durable yet. Runs on
+ *     the appender thread, or with durability=memory on any thread that appends at the time, including the caller's
  */
 public record LogAppend(
         ByteBuffer batches,
         int leaderEpoch,
         Origin origin,
-        TransactionTerms terms,
+        TransactionVerificationState transaction,
         Consumer<AppendOutcome> completion) {
-    /** Outside of any transaction. */
+    /** An append without a transaction. */
     public LogAppend(ByteBuffer batches, int leaderEpoch, Origin origin, Consumer<AppendOutcome> completion) {
-        this(batches, leaderEpoch, origin, TransactionTerms.NONE, completion);
+        this(batches, leaderEpoch, origin, TransactionVerificationState.NONE, completion);
     }
 
-    /** Who wrote the batches, which decides what is checked. */
+    /** The source of the batches, which determines the checks. */
     public enum Origin {
-        /** A producer: sequences are checked, the append time is applied. */
+        /** A producer. Sequences are checked, and the append time is applied. */
         CLIENT,
-        /** A coordinator of this broker writing to an internal topic. */
+        /** A coordinator of this broker, which writes to an internal topic. */
         COORDINATOR,
-        /** The leader: offsets and epochs are already assigned. */
+        /** The partition's leader. Offsets and epochs are already assigned. */
         REPLICATION
     }
 }

@@ -3,8 +3,8 @@ package io.millrace.storage;
 import org.apache.kafka.common.record.TimestampType;
 
 /**
- * How one log behaves: the topic configuration as far as the log sees it. Names, units and defaults are those of Kafka's
- * topic configurations; a retention of -1 means without limit.
+ * The configuration of one log. Names, units and defaults are those of Kafka's topic configurations. A retention of -1 means no
+ * limit.
  */
 public record LogConfig(
         Durability durability,
@@ -20,7 +20,7 @@ public record LogConfig(
         int maxMessageBytes,
         TimestampType timestampType) {
 
-    /** When an append counts as durable. */
+    /** Defines when an append is durable. */
     public enum Durability {
         /** When it is on disk. */
         DISK,
@@ -29,17 +29,17 @@ public record LogConfig(
     }
 
     /**
-     * cleanup.policy, and how compaction goes about it.
+     * The cleanup policy.
      *
-     * @param deletes whether old segments go, by retention.ms and retention.bytes
-     * @param compacts whether of each key only the last record stays
+     * @param deletes cleanup.policy=delete: segments past retention.ms or retention.bytes are deleted
+     * @param compacts cleanup.policy=compact: only the last record of each key is kept
      */
     public record Cleanup(boolean deletes, boolean compacts, Compaction compaction) {
         public static final Cleanup DELETE = new Cleanup(true, false, Compaction.DEFAULTS);
         public static final Cleanup COMPACT = new Cleanup(false, true, Compaction.DEFAULTS);
         public static final Cleanup COMPACT_AND_DELETE = new Cleanup(true, true, Compaction.DEFAULTS);
 
-        /** The empty list. */
+        /** An empty cleanup.policy. */
         public static final Cleanup NONE = new Cleanup(false, false, Compaction.DEFAULTS);
 
         public Cleanup with(Compaction changed) {
@@ -48,28 +48,15 @@ public record LogConfig(
     }
 
     /**
-     * When a log is compacted.
+     * The configuration of a compacted log.
      *
-     * @param minLagMs min.compaction.lag.ms: younger records are left alone
-     * @param maxLagMs max.compaction.lag.ms: older ones make it time, whatever else there is
-     * @param minDirtyRatio min.cleanable.dirty.ratio: more than this share of the log makes it time
-     * @param deleteRetentionMs delete.retention.ms: how long tombstones stay after they were first seen
+     * @param minLagMs min.compaction.lag.ms: younger records are not compacted
+     * @param maxLagMs max.compaction.lag.ms: with an older record, the log is compacted whatever its dirty ratio
+     * @param minDirtyRatio min.cleanable.dirty.ratio: share of the log above which it is compacted
+     * @param deleteRetentionMs delete.retention.ms: how long tombstones are kept after the first compaction
      */
     public record Compaction(long minLagMs, long maxLagMs, double minDirtyRatio, long deleteRetentionMs) {
         public static final Compaction DEFAULTS = new Compaction(0, Long.MAX_VALUE, 0.5, 86_400_000);
-    }
-
-    /**
-     * Age at which a segment is finished: what is in the active one cannot be compacted. Less a part of segment.jitter.ms, so that
-     * not all logs that began together begin their segments together for ever.
-     *
-     * @param draw the segment's own number: any, and as different as can be from those of others
-     */
-    long rollMs(long draw) {
-        long whole =
-                cleanup.compacts() ? Math.min(segmentMs, cleanup.compaction().maxLagMs()) : segmentMs;
-        long upTo = Math.min(segmentJitterMs, segmentMs);
-        return upTo <= 0 ? whole : whole - Long.remainderUnsigned(draw, upTo);
     }
 
     /** Kafka's defaults, at {@code durability=disk}. */
@@ -86,25 +73,4 @@ public record LogConfig(
             60_000,
             1_048_588,
             TimestampType.CREATE_TIME);
-
-    /**
-     * For the copy of a log that moves: nobody waits for an append to be flushed, and a segment may be large enough for any.
-     *
-     * @param appendBytes size of what is appended next
-     */
-    LogConfig forCopying(int appendBytes) {
-        return new LogConfig(
-                Durability.MEMORY,
-                cleanup,
-                Math.max(segmentBytes, appendBytes),
-                segmentMs,
-                segmentJitterMs,
-                segmentIndexBytes,
-                indexIntervalBytes,
-                retentionMs,
-                retentionBytes,
-                fileDeleteDelayMs,
-                maxMessageBytes,
-                timestampType);
-    }
 }

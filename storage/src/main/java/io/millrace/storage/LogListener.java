@@ -1,18 +1,19 @@
 package io.millrace.storage;
 
 /**
- * What a log tells the replica above it. Called on the directory's appender or flusher thread: quick, and never blocking.
+ * Receives the changes of a log. Called on the thread that appends or on the flusher thread, so it must be fast and must not
+ * block.
  */
 public interface LogListener {
-    /** The log ends here now; records before it can be read but may still be lost. */
+    /** The log has a new end. Records before it can be read, but a crash may still remove them. */
     void appended(LogPosition end);
 
-    /** All before this is as durable as the log's configuration asks for. Never goes back, but after {@link #truncated}. */
+    /** The log is durable up to here, as its configuration defines it. Only {@link #truncated} moves this back. */
     void durable(LogPosition end);
 
-    /** The log was cut and ends here now; all before this is durable. Nothing of what was told before comes after. */
+    /** The log was truncated, and is durable up to its new end. No earlier change is reported after this. */
     default void truncated(LogPosition end) {}
 
-    /** The log directory has failed; the log takes nothing more. */
+    /** The log directory has failed, and the log rejects all appends. */
     void failed(Throwable cause);
 }

@@ -1,10 +1,9 @@
 package io.millrace.storage;
 
 /**
- * An offset together with where it lies, so that a read up to it needs no look-up.
+ * An offset with its position in the log's files, so that a read up to it needs no index lookup.
  *
- * @param offset the offset of the next record
- * @param segmentBaseOffset first offset of the segment that holds it
- * @param position byte position in that segment's file
+ * @param segmentBaseOffset base offset of the segment that has the offset, -1 if unknown
+ * @param position byte position in that segment, -1 if unknown
  */
 public record LogPosition(long offset, long segmentBaseOffset, int position) {}

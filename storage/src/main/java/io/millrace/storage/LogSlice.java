@@ -16,13 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A range of a segment's file: what a fetch sends, by sendfile or copied. It keeps the file open until it is released, also
- * when retention has removed the segment meanwhile. One owner at a time; {@link #release} exactly once is enough, more do no harm.
+ * A range of a segment file, which a fetch sends with sendfile or copies. The file stays open until {@link #release}, even if the
+ * segment is deleted. Has one owner at a time.
  */
 public final class LogSlice implements TransferableRecords {
     private static final Logger LOG = LoggerFactory.getLogger(LogSlice.class);
-    private static final int LOADED_AT_ONCE = 256 << 10;
-    private static final int STRETCH_BYTES = 128 << 10;
+    private static final int LOAD_BYTES = 256 << 10;
+    private static final int PAGE_CHECK_INTERVAL_BYTES = 128 << 10;
     private static final LogSlice EMPTY = new LogSlice(null, 0, 0, 0, () -> {}, failure -> {});
 
     private final @Nullable FileChannel channel;
@@ -33,7 +33,14 @@ public final class LogSlice implements TransferableRecords {
     private final Consumer<IOException> onFailure;
     private final AtomicBoolean released = new AtomicBoolean();
 
-    LogSlice(
+    /**
+     * Makes a slice of an open file.
+     *
+     * @param upperOffset see {@link #upperOffset}
+     * @param onRelease releases the file
+     * @param onFailure receives failed reads
+     */
+    public LogSlice(
             @Nullable FileChannel channel,
             long position,
             int size,
@@ -48,7 +55,7 @@ public final class LogSlice implements TransferableRecords {
         this.onFailure = onFailure;
     }
 
-    /** Nothing; has no file. */
+    /** Returns a slice without records or file. */
     public static LogSlice empty() {
         return EMPTY;
     }
@@ -57,7 +64,7 @@ public final class LogSlice implements TransferableRecords {
         return size == 0;
     }
 
-    /** The segment's file, open at least until release. */
+    /** Returns the segment file. */
     public FileChannel channel() {
         if (channel == null) {
             throw new IllegalStateException("an empty slice has no file");
@@ -65,12 +72,12 @@ public final class LogSlice implements TransferableRecords {
         return channel;
     }
 
-    /** First byte of the slice in the file. */
+    /** Position of the slice in the file. */
     public long position() {
         return position;
     }
 
-    /** All its records lie before this offset, and most of the time the last one just before it. */
+    /** All records are before this offset. The last one is usually directly before it. */
     public long upperOffset() {
         return upperOffset;
     }
@@ -80,13 +87,13 @@ public final class LogSlice implements TransferableRecords {
         return size;
     }
 
-    /** Reads the slice from {@code from} (bytes into the slice) until the buffer is full or the slice ends. */
+    /** Reads from a position in the slice until the buffer is full or the slice ends. Returns the number of bytes. */
     public int copyTo(ByteBuffer target, int from) throws IOException {
-        int wanted = Math.min(target.remaining(), size - from);
+        int length = Math.min(target.remaining(), size - from);
         int limit = target.limit();
-        target.limit(target.position() + wanted);
+        target.limit(target.position() + length);
         int done = 0;
-        while (done < wanted) {
+        while (done < length) {
             int n = read(target, position + from + done);
             if (n < 0) {
                 break;
@@ -98,38 +105,38 @@ public final class LogSlice implements TransferableRecords {
     }
 
     /**
-     * Waits until the slice is in the page cache, so that sending it will not wait for a disk. What cannot be read now is left to
-     * whoever sends it.
+     * Reads the slice into the page cache, so that sending it does not wait for a disk. A failure is reported when the slice is
+     * sent.
      */
     public void load() {
         if (isEmpty() || isCached()) {
             return;
         }
-        ByteBuffer part = ByteBuffer.allocate(Math.min(size, LOADED_AT_ONCE));
+        ByteBuffer part = ByteBuffer.allocate(Math.min(size, LOAD_BYTES));
         try {
             for (int at = 0; at < size && copyTo(part.clear(), at) > 0; at += part.position()) {
-                // the page cache keeps it
+                // the data is only needed in the page cache
             }
         } catch (IOException e) {
-            LOG.debug("{} bytes at {} cannot be read", size, position, e);
+            LOG.debug("Cannot read {} bytes at {}", size, position, e);
         }
     }
 
     /**
-     * Mapping the file asks nothing of the disk, and the operating system tells of mapped pages whether they are there. Asking for each
-     * costs a tenth of what sending does; they come and go in longer stretches.
+     * Maps the file, which reads nothing from the disk, and asks the operating system for a sample of the pages. To ask for all
+     * of them would take a tenth of the time that sending takes, and pages are cached and evicted in larger ranges.
      */
     private boolean isCached() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment mapped = channel().map(FileChannel.MapMode.READ_ONLY, position, size, arena);
-            for (long at = 0; at < size; at += STRETCH_BYTES) {
+            for (long at = 0; at < size; at += PAGE_CHECK_INTERVAL_BYTES) {
                 if (!mapped.asSlice(at, 1).isLoaded()) {
                     return false;
                 }
             }
             return mapped.asSlice(size - 1L, 1).isLoaded();
         } catch (IOException | UnsupportedOperationException e) {
-            LOG.trace("the file cannot be mapped", e);
+            LOG.trace("Cannot map the file", e);
             return false;
         }
     }
@@ -143,7 +150,7 @@ public final class LogSlice implements TransferableRecords {
         }
     }
 
-    /** Sending the slice has failed, because its file could not be read: the log directory is told. */
+    /** Reports to the log directory that the file could not be read while the slice was sent. */
     public void failedToRead(IOException failure) {
         onFailure.accept(failure);
     }
@@ -158,7 +165,7 @@ public final class LogSlice implements TransferableRecords {
         return new DefaultRecordsSend<>(this);
     }
 
-    /** Gives the file back. */
+    /** Releases the file. Further calls have no effect. */
     public void release() {
         if (released.compareAndSet(false, true)) {
             onRelease.run();

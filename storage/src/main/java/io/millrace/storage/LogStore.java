@@ -9,59 +9,64 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 
-/** All logs of a broker, over all its log directories. Safe for any thread. */
+/** The logs of a broker in all of its log directories. Opened by {@link LogDirectories}. Safe for any thread. */
 public interface LogStore extends AutoCloseable {
     /**
-     * The partition's log, opened now if it is not yet: recovery reads only what lies behind the last checkpoint, on a thread
-     * of the store's own. A log that is new gets no file before its first append. Completes at once for an open log.
+     * Returns a log, and opens or creates it if necessary. Recovery reads only what lies behind the last checkpoint, on a thread
+     * of the store. A new log has no files before its first append.
      */
     CompletableFuture<PartitionLog> open(TopicIdPartition partition, LogConfig config);
 
-    /** The log if it is open. */
+    /** Returns a log if it is open. */
     Optional<PartitionLog> opened(TopicIdPartition partition);
 
-    /** Removes the log. Readers that hold slices finish; files go after {@code file.delete.delay.ms}. */
+    /** Deletes a log. Slices that were read before stay valid. The files are deleted after {@code file.delete.delay.ms}. */
     CompletableFuture<Void> delete(TopicIdPartition partition);
 
     /**
-     * Keeps a log that nobody has opened, but not as one of the store's: in {@code returned/TOPIC-ID/} of its log directory, from where nothing
-     * takes it. Its name is free then.
+     * Removes a log that is not open from the store, but keeps its files in {@code returned/TOPIC-ID/} of its log directory.
+     * Completes when the log's name is free.
      */
     CompletableFuture<Void> putAside(TopicIdPartition partition);
 
-    /** Every partition that has files in some directory, open or not: what start-up compares with the cluster image. */
+    /** Returns all partitions with files, whether their logs are open or not. */
     Set<TopicIdPartition> stored();
 
-    /** Sizes and states, without opening what is closed. */
+    /** Describes the log directories. Opens no logs. */
     List<Directory> directories();
 
-    /** Moving logs from one of the directories to another. */
-    LogMoves moves();
+    /** Moves logs between the directories. */
+    AlterLogDirs moves();
 
-    /** How often reading came upon what is no batch, since the start. */
+    /** Returns how often a read has found a corrupt batch since the start. */
     long corruptBatches();
 
-    /** Whether the partition's log lies in a directory that is offline, or may do so. Quick as long as all are online. */
+    /** Whether a log is in a directory that is offline, or may be in one. Fast as long as all directories are online. */
     boolean isOffline(TopicIdPartition partition);
 
-    /** Is told of each directory that goes offline, and at once of those that are; on the thread that saw it, and must not block. */
+    /**
+     * Sets a listener for directories that go offline, and calls it for those that are. It runs on the thread that finds the
+     * failure, and must not block.
+     */
     void onOffline(Consumer<Path> listener);
 
-    /** Compaction goes on with another configuration, soon. */
+    /** Changes the configuration of log compaction. */
     void reconfigure(CleanerConfig cleaner);
 
-    /** Flushes all, writes the checkpoints, and marks the directories as cleanly stopped. */
+    /** Changes {@code producer.id.expiration.ms}. */
+    void expireProducersAfter(long idleMs);
+
+    /** Flushes all logs, writes the checkpoints, and stops all threads of the store. */
     @Override
     void close();
 
     /**
-     * A log directory.
+     * The state of a log directory.
      *
-     * @param logs bytes by partition
-     * @param copies of logs that move here from another directory
-     * @param totalBytes size of its volume, -1 if unknown
-     * @param usableBytes what is left on the volume, -1 if unknown
-     * @param full whether clients' appends are refused, since not enough is left
+     * @param copies the future logs of moves to this directory
+     * @param totalBytes size of the volume, -1 if unknown
+     * @param usableBytes free space on the volume, -1 if unknown
+     * @param full whether appends of clients are rejected because the reserve is used
      */
     record Directory(
             Path path,
@@ -72,6 +77,6 @@ public interface LogStore extends AutoCloseable {
             long usableBytes,
             boolean full) {}
 
-    /** Size in bytes and end offset (-1 where the log is not open and the end therefore not known). */
+    /** Size and end offset of a log. The offset is -1 if the log is not open. */
     record LogSize(long bytes, long endOffset) {}
 }

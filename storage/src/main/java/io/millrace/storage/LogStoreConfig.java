@@ -8,21 +8,21 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * How a store behaves.
+ * The configuration of a log store.
  *
- * @param directories log directories ({@code log.dirs}); made where missing
- * @param clock tells the time for append times, roll and retention
- * @param configs what is configured for a stored log that is not open, for retention; empty for a log nobody knows of
+ * @param directories {@code log.dirs}. Missing ones are created
+ * @param clock the time for append times, segment rolls and retention
+ * @param configs returns the configuration of a log that is not open. Empty if its partition does not exist
  * @param retentionCheckIntervalMs {@code log.retention.check.interval.ms}
- * @param checkpointIntervalMs pause between two checkpoints, which bound what recovery reads
- * @param checkpointBytes a checkpoint records the producers of a log of which this much was written since the last time
+ * @param checkpointIntervalMs pause between two checkpoints, which limit what recovery reads
+ * @param checkpointBytes a checkpoint includes a producer snapshot after this much was written to a log
  * @param producerIdExpirationMs {@code producer.id.expiration.ms}
- * @param maxProducersPerPartition how many producers a log remembers
- * @param maxOpenFiles how many files are kept open for readers that may come back, and half of how many for appends
- * @param journalFromLogs a flush of at least so many logs with little new in each goes to the journal
- * @param reserveBytes with less than this free on a directory's volume, its logs refuse clients' appends; negative: {@link
- *     #reserveOn a share of the volume}
- * @param cleaner how compaction goes about it
+ * @param maxProducersPerPartition maximum number of producers that a log keeps state of
+ * @param maxOpenFiles maximum number of files that stay open for readers. Twice as many stay open for appends
+ * @param journalFromLogs number of logs from which a flush of small appends uses the journal
+ * @param reserveBytes {@code log.dir.reserve.bytes}: with less free space on its volume, a directory rejects appends of clients.
+ *     {@link #SHARE_OF_VOLUME} for 1 % of the volume, at most 1 GiB
+ * @param cleaner the configuration of log compaction
  */
 public record LogStoreConfig(
         List<Path> directories,
@@ -37,19 +37,19 @@ public record LogStoreConfig(
         int journalFromLogs,
         long reserveBytes,
         CleanerConfig cleaner) {
-    /** As a reserve: a hundredth of the volume, at most 1 GiB. */
+    /** The default of {@link #reserveBytes}. */
     public static final long SHARE_OF_VOLUME = -1;
-
-    private static final long LARGEST_SHARE_BYTES = 1 << 30;
+    /** The default of {@link #maxOpenFiles}. */
+    public static final int MAX_OPEN_FILES = 512;
 
     public LogStoreConfig {
         directories = List.copyOf(directories);
         if (directories.isEmpty()) {
-            throw new IllegalArgumentException("a broker needs at least one log directory");
+            throw new IllegalArgumentException("log.dirs is empty: a broker needs at least one log directory");
         }
     }
 
-    /** One or more directories and Kafka's defaults. */
+    /** Returns a configuration with Kafka's defaults. */
     public static LogStoreConfig of(Path... directories) {
         return new LogStoreConfig(
                 List.of(directories),
@@ -60,15 +60,10 @@ public record LogStoreConfig(
                 16 << 20,
                 86_400_000,
                 100_000,
-                512,
+                MAX_OPEN_FILES,
                 2,
                 SHARE_OF_VOLUME,
                 CleanerConfig.DEFAULTS);
-    }
-
-    /** How much is left free on a volume of this size. */
-    long reserveOn(long totalBytes) {
-        return reserveBytes >= 0 ? reserveBytes : Math.min(LARGEST_SHARE_BYTES, totalBytes / 100);
     }
 
     public LogStoreConfig withConfigs(Function<TopicIdPartition, Optional<LogConfig>> ofLogs) {

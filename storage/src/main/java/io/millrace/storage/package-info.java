@@ -1,21 +1,16 @@
 /**
- * The logs of one broker on its disks.
+ * The logs of a broker. This package has the interface for other modules: {@link LogDirectories} opens a {@link LogStore}, which
+ * has a {@link PartitionLog} for each partition. The packages below it have the implementation:
  *
  * <pre>
- * {@link io.millrace.storage.LogDirectories}  opens a {@link io.millrace.storage.LogStore} over one or more directories
- * {@link io.millrace.storage.LogStore}        all log directories: opens, deletes, describes
- * {@link io.millrace.storage.PartitionLog}    one partition: append (queued to its directory's appender), read (any thread)
- * {@link io.millrace.storage.LogSlice}        what a read gives: a range of a segment's file, ready for sendfile
- *
- * append -> Appender (one thread a directory)   LogWriter: check, give offsets, write, tell
- *              -> Flusher (one thread)          LogFlush: force what is new, once for all who wait, tell
- *              -> Keeper (one thread)           checkpoint, producer snapshots, log starts, removal of files
- * read   -> LogReader, TimeSearch               any thread, over an immutable {@code SegmentList} and a limit
- * open   -> LogLoader                           recovery from the checkpoint on
+ * append       appender thread: checks batches, assigns offsets, writes segments
+ * flush        flusher thread: makes them durable, directly or through a journal
+ * read         any thread: finds the part of a segment that a fetch sends
+ * maintenance  maintenance thread: checkpoints, snapshots, deletions
+ * recovery     opens a log after a stop or a crash
  * </pre>
  *
- * Batches lie in the segments byte for byte as they were produced, in Kafka's format v2 and under Kafka's file names. Our own
- * {@code checkpoint} file tells for each log where it begins, up to where it and its index are on disk, and its leader epochs.
+ * Records are stored as they were produced, in Kafka's batch format v2 and under Kafka's file names.
  */
 @NullMarked
 package io.millrace.storage;

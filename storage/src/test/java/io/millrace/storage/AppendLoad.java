@@ -14,8 +14,8 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Not a test: how fast the log takes batches. Arguments: directory, durability (disk or memory), partitions, bytes of a batch,
- * appends under way, appends in all.
+ * A program that measures the throughput of appends. Arguments: directory, durability (disk or memory), partitions, bytes of a
+ * batch, maximum number of pending appends, total number of appends.
  */
 final class AppendLoad {
     private AppendLoad() {}
@@ -25,11 +25,11 @@ final class AppendLoad {
         boolean disk = args[1].equals("disk");
         int partitions = Integer.parseInt(args[2]);
         int bytes = Integer.parseInt(args[3]);
-        int underWay = Integer.parseInt(args[4]);
+        int maxPending = Integer.parseInt(args[4]);
         long appends = Long.parseLong(args[5]);
         LogConfig config = disk ? LogConfig.DEFAULTS : TestConfigs.memory();
         try (LogStore store = LogDirectories.open(LogStoreConfig.of(directory))) {
-            Load load = new Load(store, config, partitions, underWay);
+            Load load = new Load(store, config, partitions, maxPending);
             load.run(bytes, appends / 10);
             long cpu = cpuNanos();
             long start = System.nanoTime();
@@ -37,17 +37,18 @@ final class AppendLoad {
             double seconds = (System.nanoTime() - start) / 1e9;
             double cpuSeconds = (cpuNanos() - cpu) / 1e9;
             System.out.printf(
-                    "%s, %d partitions, %d bytes, %d under way: %.0f appends/s, %.0f MB/s, %.2f us CPU an append, %.2f CPU-s/GB%n",
+                    "%s, %d partitions, %d bytes, %d pending: %.0f appends/s, %.0f MB/s, %.2f us CPU an append, %.2f"
+                            + " CPU-s/GB%n",
                     args[1],
                     partitions,
                     bytes,
-                    underWay,
+                    maxPending,
                     appends / seconds,
                     appends * (double) bytes / seconds / 1e6,
                     cpuSeconds * 1e6 / appends,
                     cpuSeconds / (appends * (double) bytes / 1e9));
         } finally {
-            remove(directory);
+            delete(directory);
         }
     }
 
@@ -56,7 +57,7 @@ final class AppendLoad {
         return system.getProcessCpuTime();
     }
 
-    private static void remove(Path directory) throws IOException {
+    private static void delete(Path directory) throws IOException {
         try (var all = Files.walk(directory)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
@@ -64,15 +65,15 @@ final class AppendLoad {
         }
     }
 
-    /** Keeps so many appends under way, each until it is durable. */
+    /** Appends with a limit for those that are not durable yet. */
     private static final class Load {
         private final List<PartitionLog> logs = new ArrayList<>();
         private final Semaphore permits;
-        private final int underWay;
+        private final int maxPending;
 
-        Load(LogStore store, LogConfig config, int partitions, int underWay) {
-            this.permits = new Semaphore(underWay);
-            this.underWay = underWay;
+        Load(LogStore store, LogConfig config, int partitions, int maxPending) {
+            this.permits = new Semaphore(maxPending);
+            this.maxPending = maxPending;
             for (int i = 0; i < partitions; i++) {
                 PartitionLog log = store.open(new TopicIdPartition(new Uuid(1, 1), i, "load"), config)
                         .join();
@@ -83,7 +84,7 @@ final class AppendLoad {
 
         void run(int bytes, long appends) throws InterruptedException {
             List<ByteBuffer> buffers = new ArrayList<>();
-            for (int i = 0; i < 2 * underWay; i++) {
+            for (int i = 0; i < 2 * maxPending; i++) {
                 ByteBuffer batch = Batches.sized(1, bytes);
                 buffers.add(
                         ByteBuffer.allocateDirect(batch.remaining()).put(batch).flip());
@@ -97,12 +98,12 @@ final class AppendLoad {
                     }
                 }));
             }
-            permits.acquire(underWay);
-            permits.release(underWay);
+            permits.acquire(maxPending);
+            permits.release(maxPending);
         }
     }
 
-    /** Gives back a permit for each record that has become durable: one a batch. */
+    /** Releases a permit for each durable record. Each batch has one. */
     private static final class Durable implements LogListener {
         private final Semaphore permits;
         private long last;
@@ -112,9 +113,7 @@ final class AppendLoad {
         }
 
         @Override
-        public void appended(LogPosition end) {
-            // durable is what counts
-        }
+        public void appended(LogPosition end) {}
 
         @Override
         public void durable(LogPosition end) {

@@ -16,22 +16,22 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Makes batches, and looks into them. */
-final class Batches {
+/** Makes record batches, and reads them. */
+public final class Batches {
     private Batches() {}
 
-    /** One batch with a record for each value, at this timestamp. */
-    static ByteBuffer batch(long timestampMs, String... values) {
+    /** Makes a batch with a record for each value. */
+    public static ByteBuffer batch(long timestampMs, String... values) {
         return batch(Compression.NONE, timestampMs, values);
     }
 
-    static ByteBuffer batch(Compression compression, long timestampMs, String... values) {
+    public static ByteBuffer batch(Compression compression, long timestampMs, String... values) {
         return MemoryRecords.withRecords(compression, records(timestampMs, values))
                 .buffer();
     }
 
-    /** One batch whose records have these timestamps. */
-    static ByteBuffer timed(long... timestampsMs) {
+    /** Makes a batch with a record for each timestamp. */
+    public static ByteBuffer timed(long... timestampsMs) {
         SimpleRecord[] records = new SimpleRecord[timestampsMs.length];
         for (int i = 0; i < records.length; i++) {
             records[i] = new SimpleRecord(timestampsMs[i], bytes("at " + timestampsMs[i]));
@@ -39,12 +39,12 @@ final class Batches {
         return MemoryRecords.withRecords(Compression.gzip().build(), records).buffer();
     }
 
-    /** A batch of about so many bytes. */
-    static ByteBuffer sized(long timestampMs, int bytes) {
+    /** Makes a batch of about the given size. */
+    public static ByteBuffer sized(long timestampMs, int bytes) {
         return batch(timestampMs, "x".repeat(Math.max(0, bytes - RecordBatchFormat.HEADER_SIZE - 10)));
     }
 
-    static ByteBuffer idempotent(long producerId, int epoch, int sequence, long timestampMs, String... values) {
+    public static ByteBuffer idempotent(long producerId, int epoch, int sequence, long timestampMs, String... values) {
         return MemoryRecords.withIdempotentRecords(
                         RecordBatch.MAGIC_VALUE_V2,
                         0,
@@ -57,26 +57,8 @@ final class Batches {
                 .buffer();
     }
 
-    /** A batch whose records have these timestamps and values; without producer if its id is negative. */
-    static ByteBuffer of(long producerId, int sequence, List<Long> timestampsMs, List<String> values) {
-        SimpleRecord[] records = new SimpleRecord[values.size()];
-        for (int i = 0; i < records.length; i++) {
-            records[i] = new SimpleRecord(timestampsMs.get(i), bytes(values.get(i)));
-        }
-        return MemoryRecords.withIdempotentRecords(
-                        RecordBatch.MAGIC_VALUE_V2,
-                        0,
-                        Compression.NONE,
-                        producerId,
-                        (short) (producerId < 0 ? -1 : 0),
-                        sequence,
-                        RecordBatch.NO_PARTITION_LEADER_EPOCH,
-                        records)
-                .buffer();
-    }
-
-    /** As {@link #of}, compressed, of keyed records; a null value makes a tombstone. */
-    static ByteBuffer keyed(Compression compression, long producerId, int sequence, List<Keyed> lines) {
+    /** Makes a batch of records with keys. A null value makes a tombstone, a negative producer id stands for none. */
+    public static ByteBuffer keyed(Compression compression, long producerId, int sequence, List<Keyed> lines) {
         return MemoryRecords.withIdempotentRecords(
                         RecordBatch.MAGIC_VALUE_V2,
                         0,
@@ -89,8 +71,9 @@ final class Batches {
                 .buffer();
     }
 
-    /** As {@link #keyed(Compression, long, int, List)}, of a transaction. */
-    static ByteBuffer keyedTransactional(Compression compression, long producerId, int sequence, List<Keyed> lines) {
+    /** As {@link #keyed(Compression, long, int, List)}, as part of a transaction. */
+    public static ByteBuffer keyedTransactional(
+            Compression compression, long producerId, int sequence, List<Keyed> lines) {
         return MemoryRecords.withTransactionalRecords(
                         RecordBatch.MAGIC_VALUE_V2,
                         0,
@@ -110,8 +93,8 @@ final class Batches {
                 .toArray(SimpleRecord[]::new);
     }
 
-    /** One batch without producer, of keyed records at offset 0; key and value by turns. */
-    static ByteBuffer keyed(long timestampMs, @Nullable String... keysAndValues) {
+    /** Makes a batch without producer from alternating keys and values. */
+    public static ByteBuffer keyed(long timestampMs, @Nullable String... keysAndValues) {
         List<Keyed> lines = new ArrayList<>();
         for (int i = 0; i < keysAndValues.length; i += 2) {
             lines.add(new Keyed(0, timestampMs, String.valueOf(keysAndValues[i]), keysAndValues[i + 1]));
@@ -119,11 +102,11 @@ final class Batches {
         return keyed(Compression.NONE, -1, -1, lines);
     }
 
-    static ByteBuffer transactional(long producerId, int sequence, String... values) {
+    public static ByteBuffer transactional(long producerId, int sequence, String... values) {
         return transactional(producerId, 0, sequence, values);
     }
 
-    static ByteBuffer transactional(long producerId, int epoch, int sequence, String... values) {
+    public static ByteBuffer transactional(long producerId, int epoch, int sequence, String... values) {
         return MemoryRecords.withTransactionalRecords(
                         RecordBatch.MAGIC_VALUE_V2,
                         0,
@@ -136,7 +119,7 @@ final class Batches {
                 .buffer();
     }
 
-    static ByteBuffer transactionalAt(long timestampMs, long producerId, int sequence, String value) {
+    public static ByteBuffer transactionalAt(long timestampMs, long producerId, int sequence, String value) {
         return MemoryRecords.withTransactionalRecords(
                         RecordBatch.MAGIC_VALUE_V2,
                         0,
@@ -149,15 +132,15 @@ final class Batches {
                 .buffer();
     }
 
-    static ByteBuffer marker(long producerId, int epoch, boolean commit) {
+    public static ByteBuffer marker(long producerId, int epoch, boolean commit) {
         return marker(producerId, epoch, commit, 1);
     }
 
-    static ByteBuffer marker(long producerId, int epoch, boolean commit, long timestampMs) {
+    public static ByteBuffer marker(long producerId, int epoch, boolean commit, long timestampMs) {
         return new TransactionMarker(commit, 0).batch(timestampMs, producerId, (short) epoch);
     }
 
-    static ByteBuffer joined(ByteBuffer... batches) {
+    public static ByteBuffer joined(ByteBuffer... batches) {
         int size = 0;
         for (ByteBuffer batch : batches) {
             size += batch.remaining();
@@ -181,10 +164,10 @@ final class Batches {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** A record as a test wants to see it. */
-    record Seen(long offset, long timestampMs, String value) {}
+    /** A record without its key. */
+    public record Seen(long offset, long timestampMs, String value) {}
 
-    static List<Seen> records(ByteBuffer bytes) {
+    public static List<Seen> records(ByteBuffer bytes) {
         List<Seen> seen = new ArrayList<>();
         for (var batch : MemoryRecords.readableRecords(bytes).batches()) {
             batch.ensureValid();
@@ -199,13 +182,13 @@ final class Batches {
     }
 
     /** A record with its key. */
-    record Keyed(
+    public record Keyed(
             long offset,
             long timestampMs,
             String key,
             @Nullable String value) {}
 
-    static List<Keyed> keyed(ByteBuffer bytes) {
+    public static List<Keyed> keyed(ByteBuffer bytes) {
         List<Keyed> seen = new ArrayList<>();
         for (var batch : MemoryRecords.readableRecords(bytes).batches()) {
             batch.ensureValid();
@@ -224,8 +207,8 @@ final class Batches {
         return seen;
     }
 
-    /** Keys and values of what was not aborted, as a reader of committed records sees them. */
-    static List<String> committed(ByteBuffer bytes, List<AbortedRecords> aborted) {
+    /** Returns keys and values of the committed records, as a consumer with {@code read_committed} sees them. */
+    public static List<String> committed(ByteBuffer bytes, List<AbortedRecords> aborted) {
         List<String> seen = new ArrayList<>();
         for (var batch : MemoryRecords.readableRecords(bytes).batches()) {
             boolean hidden = batch.isControlBatch()
@@ -242,8 +225,8 @@ final class Batches {
         return seen;
     }
 
-    /** The offset behind the last batch, which may have no records. */
-    static long nextOffset(ByteBuffer bytes) {
+    /** Returns the offset behind the last batch, even if compaction has emptied it. */
+    public static long nextOffset(ByteBuffer bytes) {
         long next = -1;
         for (var batch : MemoryRecords.readableRecords(bytes).batches()) {
             next = batch.nextOffset();
@@ -251,8 +234,8 @@ final class Batches {
         return next;
     }
 
-    /** Last offset of each producer's last batch of data, which may have no records. */
-    static Map<Long, Long> lastOffsetOfProducers(ByteBuffer bytes) {
+    /** Returns the last offset of each producer, from its last data batch, even if compaction has emptied it. */
+    public static Map<Long, Long> lastOffsetOfProducers(ByteBuffer bytes) {
         Map<Long, Long> last = new HashMap<>();
         for (var batch : MemoryRecords.readableRecords(bytes).batches()) {
             if (batch.hasProducerId() && !batch.isControlBatch()) {
@@ -262,8 +245,8 @@ final class Batches {
         return last;
     }
 
-    /** Base offsets of all batches, also of such as have no records; of control batches without any, none. */
-    static List<Long> baseOffsets(ByteBuffer bytes) {
+    /** Returns the base offsets of all batches, except empty control batches. */
+    public static List<Long> baseOffsets(ByteBuffer bytes) {
         List<Long> offsets = new ArrayList<>();
         for (var batch : MemoryRecords.readableRecords(bytes).batches()) {
             if (!batch.isControlBatch() || batch.iterator().hasNext()) {
@@ -273,11 +256,11 @@ final class Batches {
         return offsets;
     }
 
-    static List<String> values(ByteBuffer bytes) {
+    public static List<String> values(ByteBuffer bytes) {
         return records(bytes).stream().map(Seen::value).toList();
     }
 
-    static TimestampType timestampType(ByteBuffer bytes) {
+    public static TimestampType timestampType(ByteBuffer bytes) {
         return MemoryRecords.readableRecords(bytes).batches().iterator().next().timestampType();
     }
 }

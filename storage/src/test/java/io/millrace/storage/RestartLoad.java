@@ -10,7 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Not a test: what many partitions cost at first writes, at a stop and at a start. Arguments: directory, durability, partitions. */
+/** A program that measures first appends, stops and starts with many partitions. Arguments: directory, durability, partitions. */
 final class RestartLoad {
     private RestartLoad() {}
 
@@ -25,7 +25,7 @@ final class RestartLoad {
         for (int i = 0; i < 2; i++) {
             List<LogStore> again = new ArrayList<>();
             timed("start", () -> again.add(LogDirectories.open(LogStoreConfig.of(directory))));
-            timed("names of all", () -> again.getFirst().stored());
+            timed("list all", () -> again.getFirst().stored());
             timed("open all", () -> openAll(again.getFirst(), partitions, config));
             timed("clean stop", again.getFirst()::close);
         }
@@ -60,17 +60,15 @@ final class RestartLoad {
         CountDownLatch durable = new CountDownLatch(partitions);
         for (int i = 0; i < partitions; i++) {
             PartitionLog log = store.open(partition(i), config).join();
-            log.listen(new Counting(durable));
+            log.listen(new DurableLogs(durable));
             log.append(new LogAppend(Batches.batch(1, "v"), 0, Origin.CLIENT, outcome -> {}));
         }
         durable.await();
     }
 
-    private record Counting(CountDownLatch latch) implements LogListener {
+    private record DurableLogs(CountDownLatch latch) implements LogListener {
         @Override
-        public void appended(LogPosition end) {
-            // durable is what counts
-        }
+        public void appended(LogPosition end) {}
 
         @Override
         public void durable(LogPosition end) {

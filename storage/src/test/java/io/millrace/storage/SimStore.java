@@ -1,8 +1,10 @@
 package io.millrace.storage;
 
+import io.millrace.storage.partition.RelocatableLog;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.sim.ManualWorkers;
 import io.millrace.storage.sim.SimDisk;
+import io.millrace.storage.store.DiskLogStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -13,20 +15,20 @@ import java.util.Random;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Short words for what tests do with a store on a simulated disk. Its threads do all there is to do after each word. */
-final class SimStore {
-    final Random random;
-    SimDisk disk;
-    final LogStoreConfig config;
-    ManualWorkers workers = new ManualWorkers();
-    LogDirectories store;
+/** A store on a simulated disk. Its workers run only in {@link #runWorkers}, which most methods call before they return. */
+public final class SimStore {
+    private final Random random;
+    private final LogStoreConfig config;
+    private SimDisk disk;
+    private ManualWorkers workers = new ManualWorkers();
+    private DiskLogStore store;
 
-    SimStore(String... directories) throws IOException {
+    public SimStore(String... directories) throws IOException {
         this(1, directories);
     }
 
-    /** @param seed decides what the disk does by chance */
-    SimStore(long seed, String... directories) throws IOException {
+    /** @param seed determines the order of the workers and what a crash loses */
+    public SimStore(long seed, String... directories) throws IOException {
         random = new Random(seed);
         disk = new SimDisk(() -> 0, random);
         LogStoreConfig defaults =
@@ -44,60 +46,88 @@ final class SimStore {
                 defaults.journalFromLogs(),
                 0,
                 CleanerConfig.DEFAULTS);
-        store = LogDirectories.open(config, disk, workers);
+        store = DiskLogStore.open(config, disk, workers);
     }
 
-    static TopicIdPartition partition(int number) {
+    public LogStoreConfig config() {
+        return config;
+    }
+
+    public SimDisk disk() {
+        return disk;
+    }
+
+    public ManualWorkers workers() {
+        return workers;
+    }
+
+    public DiskLogStore store() {
+        return store;
+    }
+
+    public Random random() {
+        return random;
+    }
+
+    /** Runs all workers until they have nothing to do. */
+    public void runWorkers() {
+        workers.drain(random);
+    }
+
+    public static TopicIdPartition partition(int number) {
         return new TopicIdPartition(new Uuid(1, 1), number, "t");
     }
 
-    PartitionLog log(int number, LogConfig logConfig) {
-        var opening = store.open(partition(number), logConfig);
-        workers.drain(random);
+    public PartitionLog log(int number, LogConfig logConfig) {
+        return log(partition(number), logConfig);
+    }
+
+    public PartitionLog log(TopicIdPartition partition, LogConfig logConfig) {
+        var opening = store.open(partition, logConfig);
+        runWorkers();
         return opening.join();
     }
 
-    AppendOutcome append(PartitionLog log, ByteBuffer batches) {
+    public AppendOutcome append(PartitionLog log, ByteBuffer batches) {
         return append(log, batches, LogAppend.Origin.CLIENT);
     }
 
-    AppendOutcome append(PartitionLog log, ByteBuffer batches, LogAppend.Origin origin) {
-        return append(log, batches, origin, TransactionTerms.NONE);
-    }
-
-    AppendOutcome append(PartitionLog log, ByteBuffer batches, LogAppend.Origin origin, TransactionTerms terms) {
+    /** Appends batches, with a confirmed verification if they start a transaction. */
+    public AppendOutcome append(PartitionLog log, ByteBuffer batches, LogAppend.Origin origin) {
         List<AppendOutcome> outcomes = new ArrayList<>();
-        log.append(new LogAppend(batches, 0, origin, terms, outcomes::add));
-        workers.drain(random);
+        log.append(new LogAppend(batches, 0, origin, TestStore.verified(log, batches), outcomes::add));
+        runWorkers();
         return outcomes.getFirst();
     }
 
-    static Path file(PartitionLog log, long base, String suffix) {
-        return SegmentName.path(((RelocatableLog) log).current().state().path(), base, suffix);
+    /** Returns the path of a segment's file. */
+    public static Path file(PartitionLog log, long baseOffset, String suffix) {
+        return SegmentName.path(((RelocatableLog) log).current().state().path(), baseOffset, suffix);
     }
 
-    /** The power goes, and there is space again at the next start. */
-    void losePower() throws IOException {
+    /** Starts again after a power failure, which loses data that was not flushed. */
+    public void losePower() throws IOException {
         startOn(disk.afterPowerFailure());
     }
 
-    /** As {@link #losePower}, but the page cache stays. */
-    void kill() throws IOException {
+    /** Starts again after the process was killed. The page cache survives. */
+    public void kill() throws IOException {
         startOn(disk.afterKill());
     }
 
-    private void startOn(SimDisk next) throws IOException {
+    /** Starts on another disk, which has unlimited space. */
+    public void startOn(SimDisk next) throws IOException {
         disk = next;
         disk.capacity("a", Long.MAX_VALUE);
         workers = new ManualWorkers();
-        store = LogDirectories.open(config, disk, workers);
+        store = DiskLogStore.open(config, disk, workers);
     }
 
-    /** A stop, and a new start. */
-    void restart() throws IOException {
-        workers.drain(random);
+    /** Stops cleanly and starts again. */
+    public void restart() throws IOException {
+        runWorkers();
         store.close();
         workers = new ManualWorkers();
-        store = LogDirectories.open(config, disk, workers);
+        store = DiskLogStore.open(config, disk, workers);
     }
 }

@@ -4,23 +4,23 @@ import io.millrace.storage.LogConfig.Cleanup;
 import io.millrace.storage.LogConfig.Durability;
 import org.apache.kafka.common.record.TimestampType;
 
-/** Log configurations that differ from the default in one or two points. */
-final class TestConfigs {
+/** Log configurations that differ from the defaults in one or two values. */
+public final class TestConfigs {
     private TestConfigs() {}
 
-    static LogConfig segmentBytes(int bytes) {
+    public static LogConfig segmentBytes(int bytes) {
         return of(bytes, Long.MAX_VALUE, Long.MAX_VALUE, -1);
     }
 
-    static LogConfig segmentMs(long ms) {
+    public static LogConfig segmentMs(long ms) {
         return of(1 << 30, ms, Long.MAX_VALUE, -1);
     }
 
-    static LogConfig retention(int segmentBytes, long retentionMs, long retentionBytes) {
+    public static LogConfig retention(int segmentBytes, long retentionMs, long retentionBytes) {
         return of(segmentBytes, Long.MAX_VALUE, retentionMs, retentionBytes);
     }
 
-    static LogConfig segmentMs(long ms, long jitterMs) {
+    public static LogConfig segmentMs(long ms, long jitterMs) {
         return of(1 << 30, ms, jitterMs, Long.MAX_VALUE, -1);
     }
 
@@ -45,15 +45,33 @@ final class TestConfigs {
                 TimestampType.CREATE_TIME);
     }
 
-    static LogConfig appendTime() {
+    public static LogConfig appendTime() {
         return with(Durability.DISK, TimestampType.LOG_APPEND_TIME, 1 << 20);
     }
 
-    static LogConfig memory() {
+    /** Returns a configuration with append times, and with the same time for segment.ms and retention.ms. */
+    public static LogConfig appendTime(long ms) {
+        LogConfig defaults = LogConfig.DEFAULTS;
+        return new LogConfig(
+                defaults.durability(),
+                defaults.cleanup(),
+                defaults.segmentBytes(),
+                ms,
+                0,
+                defaults.segmentIndexBytes(),
+                defaults.indexIntervalBytes(),
+                ms,
+                -1,
+                0,
+                defaults.maxMessageBytes(),
+                TimestampType.LOG_APPEND_TIME);
+    }
+
+    public static LogConfig memory() {
         return with(Durability.MEMORY, TimestampType.CREATE_TIME, 1 << 20);
     }
 
-    static LogConfig maxMessageBytes(int bytes) {
+    public static LogConfig maxMessageBytes(int bytes) {
         return with(Durability.DISK, TimestampType.CREATE_TIME, bytes);
     }
 

@@ -1,6 +1,9 @@
 package io.millrace.storage;
 
+import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.LogAppend.Origin;
+import io.millrace.storage.store.DiskLogStore;
+import io.millrace.storage.verification.Verification;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -11,29 +14,29 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Short words for what tests do with a store on a real directory. */
-final class TestStore implements AutoCloseable {
-    static final TopicIdPartition EVENTS = new TopicIdPartition(new Uuid(7, 7), 0, "events");
+/** A store on a real directory. The static methods append to logs and read from them. */
+public final class TestStore implements AutoCloseable {
+    public static final TopicIdPartition EVENTS = new TopicIdPartition(new Uuid(7, 7), 0, "events");
 
-    private final LogStore store;
+    private final DiskLogStore store;
 
-    TestStore(Path directory) {
+    public TestStore(Path directory) {
         this(LogStoreConfig.of(directory));
     }
 
-    TestStore(LogStoreConfig config) {
+    public TestStore(LogStoreConfig config) {
         try {
-            store = LogDirectories.open(config);
+            store = (DiskLogStore) LogDirectories.open(config);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    LogStore store() {
+    public DiskLogStore store() {
         return store;
     }
 
-    static LogStoreConfig withMaxOpenFiles(Path directory, int max) {
+    public static LogStoreConfig withMaxOpenFiles(Path directory, int max) {
         LogStoreConfig config = LogStoreConfig.of(directory);
         return new LogStoreConfig(
                 config.directories(),
@@ -50,49 +53,55 @@ final class TestStore implements AutoCloseable {
                 config.cleaner());
     }
 
-    /** Files open for readers now. */
-    int openFiles() {
-        return ((LogDirectories) store).openFileCount();
-    }
-
-    /** Files open for appends now. */
-    int openWriters() {
-        return ((LogDirectories) store).openWriterCount();
-    }
-
-    void checkpoint() {
-        ((LogDirectories) store).checkpoint();
-    }
-
-    PartitionLog log() {
+    /** Opens the log of {@link #EVENTS}. */
+    public PartitionLog log() {
         return log(LogConfig.DEFAULTS);
     }
 
-    PartitionLog log(LogConfig config) {
+    public PartitionLog log(LogConfig config) {
         return store.open(EVENTS, config).join();
     }
 
-    static AppendOutcome append(PartitionLog log, ByteBuffer batches) {
+    public static AppendOutcome append(PartitionLog log, ByteBuffer batches) {
         return append(log, batches, 0, Origin.CLIENT);
     }
 
-    static AppendOutcome append(PartitionLog log, ByteBuffer batches, int leaderEpoch, Origin origin) {
+    /** Appends batches, with a confirmed verification if they start a transaction. */
+    public static AppendOutcome append(PartitionLog log, ByteBuffer batches, int leaderEpoch, Origin origin) {
         CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
-        log.append(new LogAppend(batches, leaderEpoch, origin, outcome::complete));
+        log.append(new LogAppend(batches, leaderEpoch, origin, verified(log, batches), outcome::complete));
         return outcome.join();
     }
 
-    /** Everything between two offsets, slice by slice. */
-    static List<String> values(PartitionLog log, long from) {
+    /** Returns a verification as the transaction coordinator would confirm it, if a batch needs one. */
+    public static TransactionVerificationState verified(PartitionLog log, ByteBuffer batch) {
+        if (batch.remaining() < RecordBatchFormat.HEADER_SIZE
+                || RecordBatchFormat.isControl(batch, 0)
+                || !RecordBatchFormat.isTransactional(batch, 0)) {
+            return TransactionVerificationState.NONE;
+        }
+        Verification verification = log.verifications()
+                .begin(
+                        RecordBatchFormat.producerId(batch, 0),
+                        RecordBatchFormat.producerEpoch(batch, 0),
+                        RecordBatchFormat.baseSequence(batch, 0),
+                        false);
+        return verification == null
+                ? TransactionVerificationState.NONE
+                : TransactionVerificationState.verified(verification);
+    }
+
+    /** Returns the values of all records from an offset on. */
+    public static List<String> values(PartitionLog log, long from) {
         return read(log, from).stream().map(Batches.Seen::value).toList();
     }
 
-    static List<Batches.Seen> read(PartitionLog log, long from) {
+    /** Reads all records from an offset on, with one read for each segment. */
+    public static List<Batches.Seen> read(PartitionLog log, long from) {
         List<Batches.Seen> seen = new ArrayList<>();
         long next = from;
         while (next < log.end().offset()) {
-            ByteBuffer bytes = bytes(log.read(next, 1 << 20, log.end(), true));
-            List<Batches.Seen> more = Batches.records(bytes);
+            List<Batches.Seen> more = Batches.records(bytes(log.read(next, 1 << 20, log.end(), true)));
             for (Batches.Seen record : more) {
                 if (record.offset() >= next) {
                     seen.add(record);
@@ -103,7 +112,8 @@ final class TestStore implements AutoCloseable {
         return seen;
     }
 
-    static ByteBuffer bytes(LogSlice slice) {
+    /** Copies a slice and releases it. */
+    public static ByteBuffer bytes(LogSlice slice) {
         try {
             ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
             if (!slice.isEmpty()) {

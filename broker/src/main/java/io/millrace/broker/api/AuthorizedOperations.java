@@ -3,12 +3,15 @@ package io.millrace.broker.api;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** What anybody may do on a listener that asks nobody who they are: every operation the resource knows, as a bit field (KIP-430). */
-final class AuthorizedOperations {
-    /** Not asked for. */
+/**
+ * Operations that a client may perform on a resource, as a bit field (KIP-430). Every client has full access, so these
+ * are all operations of the resource type.
+ */
+public final class AuthorizedOperations {
+    /** Value of the field if the client did not request it. */
     static final int OMITTED = Integer.MIN_VALUE;
 
-    static final int CLUSTER = bits(List.of(
+    public static final int CLUSTER = bits(List.of(
             AclOperation.CREATE,
             AclOperation.ALTER,
             AclOperation.DESCRIBE,
@@ -17,7 +20,7 @@ final class AuthorizedOperations {
             AclOperation.ALTER_CONFIGS,
             AclOperation.IDEMPOTENT_WRITE));
 
-    static final int TOPIC = bits(List.of(
+    public static final int TOPIC = bits(List.of(
             AclOperation.READ,
             AclOperation.WRITE,
             AclOperation.CREATE,
@@ -27,7 +30,7 @@ final class AuthorizedOperations {
             AclOperation.DESCRIBE_CONFIGS,
             AclOperation.ALTER_CONFIGS));
 
-    static final int GROUP = bits(List.of(
+    public static final int GROUP = bits(List.of(
             AclOperation.READ,
             AclOperation.DELETE,
             AclOperation.DESCRIBE,
@@ -36,8 +39,8 @@ final class AuthorizedOperations {
 
     private AuthorizedOperations() {}
 
-    static int of(int operations, boolean asked) {
-        return asked ? operations : OMITTED;
+    public static int ifRequested(int operations, boolean requested) {
+        return requested ? operations : OMITTED;
     }
 
     private static int bits(List<AclOperation> operations) {

@@ -1,10 +1,10 @@
 package io.millrace.broker.api;
 
-/** A handler's answer where the protocol leaves no room for an error: the connection is closed. */
+/** Thrown by a handler to close the connection, where the protocol has no way to report an error. */
 public final class ConnectionClosedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** @param reason goes to the log */
+    /** @param reason for the log */
     public ConnectionClosedException(String reason) {
         super(reason, null, false, false);
     }

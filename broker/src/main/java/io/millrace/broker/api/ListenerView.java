@@ -1,9 +1,9 @@
 package io.millrace.broker.api;
 
-import io.millrace.metadata.AdmittedBroker;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.PartitionImage.Recovery;
 import io.millrace.metadata.TopicImage;
@@ -13,54 +13,54 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The cluster as the clients of one listener see it: brokers by the address they advertise there. */
-record ListenerView(ClusterImage image, String listener, OfflineHere offlineHere) {
+/** The cluster as clients of one listener see it: brokers have the addresses that they advertise for this listener. */
+public record ListenerView(ClusterImage image, String listener, OfflineReplicas offlineReplicas) {
     private static final int NONE = -1;
 
-    /** Where clients find a broker; empty if it does not serve or does not listen here. */
-    Optional<Endpoint> endpoint(int brokerId) {
+    /** Address of a broker. Empty if the broker is fenced or does not have this listener. */
+    public Optional<Endpoint> endpoint(int brokerId) {
         return Optional.ofNullable(image.brokers().get(brokerId))
                 .filter(broker -> !broker.fenced())
                 .flatMap(this::endpoint);
     }
 
-    Optional<Endpoint> endpoint(BrokerRegistration broker) {
+    public Optional<Endpoint> endpoint(BrokerRegistration broker) {
         return broker.endpoints().stream()
                 .filter(endpoint -> endpoint.listener().equals(listener))
                 .findFirst();
     }
 
-    /** Brokers that clients can reach, by id. */
-    Stream<BrokerRegistration> serving() {
-        return all().filter(broker -> !broker.fenced());
+    /** Brokers that clients can reach, ordered by id. */
+    public Stream<BrokerRegistration> unfencedBrokers() {
+        return allBrokers().filter(broker -> !broker.fenced());
     }
 
-    /** The same with those that are fenced. */
-    Stream<BrokerRegistration> all() {
+    /** All brokers with this listener, including fenced ones, ordered by id. */
+    public Stream<BrokerRegistration> allBrokers() {
         return image.brokers().values().stream()
                 .filter(broker -> endpoint(broker).isPresent())
                 .sorted(Comparator.comparingInt(BrokerRegistration::id));
     }
 
-    /** Who has been taken in and has not come yet, by id. */
-    Stream<AdmittedBroker> expected() {
-        return image.admitted().values().stream()
+    /** Cluster members that have never registered as a broker, ordered by id. */
+    public Stream<ClusterMember> unregisteredMembers() {
+        return image.members().values().stream()
                 .filter(broker -> !image.brokers().containsKey(broker.id()))
-                .sorted(Comparator.comparingInt(AdmittedBroker::id));
+                .sorted(Comparator.comparingInt(ClusterMember::id));
     }
 
-    /** The broker that clients should send administrative requests to: any takes them, so the first. */
-    int controllerId() {
-        return serving().mapToInt(BrokerRegistration::id).findFirst().orElse(NONE);
+    /** The broker that clients send administrative requests to. Every broker accepts them, so it is the first one. */
+    public int controllerId() {
+        return unfencedBrokers().mapToInt(BrokerRegistration::id).findFirst().orElse(NONE);
     }
 
     /**
-     * A partition as clients are to see it: if the leader is this broker and the disk has failed, without leader, who is no longer
-     * in sync either, but may lead again as soon as it can (KIP-966).
+     * A partition as clients should see it. If this broker leads the partition and its log directory has failed, the
+     * partition has no leader. The former leader is not in sync, but it is an eligible leader replica (KIP-966).
      */
-    PartitionImage partition(TopicImage topic, int index) {
+    public PartitionImage partition(TopicImage topic, int index) {
         PartitionImage partition = topic.partitions().get(index);
-        return partition.hasLeader() && offlineHere.isOffline(topic.name(), index)
+        return partition.hasLeader() && offlineReplicas.isOffline(topic.name(), index)
                 ? new PartitionImage(
                         partition.replicas(),
                         partition.inSync().stream()
@@ -75,8 +75,11 @@ record ListenerView(ClusterImage image, String listener, OfflineHere offlineHere
                 : partition;
     }
 
-    /** NONE if the partition's leader can be reached; else LEADER_NOT_AVAILABLE or, where it merely does not listen here, LISTENER_NOT_FOUND. */
-    Errors leaderError(PartitionImage partition) {
+    /**
+     * NONE if clients can reach the leader. LISTENER_NOT_FOUND if the leader is running without this listener,
+     * otherwise LEADER_NOT_AVAILABLE.
+     */
+    public Errors leaderError(PartitionImage partition) {
         if (endpoint(partition.leader()).isPresent()) {
             return Errors.NONE;
         }
@@ -84,11 +87,11 @@ record ListenerView(ClusterImage image, String listener, OfflineHere offlineHere
         return leader == null || leader.fenced() ? Errors.LEADER_NOT_AVAILABLE : Errors.LISTENER_NOT_FOUND;
     }
 
-    /** Replicas on brokers that do not serve clients here, or on disks that have failed. */
-    List<Integer> offline(PartitionImage partition) {
-        boolean nobodyIsInSync = partition.leader() == PartitionImage.NO_LEADER
+    /** Replicas on brokers that clients of this listener cannot reach, or in failed log directories. */
+    public List<Integer> offlineReplicasOf(PartitionImage partition) {
+        boolean hasNoInSyncReplica = partition.leader() == PartitionImage.NO_LEADER
                 && partition.inSync().isEmpty();
-        List<Integer> failed = nobodyIsInSync ? partition.recovery().eligible() : List.of();
+        List<Integer> failed = hasNoInSyncReplica ? partition.recovery().eligible() : List.of();
         return partition.replicas().stream()
                 .filter(replica -> endpoint(replica).isEmpty()
                         || failed.contains(replica)
@@ -98,6 +101,6 @@ record ListenerView(ClusterImage image, String listener, OfflineHere offlineHere
 
     private boolean isDirectoryOnline(int brokerId, PartitionImage partition) {
         BrokerRegistration broker = image.brokers().get(brokerId);
-        return broker != null && broker.hasOnline(partition.directory(brokerId));
+        return broker != null && broker.hasOnlineDir(partition.directory(brokerId));
     }
 }

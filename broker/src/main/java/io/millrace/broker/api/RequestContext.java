@@ -1,71 +1,110 @@
 package io.millrace.broker.api;
 
+import io.millrace.security.acl.ClientAccess;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
-/** What a handler may know of the request besides its body. */
+/** What a handler knows about a request besides its body. */
 public interface RequestContext {
     short apiVersion();
 
-    /** The client's name for itself; empty if it gave none. */
+    /** The client id from the request header; empty if the client sent none. */
     String clientId();
 
     InetAddress clientAddress();
 
-    /** As Kafka shows it in groups: a slash and the address. */
+    /** The port of the client's end of the connection; 0 if there is no connection. */
+    default int clientPort() {
+        return 0;
+    }
+
+    /** The client library, if the client has named it in an earlier request of the connection. */
+    default ClientSoftware software() {
+        return ClientSoftware.UNKNOWN;
+    }
+
+    /** Remembers the client library for later requests of the connection. */
+    default void identify(ClientSoftware software) {}
+
+    /** The address in the form that Kafka shows for group members: with a leading slash. */
     default String clientHost() {
         return "/" + clientAddress().getHostAddress();
     }
 
-    /** Who asks; {@code User:ANONYMOUS} where the listener asks nobody who they are. */
+    /** The authenticated principal; {@code User:ANONYMOUS} if the listener has no authentication. */
     default KafkaPrincipal principal() {
         return KafkaPrincipal.ANONYMOUS;
     }
 
-    /** How it says who it is; null where the listener asks nobody. */
-    default @Nullable Login login() {
+    /** What the client may do. */
+    default ClientAccess access() {
+        return ClientAccess.UNRESTRICTED;
+    }
+
+    /** SASL authentication of this connection; null if the listener does not use SASL. */
+    default @Nullable SaslSession login() {
         return null;
     }
 
-    /** Whether it may be a broker of this cluster that asks: where there is TLS it has proved it, elsewhere nobody is asked. */
+    /**
+     * True if the client may send requests that are reserved for brokers of this cluster: it has proven to be one, or
+     * the brokers use neither TLS nor SASL and ACLs do not forbid it.
+     */
     default boolean mayBeBroker() {
         return true;
     }
 
-    /** Name of the listener it came in by; its advertised addresses are the ones to answer with. */
+    /** The largest response that the client's quota allows for a fetch. Called on the event loop. */
+    default int fetchBytesMax() {
+        return Integer.MAX_VALUE;
+    }
+
+    /**
+     * Counts partitions that the request is about to create or delete against the client's quota. Any thread may call
+     * this.
+     *
+     * @param strict whether the change has to be refused if the quota is exceeded. Otherwise the client waits after it
+     * @return false if the change is refused, with THROTTLING_QUOTA_EXCEEDED
+     */
+    default boolean mayChangePartitions(int count, boolean strict) {
+        return true;
+    }
+
+    /** Listener that received the request. Responses contain the addresses that brokers advertise for it. */
     String listenerName();
 
-    /** Identity of the connection, for what is kept per connection. */
+    /** Identifies the connection. */
     String connectionId();
 
-    /** The client is still there; a long wait for one that is not should end. Any thread. */
+    /** False when the client has disconnected, so that delayed requests can end early. Any thread may call this. */
     boolean connected();
 
-    /** The connection's event loop: serial for this connection, also for timers. */
+    /** The connection's event loop. It runs tasks and timers of the connection one after the other. */
     ScheduledExecutorService eventLoop();
 
-    /** Virtual threads, for what waits. */
+    /** Runs virtual threads, for work that may block. */
     Executor blocking();
 
-    /** The time of day in ms, as this broker's machine knows it. */
+    /** Wall-clock time in ms. */
     default long nowMs() {
         return System.currentTimeMillis();
     }
 
-    /** A clock that never goes back, in ns: the one {@link #eventLoop}'s timers go by. */
+    /** Monotonic time in ns. Timers of {@link #eventLoop} use the same clock. */
     default long nanoTime() {
         return System.nanoTime();
     }
 
     /**
-     * Keeps the bytes that the request's zero-copy fields (record data above all) lie in. Without it they are gone when
-     * {@link ApiHandler#handle} returns. Each call wants one {@link #releaseBody()}; both from any thread.
+     * Keeps the buffer of the request, which its zero-copy fields such as record data refer to. Without this call the
+     * buffer is released when {@link ApiHandler#handle} returns. Each call needs one call of {@link #releaseBody()}.
+     * Any thread may call both.
      */
     void retainBody();
 
-    /** Ends one {@link #retainBody()}. */
+    /** Releases the buffer after one {@link #retainBody()}. */
     void releaseBody();
 }

@@ -1,7 +1,6 @@
 package io.millrace.broker.api;
 
 import io.millrace.protocol.ApiRegistry;
-import io.millrace.protocol.ApiRegistry.VersionRange;
 import io.millrace.protocol.ApiRequest;
 import java.util.Arrays;
 import java.util.Collection;
@@ -12,50 +11,55 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Brings a decoded request to its handler. Safe for any thread; handlers run on the caller's, a connection's event loop. */
+/**
+ * Passes decoded requests to the handlers of their API keys. Thread-safe: handlers run on the caller's thread, which is
+ * the connection's event loop.
+ *
+ * <p>All requests go through {@link #process}. Checks and limits that apply to every API key belong there.
+ */
 public final class RequestDispatcher {
     private final ApiRegistry registry;
+    /** Indexed by the id of the API key. */
     private final @Nullable ApiHandler<?>[] handlers;
 
-    /** @param handlers one per API key; the keys and versions they name are what is served */
+    /** @param handlers one per API key. Only these keys, in the versions of their handlers, are served */
     public RequestDispatcher(Collection<? extends ApiHandler<?>> handlers) {
         this.registry =
-                new ApiRegistry(handlers.stream().map(RequestDispatcher::range).toList());
+                new ApiRegistry(handlers.stream().map(ApiHandler::versions).toList());
         this.handlers = new ApiHandler<?>[registry.ranges().getLast().key().id + 1];
         handlers.forEach(handler -> this.handlers[handler.key().id] = handler);
     }
 
-    static VersionRange range(ApiHandler<?> handler) {
-        return VersionRange.of(handler.key(), handler.oldestVersion(), handler.latestVersion());
-    }
-
-    /** The same, serving nothing but these. */
+    /** A dispatcher with the same handlers, restricted to these API keys. */
     public RequestDispatcher only(Set<ApiKeys> keys) {
         return new RequestDispatcher(Arrays.stream(handlers)
                 .filter(handler -> handler != null && keys.contains(handler.key()))
                 .toList());
     }
 
-    /** What is served. */
+    /** The API keys and versions that are served. */
     public ApiRegistry registry() {
         return registry;
     }
 
-    /** The handler's stage; a failed one for what it throws. */
+    /** Returns the handler's response. If the handler throws, the returned stage fails. */
     public CompletionStage<? extends @Nullable ApiMessage> dispatch(RequestContext context, ApiRequest request) {
-        ApiHandler<?> handler = handlers[request.header().key().id];
+        ApiKeys key = request.header().key();
+        ApiHandler<?> handler = handlers[key.id];
         if (handler == null) {
-            throw new IllegalStateException(request.header().key() + " has passed the decoder without a handler");
+            throw new IllegalStateException("The decoder accepted a request of type " + key + ", which has no handler");
         }
         try {
-            return handle(handler, context, request.body());
+            return process(handler, context, request.body());
         } catch (RuntimeException failure) {
             return CompletableFuture.failedFuture(failure);
         }
     }
 
-    private static <Q extends ApiMessage> CompletionStage<? extends @Nullable ApiMessage> handle(
+    static <Q extends ApiMessage> CompletionStage<? extends @Nullable ApiMessage> process(
             ApiHandler<Q> handler, RequestContext context, ApiMessage body) {
-        return handler.handle(context, handler.requestType().cast(body));
+        Q request = handler.requestType().cast(body);
+        handler.authorize(context, request);
+        return handler.handle(context, request);
     }
 }

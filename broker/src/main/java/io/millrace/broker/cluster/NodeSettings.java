@@ -1,8 +1,9 @@
 package io.millrace.broker.cluster;
 
-import io.millrace.metadata.LevelRange;
+import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
-import io.millrace.metadata.controller.LeaderDuties;
+import io.millrace.metadata.controller.ControllerTasks;
+import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -10,13 +11,14 @@ import java.util.OptionalInt;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What a broker is told about itself and others.
+ * Settings of this broker as a part of its cluster.
  *
- * @param join addresses of brokers that belong to the cluster, or will; empty: this one begins alone
- * @param durable whether topics that say nothing of durability are kept on disk
- * @param heartbeatMs broker.heartbeat.interval.ms
- * @param controlledShutdown controlled.shutdown.enable
- * @param duties for when this broker leads the metadata
+ * @param nodeId {@code node.id}; empty for the id of the data directory, or one that the cluster assigns
+ * @param join HOST:PORT of brokers whose cluster this one joins
+ * @param durable whether topics without a {@code durability} of their own are kept on disk
+ * @param heartbeatMs {@code broker.heartbeat.interval.ms}
+ * @param controlledShutdown {@code controlled.shutdown.enable}
+ * @param controller settings for the time in which this broker is the active controller
  */
 public record NodeSettings(
         Path metaDirectory,
@@ -26,12 +28,21 @@ public record NodeSettings(
         boolean durable,
         long heartbeatMs,
         boolean controlledShutdown,
-        LeaderDuties.Settings duties) {
+        ControllerTasks.Settings controller) {
     public NodeSettings {
         join = List.copyOf(join);
     }
 
+    /**
+     * Whether the broker belongs to a cluster of several brokers, or joins one. Then it must be reachable before it can
+     * start.
+     */
+    public boolean isMember() {
+        return !join.isEmpty() || UpgradableMetadataLog.isCluster(metaDirectory);
+    }
+
+    /** The command that admits this broker to its cluster. */
     AdmitBroker admission(int id, Uuid directory, String address) {
-        return new AdmitBroker(id, directory, address, rack.orElse(null), LevelRange.KNOWN);
+        return new AdmitBroker(id, directory, address, rack.orElse(null), FeatureLevelRange.KNOWN);
     }
 }

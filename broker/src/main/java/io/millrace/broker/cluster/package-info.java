@@ -1,14 +1,16 @@
 /**
- * This broker among others: how it comes to its cluster, is let in, heard of, and leaves.
+ * This broker as a part of its cluster.
  *
  * <pre>
- * {@link io.millrace.broker.cluster.PeerDoor}  takes other brokers' connections from the network: those of new ones go to
- *      Admissions, which turns a single node into a cluster if need be; the others to the metadata group
- * {@link io.millrace.broker.cluster.ClusterNode}  who this broker is, its metadata, and its life in the cluster:
- *      Joining (asks to be taken in), Heartbeats (to whoever leads the metadata), Leadership (what that one does)
+ * ClusterNode                           identity, metadata log and life cycle; runs as
+ *   StandaloneMode                      the only broker of its cluster, or as
+ *   MemberMode                          one of several, with ClusterTasks:
+ *     BrokerHeartbeats                  to the active controller
+ *     ActiveController                  the controller's tasks, while this broker has that role
+ *     FailedLogDirs, StalledDiskHandler move leadership away from broken disks
  * </pre>
  *
- * A single node runs none of it but the door.
+ * A single broker becomes a member when the first other broker joins (BrokerAdmission).
  */
 @NullMarked
 package io.millrace.broker.cluster;

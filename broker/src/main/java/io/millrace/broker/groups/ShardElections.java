@@ -1,67 +1,70 @@
 package io.millrace.broker.groups;
 
-import io.millrace.coordinator.ShardLeadership;
+import io.millrace.coordinator.ShardElectionListener;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.metadata.Touched;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Tells a coordinator which partitions of its topic this broker leads. Subscribed behind the replicas, so that a partition is there
- * before its shard is loaded. On the metadata log's thread.
+ * Notifies a coordinator when this broker becomes or stops being the leader of a partition of the coordinator's topic.
+ *
+ * <p>It must subscribe to the metadata log after the replicas, since a partition must exist before its shard is loaded.
+ * Runs on the metadata log's thread.
  */
 public final class ShardElections implements MetadataLog.ImageListener {
     private final int brokerId;
     private final String topic;
-    private final ShardLeadership shards;
+    private final ShardElectionListener shards;
 
-    public ShardElections(int brokerId, String topic, ShardLeadership shards) {
+    public ShardElections(int brokerId, String topic, ShardElectionListener shards) {
         this.brokerId = brokerId;
         this.topic = topic;
         this.shards = shards;
     }
 
     @Override
-    public void changed(ClusterImage before, ClusterImage after, Touched touched) {
-        if (!touched.topics().contains(topic)) {
+    public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
+        if (!delta.topics().contains(topic)) {
             return;
         }
-        Map<Integer, Led> ledBefore = led(before);
-        Map<Integer, Led> ledNow = led(after);
-        ledBefore.forEach((partition, led) -> {
-            Led now = ledNow.get(partition);
-            if (now == null || !now.topicId().equals(led.topicId())) {
+        Map<Integer, Election> electionsBefore = elections(before);
+        Map<Integer, Election> electionsAfter = elections(after);
+        electionsBefore.forEach((partition, election) -> {
+            Election electionAfter = electionsAfter.get(partition);
+            if (electionAfter == null || !electionAfter.topicId().equals(election.topicId())) {
                 shards.onResignation(partition);
             }
         });
         after.topic(topic)
-                .ifPresent(found -> shards.onPartitions(found.partitions().size()));
-        ledNow.forEach((partition, led) -> {
-            if (!led.equals(ledBefore.get(partition))) {
-                shards.onElection(partition, led.leaderEpoch());
+                .ifPresent(topicImage ->
+                        shards.onPartitions(topicImage.partitions().size()));
+        electionsAfter.forEach((partition, election) -> {
+            if (!election.equals(electionsBefore.get(partition))) {
+                shards.onElection(partition, election.leaderEpoch());
             }
         });
     }
 
-    private Map<Integer, Led> led(ClusterImage image) {
-        Map<Integer, Led> led = new HashMap<>();
-        Optional<TopicImage> found = image.topic(topic);
-        for (int index = 0;
-                found.isPresent() && index < found.get().partitions().size();
-                index++) {
-            PartitionImage partition = found.get().partitions().get(index);
+    private Map<Integer, Election> elections(ClusterImage image) {
+        TopicImage topicImage = image.topics().get(topic);
+        if (topicImage == null) {
+            return Map.of();
+        }
+        Map<Integer, Election> elections = new HashMap<>();
+        for (int index = 0; index < topicImage.partitions().size(); index++) {
+            PartitionImage partition = topicImage.partitions().get(index);
             if (partition.leader() == brokerId) {
-                led.put(index, new Led(found.get().id(), partition.leaderEpoch()));
+                elections.put(index, new Election(topicImage.id(), partition.leaderEpoch()));
             }
         }
-        return led;
+        return elections;
     }
 
-    /** One partition's leadership. */
-    private record Led(Uuid topicId, int leaderEpoch) {}
+    /** The election that made this broker the leader of a partition. */
+    private record Election(Uuid topicId, int leaderEpoch) {}
 }

@@ -1,9 +1,10 @@
 /**
- * What the group coordinator needs of the broker.
+ * Connects coordinators to this broker.
  *
  * <pre>
- * {@link io.millrace.broker.groups.InternalTopicLog}      its port to the partitions' logs: append with acks=all, {@link io.millrace.broker.groups.ShardReplay replay}
- * {@link io.millrace.broker.groups.CoordinatorElections}  the image's changes as elections, resignations, deleted topics
+ * {@link io.millrace.broker.groups.InternalTopicLog}            appends to and reads the internal topic of a coordinator
+ * {@link io.millrace.broker.groups.ShardElections}              turns changes of the cluster image into elections and resignations
+ * {@link io.millrace.broker.groups.GroupCoordinatorElections}   does the same for consumer groups, and reports changed topics
  * </pre>
  */
 @NullMarked

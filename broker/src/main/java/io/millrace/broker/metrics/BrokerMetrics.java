@@ -1,39 +1,68 @@
 package io.millrace.broker.metrics;
 
+import io.millrace.broker.lag.ConsumerLag;
+import io.millrace.broker.lag.CoordinatedGroups;
 import io.millrace.broker.network.NetworkServer;
+import io.millrace.broker.share.SharePartitions;
+import io.millrace.broker.telemetry.PushedMetrics;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
 import io.millrace.replication.Replicas;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStore.Directory;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
-/** What this broker has to tell about itself. Looks anew each time it is asked; any thread, and it may wait for a disk. */
+/** Collects the metrics of this broker at each scrape. Thread-safe; it may wait for a disk. */
 public final class BrokerMetrics {
     private final MetadataLog metadata;
     private final LogStore logs;
     private final Replicas replicas;
     private final NetworkServer network;
     private final LongSupplier hungTransactions;
+    private final List<MetricsSource> others;
 
-    /** @param hungTransactions how many have been aborted since the start */
+    /**
+     * @param hungTransactions number of hanging transactions aborted since startup
+     * @param clients what is reported about clients
+     * @param controller finds the broker id of the active controller; it may wait
+     */
     public BrokerMetrics(
             MetadataLog metadata,
             LogStore logs,
             Replicas replicas,
             NetworkServer network,
-            LongSupplier hungTransactions) {
+            LongSupplier hungTransactions,
+            Clients clients,
+            IntSupplier controller) {
         this.metadata = metadata;
         this.logs = logs;
         this.replicas = replicas;
         this.network = network;
         this.hungTransactions = hungTransactions;
+        this.others = List.of(
+                new RequestMetrics(network.requestStats()),
+                new ReplicationMetrics(metadata, replicas, controller),
+                new LagMetrics(clients.groups(), clients.lag()),
+                new ProcessMetrics(),
+                new ShareGroupMetrics(clients.shares()),
+                new ClientMetrics(clients.pushed()));
     }
+
+    /**
+     * The clients of this broker.
+     *
+     * @param groups the consumer groups that this broker coordinates
+     * @param shares the partitions that share groups read from this broker
+     * @param pushed the metrics that clients push
+     */
+    public record Clients(CoordinatedGroups groups, ConsumerLag lag, SharePartitions shares, PushedMetrics pushed) {}
 
     String text() {
         MetricsText text = new MetricsText();
@@ -41,38 +70,55 @@ public final class BrokerMetrics {
         addDirectories(text, directories);
         addPartitions(text, metadata.image());
         addSizes(text, directories);
-        text.counter("millrace_corrupt_batches_total", "How often a read came upon what is no record batch.")
+        text.counter("millrace_corrupt_batches_total", "Reads that found a corrupt record batch.")
                 .sample(logs.corruptBatches());
         text.counter(
                         "millrace_hung_transactions_total",
-                        "Transactions that were open in a partition for too long, that no coordinator knew, and that were aborted.")
+                        "Hanging transactions that were aborted: open for too long and unknown to every transaction"
+                                + " coordinator.")
                 .sample(hungTransactions.getAsLong());
         text.gauge("millrace_connections", "Open client connections.").sample(network.connectionCount());
         text.counter("millrace_network_received_bytes_total", "Bytes received from clients.")
                 .sample(network.traffic().receivedBytes());
-        text.counter("millrace_network_sent_bytes_total", "Bytes handed to clients' sockets.")
+        text.counter("millrace_network_sent_bytes_total", "Bytes sent to clients.")
                 .sample(network.traffic().sentBytes());
+        others.forEach(source -> source.addTo(text));
+        addThrottledClients(text);
         return text.toString();
     }
 
+    private void addThrottledClients(MetricsText text) {
+        text.counter(
+                "millrace_client_throttle_ms_total",
+                "Time for which clients were told to wait because they exceeded a quota. An empty user or client id"
+                        + " stands for all that share the quota.");
+        network.clientQuotas().forEachThrottled((owner, waitMs) -> {
+            Map<String, String> labels = new LinkedHashMap<>();
+            labels.put("quota", owner.key().key());
+            labels.put(owner.key().isForAddresses() ? "ip" : "user", owner.user());
+            labels.put("client_id", owner.clientId());
+            text.sample(labels, waitMs);
+        });
+    }
+
     private static void addDirectories(MetricsText text, List<Directory> directories) {
-        text.gauge("millrace_log_directories_offline", "Data directories whose disk has failed.")
+        text.gauge("millrace_log_directories_offline", "Log directories that have failed.")
                 .sample(directories.stream()
                         .filter(directory -> !directory.online())
                         .count());
-        text.gauge("millrace_log_directory_online", "1 if the data directory serves, 0 if its disk has failed.");
+        text.gauge("millrace_log_directory_online", "1 if the log directory is online, 0 if it has failed.");
         addEach(text, directories, directory -> directory.online() ? 1 : 0);
         text.gauge(
                 "millrace_log_directory_full",
-                "1 if producers are refused since less than the reserve is left on the volume.");
+                "1 if produce requests are rejected because free space on the volume is below the reserve.");
         addEach(text, directories, directory -> directory.full() ? 1 : 0);
-        List<Directory> known = directories.stream()
+        List<Directory> withKnownSize = directories.stream()
                 .filter(directory -> directory.totalBytes() >= 0)
                 .toList();
-        text.gauge("millrace_log_directory_volume_bytes", "Size of the data directory's volume.");
-        addEach(text, known, Directory::totalBytes);
-        text.gauge("millrace_log_directory_usable_bytes", "What is left on the data directory's volume.");
-        addEach(text, known, Directory::usableBytes);
+        text.gauge("millrace_log_directory_volume_bytes", "Size of the volume of the log directory.");
+        addEach(text, withKnownSize, Directory::totalBytes);
+        text.gauge("millrace_log_directory_usable_bytes", "Free space on the volume of the log directory.");
+        addEach(text, withKnownSize, Directory::usableBytes);
     }
 
     private static void addEach(MetricsText text, List<Directory> directories, ToLongFunction<Directory> value) {
@@ -81,27 +127,28 @@ public final class BrokerMetrics {
     }
 
     private void addPartitions(MetricsText text, ClusterImage image) {
-        long hosted = 0;
+        long partitions = 0;
         long offline = 0;
         for (TopicImage topic : image.topics().values()) {
             for (int index = 0; index < topic.partitions().size(); index++) {
-                hosted += replicas.partition(topic.name(), index) == null ? 0 : 1;
+                partitions += replicas.partition(topic.name(), index) == null ? 0 : 1;
                 offline += replicas.isOffline(topic.name(), index) ? 1 : 0;
             }
         }
         text.gauge("millrace_topics", "Topics of the cluster.")
                 .sample(image.topics().size());
-        text.gauge("millrace_partitions", "Partitions this broker hosts.").sample(hosted);
-        text.gauge("millrace_partitions_offline", "Partitions this broker hosts on disks that have failed.")
+        text.gauge("millrace_partitions", "Partitions with a replica on this broker.")
+                .sample(partitions);
+        text.gauge("millrace_partitions_offline", "Partitions with a replica in a failed log directory of this broker.")
                 .sample(offline);
     }
 
     private static void addSizes(MetricsText text, List<Directory> directories) {
-        Map<String, Long> bytes = new TreeMap<>();
+        Map<String, Long> bytes = new HashMap<>();
         for (Directory directory : directories) {
             directory.logs().forEach((partition, size) -> bytes.merge(partition.topic(), size.bytes(), Long::sum));
         }
-        text.gauge("millrace_log_size_bytes", "Bytes of a topic's records in this broker's data directories.");
-        bytes.forEach((topic, size) -> text.sample("topic", topic, size));
+        text.gauge("millrace_log_size_bytes", "Size of the logs of a topic on this broker.");
+        TopTopics.add(text, bytes);
     }
 }

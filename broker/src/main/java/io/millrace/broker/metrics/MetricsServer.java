@@ -10,10 +10,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
-/** Answers {@code GET /metrics}; whatever else is asked for is not there. Requests run on virtual threads, few at a time. */
+/**
+ * HTTP server for {@code GET /metrics}, {@code /health/live} and {@code /health/ready}. Requests run on virtual threads, a
+ * few at a time.
+ */
 public final class MetricsServer implements AutoCloseable {
     static final String PATH = "/metrics";
-    private static final int AT_ONCE_MAX = 4;
+    private static final int CONCURRENT_REQUESTS_MAX = 4;
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
     private static final int METHOD_NOT_ALLOWED = 405;
@@ -21,32 +24,36 @@ public final class MetricsServer implements AutoCloseable {
 
     private final HttpServer server;
     private final ExecutorService threads;
-    private final Semaphore room = new Semaphore(AT_ONCE_MAX);
+    private final Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
     private final Supplier<String> metrics;
+    private final HealthPages health;
 
-    private MetricsServer(HttpServer server, ExecutorService threads, Supplier<String> metrics) {
+    private MetricsServer(HttpServer server, ExecutorService threads, Supplier<String> metrics, HealthPages health) {
         this.server = server;
         this.threads = threads;
         this.metrics = metrics;
+        this.health = health;
     }
 
-    /** @throws IOException if the address cannot be listened on */
-    public static MetricsServer start(InetSocketAddress address, BrokerMetrics metrics) throws IOException {
-        return start(address, metrics::text);
+    /** @throws IOException if the server cannot listen on the address */
+    public static MetricsServer start(InetSocketAddress address, BrokerMetrics metrics, BrokerHealth health)
+            throws IOException {
+        return start(address, metrics::text, new HealthPages(health::notLive, health::notReady));
     }
 
-    static MetricsServer start(InetSocketAddress address, Supplier<String> metrics) throws IOException {
+    static MetricsServer start(InetSocketAddress address, Supplier<String> metrics, HealthPages health)
+            throws IOException {
         HttpServer server;
         try {
             server = HttpServer.create(address, 0);
         } catch (IOException e) {
-            throw new IOException("cannot listen on " + address + " for metrics", e);
+            throw new IOException("Cannot listen on " + address + " for metrics. Check metrics.listen", e);
         }
         ExecutorService threads = Executors.newThreadPerTaskExecutor(
-                Thread.ofVirtual().name("metrics-", 0).factory());
-        MetricsServer started = new MetricsServer(server, threads, metrics);
+                Thread.ofVirtual().name("metrics").factory());
+        MetricsServer started = new MetricsServer(server, threads, metrics, health);
         server.setExecutor(threads);
-        server.createContext("/", started::answer);
+        server.createContext("/", started::handle);
         server.start();
         return started;
     }
@@ -55,20 +62,23 @@ public final class MetricsServer implements AutoCloseable {
         return server.getAddress();
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            if (!exchange.getRequestURI().getPath().equals(PATH)) {
+            String path = exchange.getRequestURI().getPath();
+            if (!path.equals(PATH) && !health.has(path)) {
                 exchange.sendResponseHeaders(NOT_FOUND, -1);
             } else if (!exchange.getRequestMethod().equals("GET")) {
                 exchange.getResponseHeaders().set("Allow", "GET");
                 exchange.sendResponseHeaders(METHOD_NOT_ALLOWED, -1);
-            } else if (!room.tryAcquire()) {
+            } else if (health.has(path)) {
+                health.send(exchange); // needs no permit: slow scrapes must not make the broker look dead
+            } else if (!permits.tryAcquire()) {
                 exchange.sendResponseHeaders(UNAVAILABLE, -1);
             } else {
                 try {
                     sendMetrics(exchange);
                 } finally {
-                    room.release();
+                    permits.release();
                 }
             }
         }

@@ -1,7 +1,10 @@
 package io.millrace.broker.metrics;
 
+import java.util.Map;
+import java.util.stream.Collectors;
+
 /**
- * Prometheus's text format, version 0.0.4: for each family HELP and TYPE, then its samples.
+ * Writes the Prometheus text format, version 0.0.4: for each metric family HELP, TYPE and its samples.
  *
  * @see <a href="https://prometheus.io/docs/instrumenting/exposition_formats/">Exposition formats</a>
  */
@@ -11,42 +14,75 @@ final class MetricsText {
     private final StringBuilder text = new StringBuilder(4096);
     private String family = "";
 
-    /** Begins a family of values that go up and down. */
+    /** Starts a family of values that can go up and down. */
     MetricsText gauge(String name, String help) {
         return begin(name, "gauge", help);
     }
 
-    /** Begins a family of values that only grow, as long as the process lives; its name ends in {@code _total}. */
+    /** Starts a family of values that only increase while the process runs. Its name ends in {@code _total}. */
     MetricsText counter(String name, String help) {
         return begin(name, "counter", help);
     }
 
+    /** Starts a family of {@code _bucket}, {@code _sum} and {@code _count} samples. */
+    MetricsText histogram(String name, String help) {
+        return begin(name, "histogram", help);
+    }
+
     private MetricsText begin(String name, String type, String help) {
         family = name;
-        text.append("# HELP ").append(name).append(' ').append(escaped(help)).append('\n');
+        text.append("# HELP ").append(name).append(' ').append(escape(help)).append('\n');
         text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
         return this;
     }
 
-    /** A family's only sample. */
+    /** Adds the only sample of a family without labels. */
     MetricsText sample(long value) {
+        return sample(Long.toString(value));
+    }
+
+    /** Adds the only sample of a family without labels, with a fraction. */
+    MetricsText sample(String value) {
         text.append(family).append(' ').append(value).append('\n');
         return this;
     }
 
     MetricsText sample(String label, String labelValue, long value) {
+        return sample("", Long.toString(value), label, labelValue);
+    }
+
+    /**
+     * Adds a sample with any number of labels.
+     *
+     * @param suffix of the family's name
+     * @param labels names and values in turn
+     */
+    MetricsText sample(String suffix, String value, String... labels) {
+        text.append(family).append(suffix);
+        for (int i = 0; i < labels.length; i += 2) {
+            text.append(i == 0 ? '{' : ',')
+                    .append(labels[i])
+                    .append("=\"")
+                    .append(escape(labels[i + 1]).replace("\"", "\\\""))
+                    .append('"');
+        }
+        text.append("} ").append(value).append('\n');
+        return this;
+    }
+
+    /** Adds a sample with several labels. */
+    MetricsText sample(Map<String, String> labels, long value) {
         text.append(family)
-                .append('{')
-                .append(label)
-                .append("=\"")
-                .append(escaped(labelValue).replace("\"", "\\\""))
-                .append("\"} ")
+                .append(labels.entrySet().stream()
+                        .map(label -> label.getKey() + "=\""
+                                + escape(label.getValue()).replace("\"", "\\\"") + '"')
+                        .collect(Collectors.joining(",", "{", "} ")))
                 .append(value)
                 .append('\n');
         return this;
     }
 
-    private static String escaped(String raw) {
+    private static String escape(String raw) {
         return raw.replace("\\", "\\\\").replace("\n", "\\n");
     }
 

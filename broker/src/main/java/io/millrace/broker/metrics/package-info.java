@@ -1,7 +1,7 @@
 /**
- * What a monitoring system may ask: {@code GET /metrics} in Prometheus's text format. {@link io.millrace.broker.metrics.MetricsServer}
- * listens where {@code metrics.listen} says; each question has {@link io.millrace.broker.metrics.BrokerMetrics} look at what is there and
- * write it down with a {@link io.millrace.broker.metrics.MetricsText}. Nothing is registered or counted for it that is not counted anyway.
+ * The Prometheus endpoint {@code GET /metrics}, on the address of {@code metrics.listen}, and the health pages for
+ * supervisors. For each scrape {@link io.millrace.broker.metrics.BrokerMetrics} collects the current values and writes them
+ * with {@link io.millrace.broker.metrics.MetricsText}. There is no registry.
  */
 @NullMarked
 package io.millrace.broker.metrics;

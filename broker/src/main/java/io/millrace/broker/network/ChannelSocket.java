@@ -19,23 +19,24 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An accepted connection as a blocking socket, for who talks something else than Kafka's protocol on the broker's port. What comes
- * in waits, bounded, until it is read; what goes out is written when {@code write} returns. One thread may read while another writes.
+ * A blocking socket over a Netty channel, for protocols between brokers that share the client port. Received bytes are
+ * buffered up to a limit. Writes return when the channel has written the bytes. One thread may read while another
+ * writes.
  */
 final class ChannelSocket extends Socket {
-    /** Above this, the network is not read from. */
-    private static final int WAITING_BYTES_MAX = 1 << 20;
+    /** While more bytes are buffered, the channel is not read. */
+    private static final int BUFFERED_BYTES_MAX = 1 << 20;
 
-    private static final byte[] END = {};
+    private static final byte[] END_OF_STREAM = {};
 
     private final Channel channel;
     private final BlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
-    private final AtomicInteger waitingBytes = new AtomicInteger();
-    private final In in = new In();
-    private final Out out = new Out();
-    private volatile int timeoutMs;
+    private final AtomicInteger bufferedBytes = new AtomicInteger();
+    private final Input input = new Input();
+    private final Output output = new Output();
+    private volatile int readTimeoutMs;
 
-    /** @param first bytes that have been read already; released here */
+    /** @param first bytes that have been read from the channel already; released here */
     ChannelSocket(Channel channel, ByteBuf first) {
         this.channel = channel;
         receive(first);
@@ -47,20 +48,23 @@ final class ChannelSocket extends Socket {
         if (copy.length == 0) {
             return;
         }
-        if (waitingBytes.addAndGet(copy.length) > WAITING_BYTES_MAX) {
+        if (bufferedBytes.addAndGet(copy.length) > BUFFERED_BYTES_MAX) {
             channel.config().setAutoRead(false);
+            if (bufferedBytes.get() <= BUFFERED_BYTES_MAX) {
+                channel.config().setAutoRead(true); // the reader consumed bytes before reading was paused
+            }
         }
         received.add(copy);
     }
 
-    private void taken(int bytes) {
-        int before = waitingBytes.getAndAdd(-bytes);
-        if (before > WAITING_BYTES_MAX && before - bytes <= WAITING_BYTES_MAX) {
+    private void consumed(int bytes) {
+        int before = bufferedBytes.getAndAdd(-bytes);
+        if (before > BUFFERED_BYTES_MAX && before - bytes <= BUFFERED_BYTES_MAX) {
             channel.config().setAutoRead(true);
         }
     }
 
-    /** What the channel's pipeline brings from now on. */
+    /** The handler that receives the channel's bytes for this socket. */
     ChannelInboundHandlerAdapter handler() {
         return new ChannelInboundHandlerAdapter() {
             @Override
@@ -70,7 +74,7 @@ final class ChannelSocket extends Socket {
 
             @Override
             public void channelInactive(ChannelHandlerContext context) {
-                received.add(END);
+                received.add(END_OF_STREAM);
             }
 
             @Override
@@ -82,25 +86,24 @@ final class ChannelSocket extends Socket {
 
     @Override
     public InputStream getInputStream() {
-        return in;
+        return input;
     }
 
     @Override
     public OutputStream getOutputStream() {
-        return out;
+        return output;
     }
 
-    /** Of a read, in ms; 0 is none. */
     @Override
-    public void setSoTimeout(int timeout) {
-        timeoutMs = timeout;
+    public void setSoTimeout(int timeoutMs) {
+        readTimeoutMs = timeoutMs;
     }
 
-    /** As the listener has set it. */
+    /** Has no effect: the listener sets this option. */
     @Override
     public void setTcpNoDelay(boolean on) {}
 
-    /** As the listener has set it. */
+    /** Has no effect: the listener sets this option. */
     @Override
     public void setKeepAlive(boolean on) {}
 
@@ -124,9 +127,9 @@ final class ChannelSocket extends Socket {
         return String.valueOf(channel.remoteAddress());
     }
 
-    /** Belongs to the thread that reads. */
-    private final class In extends InputStream {
-        private byte[] present = END;
+    /** Owned by the reading thread. */
+    private final class Input extends InputStream {
+        private byte[] current = END_OF_STREAM;
         private int position;
         private boolean ended;
 
@@ -141,37 +144,39 @@ final class ChannelSocket extends Socket {
             if (length == 0) {
                 return 0;
             }
-            if (position == present.length && !ended) {
-                present = next();
+            if (position == current.length && !ended) {
+                current = awaitNext();
                 position = 0;
-                ended = present.length == 0;
+                ended = current.length == 0;
             }
             if (ended) {
                 return -1;
             }
-            int count = Math.min(length, present.length - position);
-            System.arraycopy(present, position, into, offset, count);
+            int count = Math.min(length, current.length - position);
+            System.arraycopy(current, position, into, offset, count);
             position += count;
-            taken(count);
+            consumed(count);
             return count;
         }
 
-        private byte[] next() throws IOException {
+        private byte[] awaitNext() throws IOException {
             try {
-                int limitMs = timeoutMs;
-                byte @Nullable [] next = limitMs == 0 ? received.take() : received.poll(limitMs, TimeUnit.MILLISECONDS);
+                int timeoutMs = readTimeoutMs;
+                byte @Nullable [] next =
+                        timeoutMs == 0 ? received.take() : received.poll(timeoutMs, TimeUnit.MILLISECONDS);
                 if (next == null) {
-                    throw new SocketTimeoutException("Nothing came within " + limitMs + " ms");
+                    throw new SocketTimeoutException(
+                            "Received nothing from " + channel.remoteAddress() + " within " + timeoutMs + " ms");
                 }
                 return next;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IOException("Interrupted while reading", e);
+                throw new IOException("Interrupted while reading from " + channel.remoteAddress(), e);
             }
         }
     }
 
-    private final class Out extends OutputStream {
+    private final class Output extends OutputStream {
         @Override
         public void write(int oneByte) throws IOException {
             write(new byte[] {(byte) oneByte}, 0, 1);
@@ -182,7 +187,7 @@ final class ChannelSocket extends Socket {
             ChannelFuture written = channel.writeAndFlush(Unpooled.wrappedBuffer(bytes, offset, length));
             written.awaitUninterruptibly();
             if (!written.isSuccess()) {
-                throw new IOException("Writing to " + channel.remoteAddress() + " failed", written.cause());
+                throw new IOException("Cannot write to " + channel.remoteAddress(), written.cause());
             }
         }
     }

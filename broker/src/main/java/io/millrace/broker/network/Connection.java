@@ -1,10 +1,18 @@
 package io.millrace.broker.network;
 
+import io.millrace.broker.api.ClientSoftware;
 import io.millrace.broker.api.ConnectionClosedException;
-import io.millrace.protocol.ApiRequest;
-import io.millrace.protocol.Failures;
-import io.millrace.protocol.RequestHeader;
-import io.millrace.protocol.ResponseFrame;
+import io.millrace.broker.api.RequestStats;
+import io.millrace.broker.audit.AuditLog;
+import io.millrace.broker.network.ConnectionState.Client;
+import io.millrace.broker.network.ConnectionState.Closed;
+import io.millrace.broker.network.ConnectionState.Draining;
+import io.millrace.broker.network.ConnectionState.HandedOver;
+import io.millrace.broker.network.ConnectionState.Unidentified;
+import io.millrace.broker.network.frame.FrameReader;
+import io.millrace.broker.network.frame.ResponseMemory;
+import io.millrace.security.BrokerKey;
+import io.millrace.security.acl.ClientAccess;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -12,72 +20,98 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.util.ArrayDeque;
-import java.util.Objects;
+import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client connection. Requests are handed to their handlers as they come, several at a time; replies leave in the order of the
- * requests. It stops reading when the connection or the broker holds as much as it may, or when the client does not read.
+ * One connection to the client port. {@link RequestIntake} reads its requests, {@link ResponseQueue} sends the
+ * responses. This class decides what they do in each {@link ConnectionState}, and when the connection is closed.
+ * Connections of other brokers are recognised by their first bytes and handed over.
  *
- * <p>Everything here belongs to the channel's event loop, except what says otherwise.
+ * <p>Owned by the channel's event loop, except for the methods marked as safe for any thread.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
-    private static final QuietLog REFUSALS = new QuietLog(LOG);
+    private static final RateLimitedLogger CLOSES = new RateLimitedLogger(LOG);
+    /**
+     * How long a partly received request or a partly sent response may make no progress while others wait for its
+     * memory.
+     */
+    private static final long STALLED_MS_MAX = 10_000;
 
-    private final Listener shared;
+    private final Listener listener;
     private final Channel channel;
     private final InetAddress clientAddress;
     private final FrameReader reader;
-    private final ReplyWriter writer;
-    private final ArrayDeque<InFlightRequest> inFlight = new ArrayDeque<>();
-    private final AtomicInteger queuedBytes = new AtomicInteger();
-    private final AtomicBoolean wakeScheduled = new AtomicBoolean();
-    private volatile boolean paused;
-    private volatile boolean closed;
-    private volatile Caller caller;
-    private volatile long lastProgressNanos = System.nanoTime();
-    private @Nullable Service service;
+    private final ConnectionThrottle throttle;
+    private final ResponseQueue responses;
+    private final RequestIntake requests;
+    /** Null at listeners without SASL. */
     private final @Nullable SaslLogin login;
-    private boolean awaitingMemory;
-    private boolean reading;
-    private boolean finishing;
-    private long lastOutbound;
 
-    Connection(Listener shared, Channel channel, InetAddress clientAddress, FrameReader reader) {
-        this.shared = shared;
+    private final AtomicBoolean wakeUpScheduled = new AtomicBoolean();
+    private volatile ConnectionState state = new Unidentified();
+    private volatile Peer peer;
+    private volatile ClientAccess access;
+    /** The proof of a broker, until it is valid; null for other connections. */
+    private @Nullable BrokerKeyServer brokerProof;
+
+    private volatile ClientSoftware software = ClientSoftware.UNKNOWN;
+    private volatile long lastProgressNanos = System.nanoTime();
+    private long lastSendProgress;
+
+    Connection(Listener listener, Channel channel, InetAddress clientAddress, FrameReader reader) {
+        this.listener = listener;
         this.channel = channel;
         this.clientAddress = clientAddress;
         this.reader = reader;
-        this.writer = new ReplyWriter(channel, shared.traffic());
-        this.caller = shared.sasl() == null ? Caller.ANYBODY : Caller.STRANGER;
-        this.login = shared.sasl() == null ? null : new SaslLogin(shared.sasl(), this, channel);
+        this.throttle = new ConnectionThrottle(listener.quotas(), channel.eventLoop(), this::writeResponses);
+        this.responses = new ResponseQueue(listener, channel, clientAddress, throttle, this::writeResponses);
+        this.requests = new RequestIntake(this, listener, channel, reader, responses);
+        this.peer = listener.sasl() == null ? Peer.ANONYMOUS : Peer.UNAUTHENTICATED;
+        this.access = access(peer);
+        this.login = listener.sasl() == null ? null : new SaslLogin(listener.sasl(), this, channel);
     }
 
-    // ---- what requests ask of their connection; any thread
+    // ---- safe for any thread
 
     InetAddress clientAddress() {
         return clientAddress;
     }
 
-    String listenerName() {
-        return shared.listenerName();
+    /** 0 if the connection is closed already. */
+    int clientPort() {
+        return channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getPort() : 0;
     }
 
-    Caller caller() {
-        return caller;
+    ClientSoftware software() {
+        return software;
+    }
+
+    void identify(ClientSoftware named) {
+        software = named;
+    }
+
+    String listenerName() {
+        return listener.name();
+    }
+
+    Peer peer() {
+        return peer;
+    }
+
+    /** Whether the other end may act as a broker. Without TLS it cannot prove that it is one, so this takes a permission. */
+    boolean mayBeBroker() {
+        return peer.mayBeBroker() && access.allowsOnCluster(AclOperation.CLUSTER_ACTION);
     }
 
     @Nullable
@@ -89,8 +123,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return channel.id().asShortText();
     }
 
+    ConnectionState state() {
+        return state;
+    }
+
     boolean isOpen() {
-        return !closed;
+        return state.isOpen();
+    }
+
+    long lastProgressNanos() {
+        return lastProgressNanos;
     }
 
     ScheduledExecutorService eventLoop() {
@@ -98,299 +140,201 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     Executor blocking() {
-        return shared.blocking();
+        return listener.blocking();
     }
 
-    /** A request's outcome is known. */
+    ResponseMemory responseMemory() {
+        return listener.responseMemory();
+    }
+
+    RequestStats requestStats() {
+        return listener.stats();
+    }
+
+    ConnectionThrottle throttle() {
+        return throttle;
+    }
+
+    /** Sends a response when its turn comes, now that its handler has completed. */
     void completed(InFlightRequest request) {
         if (!channel.eventLoop().inEventLoop()) {
-            wake(request);
-        } else if (closed) {
-            Reply.discard(request.response());
-        } else if (!reading) {
-            writeReplies();
+            if (!wakeUp()) {
+                request.discardResponse();
+            }
+        } else if (!requests.isHandling() || !isOpen()) {
+            writeResponses();
         }
     }
 
-    /** A request's bytes are not needed any more. */
-    void bodyGone(int bytes) {
-        queuedBytes.addAndGet(-bytes);
-        shared.memory().giveBack(bytes);
-        if (paused) {
-            wake(null);
-        }
+    /** Returns the memory of a request whose bytes are no longer needed. */
+    void requestReleased(int bytes) {
+        requests.released(bytes);
     }
 
-    private void wake(@Nullable InFlightRequest completed) {
-        if (!wakeScheduled.compareAndSet(false, true)) {
-            return;
-        }
-        try {
-            channel.eventLoop().execute(this::woken);
-        } catch (RejectedExecutionException stopped) {
-            if (completed != null) {
-                Reply.discard(completed.response());
+    /** Makes the event loop write responses and continue reading. Returns false if it has stopped. */
+    boolean wakeUp() {
+        if (wakeUpScheduled.compareAndSet(false, true)) {
+            try {
+                channel.eventLoop().execute(() -> {
+                    wakeUpScheduled.set(false);
+                    writeResponses();
+                });
+            } catch (RejectedExecutionException stopped) {
+                wakeUpScheduled.set(false);
+                return false;
             }
         }
+        return true;
     }
 
-    private void woken() {
-        wakeScheduled.set(false);
-        writeReplies();
-    }
+    // ---- requests
 
-    // ---- requests in
-
-    /** Who it is that asks from now on. */
-    void identified(Caller known) {
-        caller = known;
-        if (login != null && known.broker()) {
-            login.ended();
+    /** Sets the identity of the other end. */
+    void identified(Peer identified) {
+        peer = identified;
+        access = access(identified);
+        if (login != null && identified.mayBeBroker()) {
+            login.cancelTimeout();
         }
     }
 
-    /** What is answered from now on, in frames of which size; nothing: the connection is closed. */
-    void serve(@Nullable Service next, int frameBytesMax) {
-        service = next;
-        reader.limit(frameBytesMax);
-        if (next == null) {
+    /** What the sender of a request may do. Connections usually have one client id. Called on the event loop. */
+    ClientAccess access(String clientId) {
+        verifyBrokerProof();
+        ClientAccess present = access.withClientId(clientId);
+        access = present;
+        return present;
+    }
+
+    private ClientAccess access(Peer client) {
+        return client.equals(Peer.BROKER)
+                ? ClientAccess.UNRESTRICTED
+                : new ClientAccess(listener.authorizer(), client.principal(), clientAddress.getHostAddress());
+    }
+
+    /** Handles further requests with the given service, or closes the connection if there is none. */
+    void serve(@Nullable RequestService service, int requestBytesMax) {
+        reader.limitFrames(requestBytesMax);
+        if (service == null) {
             close();
+        } else {
+            state = state.withService(service);
         }
     }
 
-    /** For everybody who may ask. */
-    void serve() {
-        serve(shared.service().get(), shared.config().requestBytesMax());
+    /** Handles all requests that the broker supports. */
+    void serveAll() {
+        serve(listener.service().get(), listener.config().requestBytesMax());
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf received = (ByteBuf) message;
-        shared.traffic().received(received.readableBytes());
+        listener.traffic().received(received.readableBytes());
         reader.received(received);
-        if (service != null || begins()) {
-            readFrames();
+        if (state instanceof Unidentified && !isProofAwaited(reader.buffered())) {
+            identify(reader.buffered());
+        }
+        if (state instanceof Client) {
+            requests.handleReceived();
         }
     }
 
-    /** The first bytes tell clients from other brokers. */
-    private boolean begins() {
-        ByteBuf first = reader.unread();
-        int at = first.readerIndex();
-        if (first.readableBytes() < Integer.BYTES) {
-            return false;
+    /** Whether the other end is about to prove that it is a broker. A client or a broker without the key does not try. */
+    private boolean isProofAwaited(ByteBuf received) {
+        BrokerKey key = listener.brokers().key();
+        if (key != null && brokerProof == null && peer.equals(Peer.ANONYMOUS) && BrokerKeyServer.isOffered(received)) {
+            brokerProof = BrokerKeyServer.accept(key, received, channel);
         }
-        if (first.getInt(at) != PeerConnections.MAGIC) {
-            serve();
-            if (login != null && !caller.broker()) {
-                login.restrict(service);
-            }
-            return service != null;
+        if (brokerProof != null && !brokerProof.receive(received)) {
+            return true;
         }
-        if (!caller.broker()) {
-            refuse("it speaks as a broker does, and has not proved that it is one");
-        } else if (first.readableBytes() >= Long.BYTES) {
-            handOver(first.getLong(at));
-        }
+        verifyBrokerProof();
         return false;
     }
 
-    /** From now on it is somebody else's. */
+    private void verifyBrokerProof() {
+        if (brokerProof != null && brokerProof.isValid()) {
+            brokerProof = null;
+            identified(Peer.BROKER);
+        }
+    }
+
+    private void identify(ByteBuf first) {
+        int start = first.readerIndex();
+        if (first.readableBytes() < Integer.BYTES) {
+            return;
+        }
+        boolean isBroker = first.getInt(start) == PeerConnections.MAGIC;
+        if (isBroker && first.readableBytes() < Long.BYTES) {
+            return;
+        }
+        if (!isBroker) {
+            serveClient();
+        } else if (!mayBeBroker()) {
+            AuditLog.handshakeFailed(clientAddress, "it has not proved that it is a broker");
+            close("it uses the protocol of brokers, but "
+                    + (peer.mayBeBroker()
+                            ? "the cluster has ACLs, and it has not proved that it is a broker. Start it with --join-key-file"
+                                    + " and a copy of this broker's meta/broker.key"
+                            : "has not proved that it is one"));
+        } else {
+            handOver(first.getLong(start));
+        }
+    }
+
+    private void serveClient() {
+        if (login == null || peer.mayBeBroker()) {
+            serveAll();
+        } else {
+            login.serveAuthentication(listener.service().get());
+        }
+    }
+
     private void handOver(long magic) {
-        ChannelSocket socket = new ChannelSocket(channel, reader.unread().retain());
-        end();
+        ChannelSocket socket = new ChannelSocket(channel, reader.buffered().retain());
+        end(new HandedOver());
         channel.pipeline().replace(this, "peer", socket.handler());
-        shared.peers().accepted(magic, socket);
+        listener.brokers().accepted(magic, socket);
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         lastProgressNanos = System.nanoTime();
-        reader.idle(channel.alloc());
-        writeReplies();
+        reader.trim(channel.alloc());
+        writeResponses();
     }
 
-    private void readFrames() {
-        reading = true;
-        try {
-            while (!closed && serveNext()) {
-                // as long as there are whole frames and room to serve them
-            }
-        } catch (InvalidRequestException refused) {
-            boolean stranger = login != null && caller.equals(Caller.STRANGER);
-            refuse(refused.getMessage() + (stranger ? " to strangers: it has to log in" : ""));
-        } finally {
-            reading = false;
-        }
-    }
+    // ---- responses
 
-    private boolean serveNext() {
-        boolean underWay = reader.underWay();
-        if (!underWay && !mayAdmit()) {
-            pause();
-            return false;
-        }
-        int size = reader.nextSize();
-        if (size < 0) {
-            return false;
-        }
-        ByteBuf frame = reader.next(size, channel.alloc());
-        if (!underWay && (frame != null || reader.underWay())) {
-            shared.memory().take(size);
-        }
-        if (frame == null) {
-            return false;
-        }
-        serve(frame, size);
-        return true;
-    }
-
-    private boolean mayAdmit() {
-        NetworkConfig.ConnectionLimits limits = shared.config().connections();
-        return !finishing
-                && inFlight.size() < limits.requestsMax()
-                && queuedBytes.get() < limits.queuedBytesMax()
-                && channel.isWritable()
-                && shared.memory().hasRoom();
-    }
-
-    private void pause() {
-        if (!paused) {
-            paused = true;
-            channel.config().setAutoRead(false);
-        }
-        if (!awaitingMemory && !shared.memory().hasRoom()) {
-            awaitingMemory = true;
-            shared.memory().await(this::memoryFreed);
-        }
-    }
-
-    private void memoryFreed() {
-        try {
-            channel.eventLoop().execute(() -> {
-                awaitingMemory = false;
-                resume();
-            });
-        } catch (RejectedExecutionException stopped) {
-            LOG.debug("{}: event loop has stopped", id());
-        }
-    }
-
-    /** Goes on reading if there is room again. */
-    private void resume() {
-        if (!paused || closed || !mayAdmit()) {
-            if (paused && !closed) {
-                pause();
-            }
+    private void writeResponses() {
+        if (!isOpen()) {
+            responses.discardCompleted();
             return;
         }
-        paused = false;
-        readFrames();
-        if (!paused && !closed) {
-            channel.config().setAutoRead(true);
-        }
-        InFlightRequest head = inFlight.peek();
-        if (head != null && head.done()) {
-            wake(null);
-        }
-    }
-
-    private Service service() {
-        return Objects.requireNonNull(service, "service");
-    }
-
-    private void serve(ByteBuf frame, int size) {
-        queuedBytes.addAndGet(size);
-        ApiRequest decoded;
         try {
-            decoded = service().decoder().decode(frame.nioBuffer());
-        } catch (RuntimeException refused) {
-            frame.release();
-            bodyGone(size);
-            throw refused;
-        }
-        InFlightRequest request = new InFlightRequest(this, decoded, frame, size);
-        inFlight.add(request);
-        try {
-            var _ = service().dispatcher().dispatch(request, decoded).whenComplete(request);
-        } finally {
-            request.releaseBody();
-        }
-    }
-
-    // ---- replies out
-
-    private void writeReplies() {
-        if (closed) {
-            discardDone();
-            return;
-        }
-        boolean written = false;
-        try {
-            for (InFlightRequest head = inFlight.peek(); head != null && head.done(); head = inFlight.peek()) {
-                if (!channel.isWritable()) {
-                    break;
-                }
-                inFlight.remove();
-                write(head);
-                written = true;
-            }
-            writer.finish();
-        } catch (ConnectionClosedException asked) {
-            refuse(asked.getMessage());
+            responses.write();
+        } catch (ConnectionClosedException requested) {
+            close(requested.getMessage());
             return;
         } catch (RuntimeException failure) {
-            LOG.error("{} {}: a reply could not be written", clientAddress, id(), failure);
+            LOG.error("Cannot write a response to {} (connection {})", clientAddress, id(), failure);
             close();
             return;
         }
-        if (written) {
-            channel.flush();
-        }
-        afterReplies();
-    }
-
-    private void afterReplies() {
-        if (finishing && inFlight.isEmpty()) {
+        if (state instanceof Draining && responses.isEmpty()) {
             close();
-        } else if (paused && !reading) {
-            resume();
+        } else {
+            requests.resume();
         }
-    }
-
-    private void write(InFlightRequest request) {
-        Throwable failure = request.failure();
-        ApiMessage response = failure == null ? request.response() : failed(request, failure);
-        if (response == null) {
-            return;
-        }
-        try {
-            writer.write(new ResponseFrame(request.request().header(), response));
-        } catch (RuntimeException unsent) {
-            Reply.discard(response);
-            throw unsent;
-        }
-    }
-
-    private @Nullable ApiMessage failed(InFlightRequest request, Throwable failure) {
-        Throwable cause = Failures.cause(failure);
-        if (cause instanceof ConnectionClosedException asked) {
-            throw asked;
-        }
-        RequestHeader header = request.request().header();
-        if (Failures.error(cause) == Errors.UNKNOWN_SERVER_ERROR) {
-            LOG.error("{} {} of {}", header.key(), header.apiVersion(), clientAddress, cause);
-        }
-        return Failures.response(
-                header.key(), header.responseVersion(), request.request().body(), cause);
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (channel.isWritable()) {
             lastProgressNanos = System.nanoTime();
-            if (!reading) {
-                wake(null);
+            if (!requests.isHandling()) {
+                wakeUp();
             }
         }
     }
@@ -399,99 +343,98 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        end();
+        end(new Closed());
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof IOException) {
-            LOG.debug("{} {}: {}", clientAddress, id(), cause.toString());
+            LOG.debug("Connection {} from {} failed: {}", id(), clientAddress, cause.toString());
         } else {
-            LOG.error("{} {}", clientAddress, id(), cause);
+            LOG.error("Connection {} from {} failed", id(), clientAddress, cause);
         }
         close();
     }
 
-    private void refuse(@Nullable String why) {
-        REFUSALS.info("connection closed", clientAddress, why);
+    /** Closes the connection after an invalid request. */
+    void rejected(InvalidRequestException invalid) {
+        boolean unauthenticated = login != null && peer.equals(Peer.UNAUTHENTICATED);
+        close(invalid.getMessage() + (unauthenticated ? "; the client has not authenticated" : ""));
+    }
+
+    private void close(@Nullable String reason) {
+        CLOSES.info("Closed the connection from {}: {}", clientAddress, reason);
         close();
     }
 
-    private void close() {
-        end();
+    /** Closes the channel, also if it has been handed over. */
+    void close() {
+        end(new Closed());
         var _ = channel.close();
     }
 
-    /** Lets the requests in flight be answered, and closes then. */
-    void finish() {
-        finishing = true;
-        if (closed) {
+    /** Closes the connection unless it belongs to another broker. */
+    void closeClient() {
+        if (isOpen()) {
             close();
+        }
+    }
+
+    /** Closes the connection when the responses to all accepted requests have been sent. */
+    void drain() {
+        if (state instanceof Client client) {
+            state = new Draining(client.service());
+            writeResponses();
         } else {
-            writeReplies();
-        }
-    }
-
-    void abort() {
-        close();
-    }
-
-    /** Ends it if it is a client's. */
-    void turnAway() {
-        if (!closed) {
             close();
         }
     }
 
-    private void end() {
-        if (closed) {
+    private void end(ConnectionState last) {
+        if (!isOpen()) {
             return;
         }
-        closed = true;
+        state = last;
         if (login != null) {
-            login.ended();
+            login.cancelTimeout();
         }
-        if (reader.underWay()) {
-            shared.memory().giveBack(reader.nextSize());
-        }
-        reader.release();
-        writer.abandon();
-        discardDone();
+        throttle.stop();
+        requests.release();
+        responses.discard();
     }
 
-    /** Those that are not done discard their response when they are. */
-    private void discardDone() {
-        inFlight.removeIf(request -> {
-            if (request.done()) {
-                Reply.discard(request.response());
-            }
-            return request.done();
-        });
-    }
-
-    /** Bytes that came or went since the last call count as progress. */
-    void checkIdle(long nowNanos) {
-        if (closed) {
+    /**
+     * Closes the connection if it has been idle for too long, if its user has been deleted, or if it holds memory that
+     * others wait for and makes no progress. Bytes received or sent since the last call count as progress.
+     */
+    void check(long nowNanos) {
+        if (!isOpen()) {
             return;
         }
         ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
-        long state = outbound == null ? 0 : 31L * outbound.size() + outbound.currentProgress();
-        if (state != lastOutbound) {
-            lastOutbound = state;
+        long sendProgress =
+                outbound == null ? 0 : 31L * outbound.size() + outbound.currentProgress() + responses.piecesSent();
+        if (sendProgress != lastSendProgress) {
+            lastSendProgress = sendProgress;
             lastProgressNanos = nowNanos;
         }
-        if (login != null && !login.isCurrent()) {
-            refuse("its user has been deleted");
-        }
         long idleMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - lastProgressNanos);
-        if (idleMs >= shared.config().connections().idleMsMax()) {
-            LOG.debug("{} {}: closed after {} ms without a byte", clientAddress, id(), idleMs);
+        if (login != null && !login.isUserKnown()) {
+            close("its user has been deleted");
+        } else if (idleMs >= listener.config().connections().idleMsMax()) {
+            LOG.debug("Closed connection {} from {}: idle for {} ms", id(), clientAddress, idleMs);
             close();
-        } else if (reader.underWay() && idleMs >= STALLED_MS && shared.memory().contended()) {
-            refuse("a request of " + reader.nextSize() + " bytes does not come in, and others wait for its room");
+        } else if (idleMs >= STALLED_MS_MAX) {
+            closeIfOthersWait(idleMs);
         }
     }
 
-    /** How long an unfinished frame may stand still while others wait for memory. */
-    private static final long STALLED_MS = 10_000;
+    private void closeIfOthersWait(long idleMs) {
+        if (reader.isReceivingLargeFrame() && listener.requestMemory().hasWaiters()) {
+            close("it sent only a part of a request of " + reader.nextSize() + " bytes, then nothing for " + idleMs
+                    + " ms, while others wait for memory");
+        } else if (responses.isSendingLarge() && listener.responseMemory().hasWaiters()) {
+            close("it has not read a large response for " + idleMs + " ms, while others wait for memory");
+        }
+    }
 }

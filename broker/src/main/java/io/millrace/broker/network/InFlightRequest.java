@@ -1,8 +1,12 @@
 package io.millrace.broker.network;
 
-import io.millrace.broker.api.Login;
+import io.millrace.broker.api.ClientSoftware;
 import io.millrace.broker.api.RequestContext;
+import io.millrace.broker.api.SaslSession;
+import io.millrace.broker.network.frame.ResponseMemory;
+import io.millrace.broker.network.frame.ResponseResources;
 import io.millrace.protocol.ApiRequest;
+import io.millrace.security.acl.ClientAccess;
 import io.netty.buffer.ByteBuf;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;
@@ -14,56 +18,123 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request from its decoding until its reply is written: what its handler knows of it, the owner of its bytes, and its place
- * among the replies of its connection.
+ * A request from its decoding until its response is written. It is the handler's {@link RequestContext}, owns the bytes
+ * of the request and holds the handler's result.
  *
- * <p>The frame is counted: one reference while the handler runs, more for those who retain it. With the last one the bytes go
- * back to the pool and to the limits they were counted against.
+ * <p>The bytes are reference-counted: one reference while the handler runs, and one for each {@link #retainBody}. With
+ * the last reference the frame returns to the pool, and its size to the limits it was counted against.
  */
 final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiMessage, @Nullable Throwable> {
     private final Connection connection;
     private final ApiRequest request;
     private final ByteBuf frame;
     private final int frameBytes;
+    private final ClientAccess access;
+    private final long startedNanos = System.nanoTime();
     private final AtomicInteger references = new AtomicInteger(1);
+    private ResponseMemory.@Nullable Reservation reservation;
     private @Nullable ApiMessage response;
     private @Nullable Throwable failure;
-    private volatile boolean done;
+    private volatile boolean completed;
+    private volatile long partitionChangeWaitNanos;
+    /** Owned by the event loop. */
+    private long eventLoopNanos;
 
-    InFlightRequest(Connection connection, ApiRequest request, ByteBuf frame, int frameBytes) {
+    /** @param reservation null if the response cannot be large */
+    InFlightRequest(
+            Connection connection,
+            ApiRequest request,
+            ByteBuf frame,
+            int frameBytes,
+            ResponseMemory.@Nullable Reservation reservation) {
         this.connection = connection;
         this.request = request;
         this.frame = frame;
         this.frameBytes = frameBytes;
+        this.access = connection.access(request.header().clientId());
+        this.reservation = reservation;
     }
 
     ApiRequest request() {
         return request;
     }
 
-    /** The handler's outcome, once, on any thread. */
+    int frameBytes() {
+        return frameBytes;
+    }
+
+    /** Records how long the event loop was busy with the request. */
+    void handledFor(long nanos) {
+        eventLoopNanos = nanos;
+    }
+
+    /** 0 if it has not been measured. */
+    long eventLoopNanos() {
+        return eventLoopNanos;
+    }
+
+    long partitionChangeWaitNanos() {
+        return partitionChangeWaitNanos;
+    }
+
+    /** Takes the handler's result, once, on any thread. */
     @Override
     public void accept(@Nullable ApiMessage result, @Nullable Throwable thrown) {
+        connection.requestStats().completed(request.header().key(), System.nanoTime() - startedNanos, result, thrown);
         response = result;
         failure = thrown;
-        done = true;
+        completed = true;
         connection.completed(this);
     }
 
-    boolean done() {
-        return done;
+    boolean isCompleted() {
+        return completed;
     }
 
-    /** Only when done. */
+    /** The response, once completed; null if the handler failed or the request has no response. */
     @Nullable
     ApiMessage response() {
         return response;
     }
 
-    /** Only when done. */
+    /** The handler's failure, once completed; null if it succeeded. */
     @Nullable
     Throwable failure() {
         return failure;
+    }
+
+    /** Whether the response may be large. */
+    boolean hasReservation() {
+        return reservation != null;
+    }
+
+    /** Records the size of the response, now that it is known. */
+    void responseMeasured(int responseBytes) {
+        if (reservation != null) {
+            reservation.measured(responseBytes);
+        }
+    }
+
+    /** The memory of a response that is sent in pieces. */
+    ResponseMemory.Reservation largeResponse(int responseBytes) {
+        if (reservation == null) {
+            reservation = connection.responseMemory().reservationForLarge(request, frameBytes);
+            reservation.measured(responseBytes);
+        }
+        return reservation;
+    }
+
+    /** Returns the reserved memory when the response no longer uses any. */
+    void releaseReservation() {
+        if (reservation != null) {
+            reservation.release();
+        }
+    }
+
+    /** Releases a completed response that will not be sent. */
+    void discardResponse() {
+        ResponseResources.release(response);
+        releaseReservation();
     }
 
     @Override
@@ -82,18 +153,52 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
     }
 
     @Override
-    public KafkaPrincipal principal() {
-        return connection.caller().principal();
+    public int clientPort() {
+        return connection.clientPort();
     }
 
     @Override
-    public @Nullable Login login() {
+    public ClientSoftware software() {
+        return connection.software();
+    }
+
+    @Override
+    public void identify(ClientSoftware software) {
+        connection.identify(software);
+    }
+
+    @Override
+    public KafkaPrincipal principal() {
+        return connection.peer().principal();
+    }
+
+    @Override
+    public ClientAccess access() {
+        return access;
+    }
+
+    @Override
+    public @Nullable SaslSession login() {
         return connection.login();
     }
 
     @Override
     public boolean mayBeBroker() {
-        return connection.caller().broker();
+        return connection.mayBeBroker();
+    }
+
+    @Override
+    public int fetchBytesMax() {
+        return connection.throttle().fetchBytesMax(this);
+    }
+
+    @Override
+    public boolean mayChangePartitions(int count, boolean strict) {
+        long wait = connection.throttle().changePartitions(this, count, strict);
+        if (wait > 0) {
+            partitionChangeWaitNanos = wait;
+        }
+        return wait == 0 || !strict;
     }
 
     @Override
@@ -124,7 +229,7 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
     @Override
     public void retainBody() {
         if (references.getAndIncrement() <= 0) {
-            throw new IllegalStateException("the request's bytes are gone");
+            throw new IllegalStateException("The bytes of the request have been released already");
         }
     }
 
@@ -133,9 +238,9 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
         int left = references.decrementAndGet();
         if (left == 0) {
             frame.release();
-            connection.bodyGone(frameBytes);
+            connection.requestReleased(frameBytes);
         } else if (left < 0) {
-            throw new IllegalStateException("the request's bytes were released more often than retained");
+            throw new IllegalStateException("The bytes of the request were released more often than retained");
         }
     }
 }

@@ -1,23 +1,38 @@
 package io.millrace.broker.network;
 
+import io.millrace.broker.api.RequestStats;
+import io.millrace.broker.network.frame.MemoryBudget;
+import io.millrace.broker.network.frame.NetworkTraffic;
+import io.millrace.broker.network.frame.ResponseMemory;
+import io.millrace.broker.quota.ClientQuotas;
+import io.millrace.security.acl.Authorizer;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all connections of a listener share.
+ * What all connections of one listener share.
  *
- * @param service null until clients are served
- * @param peers who takes what is not from clients
- * @param blocking where handlers send what waits
- * @param sasl null where clients need no name and password
+ * @param requestMemory limits the bytes of requests that are being received or handled
+ * @param responseMemory limits the memory of large responses
+ * @param service returns null while the broker does not serve clients
+ * @param quotas limits what each client may use
+ * @param brokers receives the connections of other brokers
+ * @param blocking runs handler code that may block
+ * @param stats counts the requests
+ * @param sasl null if clients do not authenticate with SASL
+ * @param authorizer decides what clients may do
  */
 record Listener(
-        String listenerName,
+        String name,
         NetworkConfig config,
-        RequestMemory memory,
-        Supplier<Service> service,
-        PeerConnections peers,
+        MemoryBudget requestMemory,
+        ResponseMemory responseMemory,
+        Supplier<@Nullable RequestService> service,
+        ClientQuotas quotas,
+        PeerConnections brokers,
         Executor blocking,
-        Traffic traffic,
-        @Nullable SaslEntrance sasl) {}
+        NetworkTraffic traffic,
+        RequestStats stats,
+        @Nullable SaslListener sasl,
+        Authorizer authorizer) {}

@@ -1,16 +1,18 @@
 package io.millrace.broker.network;
 
+import io.millrace.broker.quota.QuotaWindows;
+
 /**
- * Limits of the network side, with Kafka's names where the thing exists.
+ * Settings of the client port.
  *
- * @param eventLoops num.network.threads
- * @param requestBytesMax socket.request.max.bytes: a larger frame closes the connection
- * @param queuedRequestBytesMax queued.max.request.bytes: bytes of requests being read or served by the whole broker; above it
- *     no connection is read from
- * @param connections limits of and on single connections
- * @param sendBufferBytes socket.send.buffer.bytes; -1 leaves it to the system
- * @param receiveBufferBytes socket.receive.buffer.bytes; -1 leaves it to the system
- * @param brokersInClear whether who comes without TLS may be a broker of this cluster
+ * @param eventLoops number of event loop threads ({@code num.network.threads})
+ * @param requestBytesMax {@code socket.request.max.bytes}: a larger request closes its connection
+ * @param queuedRequestBytesMax {@code queued.max.request.bytes}: limits the bytes of all requests that are being
+ *     received or handled. Above it, connections are not read
+ * @param connections limits on the number of connections, and on each connection
+ * @param sendBufferBytes {@code socket.send.buffer.bytes}; -1 for the system's default
+ * @param receiveBufferBytes {@code socket.receive.buffer.bytes}; -1 for the system's default
+ * @param plaintextBrokers whether a connection without TLS may come from a broker of this cluster
  */
 public record NetworkConfig(
         int eventLoops,
@@ -19,19 +21,31 @@ public record NetworkConfig(
         ConnectionLimits connections,
         int sendBufferBytes,
         int receiveBufferBytes,
-        boolean brokersInClear) {
+        boolean plaintextBrokers) {
 
     /**
-     * @param queuedBytesMax bytes of one connection's requests being served; above it the connection is not read from
-     * @param requestsMax requests of one connection being served at a time
-     * @param connectionsMax max.connections
-     * @param connectionsPerIpMax max.connections.per.ip
-     * @param idleMsMax connections.max.idle.ms
+     * @param queuedBytesMax bytes of one connection's requests that are being handled. Above it, the connection is not
+     *     read
+     * @param requestsMax requests of one connection that are being handled at a time
+     * @param connectionsMax {@code max.connections}
+     * @param connectionsPerIpMax {@code max.connections.per.ip}
+     * @param idleMsMax {@code connections.max.idle.ms}
+     * @param quotaWindows over which the use of client quotas is measured
      */
     public record ConnectionLimits(
-            int queuedBytesMax, int requestsMax, int connectionsMax, int connectionsPerIpMax, long idleMsMax) {}
+            int queuedBytesMax,
+            int requestsMax,
+            int connectionsMax,
+            int connectionsPerIpMax,
+            long idleMsMax,
+            QuotaWindows quotaWindows) {
+        public ConnectionLimits(
+                int queuedBytesMax, int requestsMax, int connectionsMax, int connectionsPerIpMax, long idleMsMax) {
+            this(queuedBytesMax, requestsMax, connectionsMax, connectionsPerIpMax, idleMsMax, QuotaWindows.DEFAULTS);
+        }
+    }
 
-    /** Kafka's defaults; what Kafka leaves unlimited has a limit. */
+    /** Kafka's defaults, except that queued requests are limited. */
     public static final NetworkConfig DEFAULTS = new NetworkConfig(
             3,
             100 << 20,

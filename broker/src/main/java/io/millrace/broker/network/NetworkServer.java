@@ -1,10 +1,21 @@
 package io.millrace.broker.network;
 
 import io.millrace.broker.api.RequestDispatcher;
+import io.millrace.broker.api.RequestStats;
+import io.millrace.broker.audit.AuditedAccess;
+import io.millrace.broker.network.NetworkConfig.ConnectionLimits;
+import io.millrace.broker.network.frame.FrameAllocator;
+import io.millrace.broker.network.frame.FrameReader;
+import io.millrace.broker.network.frame.MemoryBudget;
+import io.millrace.broker.network.frame.NetworkTraffic;
+import io.millrace.broker.network.frame.ResponseMemory;
+import io.millrace.broker.quota.ClientQuotas;
+import io.millrace.security.acl.Authorizer;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -16,127 +27,182 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The broker's sockets: one group of event loops that accept, read, call the handlers and write. Safe for any thread. */
+/** The listeners and client connections of a broker, with the event loops that they share. Safe for any thread. */
 public final class NetworkServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkServer.class);
-    private static final QuietLog REFUSALS = new QuietLog(LOG);
     private static final int BACKLOG = 1024;
-    private static final long GRACE_MS = 500;
-    private static final long SWEEP_MS_MAX = 5_000;
-    private static final long SWEEP_MS_MIN = 50;
+    private static final long SHUTDOWN_MS_MAX = 500;
+    private static final long CHECK_INTERVAL_MS_MAX = 5_000;
+    private static final long CHECK_INTERVAL_MS_MIN = 50;
 
     private final NetworkConfig config;
-    private final PeerConnections peers;
+    private final PeerConnections brokers;
     private final Executor blocking;
-    private final RequestMemory memory;
-    private final ConnectionLimiter limiter;
-    private final Traffic traffic = new Traffic();
+    private final MemoryBudget requestMemory;
+    private final ResponseMemory responseMemory;
+    private final ConnectionCounts counts;
+    private final AcceptRates rates;
+    private final ClientQuotas quotas;
+    private final NetworkTraffic traffic = new NetworkTraffic();
+    private final RequestStats stats = new RequestStats();
+    private final Authorizer authorizer = new Authorizer(new AuditedAccess());
     private final boolean epoll;
     private final ByteBufAllocator allocator;
-    private final EventLoopGroup loops;
-    private volatile @Nullable Service service;
-    private volatile boolean turningAway;
+    private final EventLoopGroup eventLoops;
     private final List<Channel> listeners = new CopyOnWriteArrayList<>();
+    private final List<ConnectionAcceptor> acceptors = new CopyOnWriteArrayList<>();
     private final Map<Channel, Connection> connections = new ConcurrentHashMap<>();
+    /** Connections that are being closed because there are too many. */
+    private final Set<Channel> closing = ConcurrentHashMap.newKeySet();
+
+    private volatile @Nullable RequestService service;
+    private volatile boolean refusingClients;
 
     /**
-     * @param peers who takes what is not from clients
-     * @param blocking where handlers send what waits
+     * @param brokers receives the connections of other brokers
+     * @param blocking runs handler code that may block
      */
-    public NetworkServer(NetworkConfig config, PeerConnections peers, Executor blocking) {
-        this(config, peers, blocking, Epoll.isAvailable(), PooledByteBufAllocator.DEFAULT);
+    public NetworkServer(NetworkConfig config, PeerConnections brokers, Executor blocking) {
+        this(config, brokers, blocking, Epoll.isAvailable(), PooledByteBufAllocator.DEFAULT);
     }
 
-    NetworkServer(
-            NetworkConfig config, PeerConnections peers, Executor blocking, boolean epoll, ByteBufAllocator allocator) {
-        this.allocator = allocator;
+    public NetworkServer(
+            NetworkConfig config,
+            PeerConnections brokers,
+            Executor blocking,
+            boolean epoll,
+            ByteBufAllocator allocator) {
         this.config = config;
-        this.peers = peers;
+        this.brokers = brokers;
         this.blocking = blocking;
-        this.memory = new RequestMemory(config.queuedRequestBytesMax());
-        this.limiter = new ConnectionLimiter(config.connections());
         this.epoll = epoll;
+        this.allocator = allocator;
+        this.requestMemory = new MemoryBudget(config.queuedRequestBytesMax());
+        this.responseMemory = new ResponseMemory(config.queuedRequestBytesMax());
+        ConnectionLimits limits = config.connections();
+        this.counts = new ConnectionCounts(new ConnectionQuota(limits.connectionsMax(), limits.connectionsPerIpMax()));
+        this.rates = new AcceptRates(limits.quotaWindows(), System::nanoTime);
+        this.quotas = new ClientQuotas(blocking, System::nanoTime, limits.quotaWindows());
         IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        this.loops =
+        this.eventLoops =
                 new MultiThreadIoEventLoopGroup(config.eventLoops(), new DefaultThreadFactory("network", true), io);
-        long sweepMs = Math.clamp(config.connections().idleMsMax() / 4, SWEEP_MS_MIN, SWEEP_MS_MAX);
-        var _ = loops.scheduleWithFixedDelay(this::sweep, sweepMs, sweepMs, TimeUnit.MILLISECONDS);
+        long intervalMs = Math.clamp(limits.idleMsMax() / 4, CHECK_INTERVAL_MS_MIN, CHECK_INTERVAL_MS_MAX);
+        var _ = eventLoops.scheduleWithFixedDelay(
+                this::checkConnections, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
     }
 
-    /** From now on clients are answered. Before, their connections are closed: to them it is as if nobody listened. */
+    /** Serves clients from now on. Until then their connections are closed, as if the broker did not run yet. */
     public void serve(RequestDispatcher dispatcher) {
-        service = new Service(dispatcher);
+        service = new RequestService(dispatcher);
     }
 
-    /** Whether clients are to look for another broker for now: as before {@link #serve}, nobody listens to them. */
-    public void turnAway(boolean now) {
-        if (turningAway != now) {
-            turningAway = now;
-            if (now) {
-                forEachConnection(Connection::turnAway);
+    /**
+     * Closes the connections of all clients and refuses new ones, or accepts them again. Clients then use other
+     * brokers.
+     */
+    public void refuseClients(boolean refuse) {
+        if (refusingClients != refuse) {
+            refusingClients = refuse;
+            if (refuse) {
+                forEachConnection(Connection::closeClient);
             }
         }
     }
 
-    private @Nullable Service service() {
-        return turningAway ? null : service;
+    private @Nullable RequestService service() {
+        return refusingClients ? null : service;
     }
 
     /**
-     * Opens a listener.
-     *
-     * @param listenerName what {@code RequestContext.listenerName()} says
-     * @param address port 0 takes a free one
-     * @return the address bound
-     * @throws IOException if it cannot be bound
+     * Opens a listener without TLS and SASL, as {@link #listen(String, InetSocketAddress, TlsListener, SaslListener)}.
      */
     public InetSocketAddress listen(String listenerName, InetSocketAddress address) throws IOException {
         return listen(listenerName, address, null, null);
     }
 
-    /** As {@link #listen(String, InetSocketAddress)}, over TLS if there is an entrance for it. */
-    public InetSocketAddress listen(String listenerName, InetSocketAddress address, @Nullable TlsEntrance tls)
-            throws IOException {
-        return listen(listenerName, address, tls, null);
-    }
-
     /**
-     * As {@link #listen(String, InetSocketAddress)}, for those who prove who they are.
+     * Opens a listener.
      *
-     * @param tls null where what goes over the listener is not encrypted
-     * @param sasl null where clients need no name and password
+     * @param address port 0 selects a free port
+     * @param tls null for a listener without TLS
+     * @param sasl null for a listener without SASL
+     * @return the bound address
+     * @throws IOException if the address cannot be bound
      */
     public InetSocketAddress listen(
-            String listenerName, InetSocketAddress address, @Nullable TlsEntrance tls, @Nullable SaslEntrance sasl)
+            String listenerName, InetSocketAddress address, @Nullable TlsListener tls, @Nullable SaslListener sasl)
             throws IOException {
-        Listener shared = new Listener(listenerName, config, memory, this::service, peers, blocking, traffic, sasl);
+        Listener listener = new Listener(
+                listenerName,
+                config,
+                requestMemory,
+                responseMemory,
+                this::service,
+                quotas,
+                brokers,
+                blocking,
+                traffic,
+                stats,
+                sasl,
+                authorizer);
+        ChannelFuture bound = bootstrap(listener, tls).bind(address).awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException(
+                    "Cannot listen on " + Utils.formatAddress(address.getHostString(), address.getPort()),
+                    bound.cause());
+        }
+        listeners.add(bound.channel());
+        counts.addListener(listenerName);
+        countChanged();
+        if (tls != null) {
+            var _ = eventLoops.scheduleWithFixedDelay(
+                    () -> blocking.execute(tls::reloadCertificates),
+                    CHECK_INTERVAL_MS_MAX,
+                    CHECK_INTERVAL_MS_MAX,
+                    TimeUnit.MILLISECONDS);
+        }
+        return (InetSocketAddress) bound.channel().localAddress();
+    }
+
+    private ServerBootstrap bootstrap(Listener listener, @Nullable TlsListener tls) {
         ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(loops)
+                .group(eventLoops)
                 .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(ChannelOption.ALLOCATOR, allocator)
+                .handler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        ConnectionAcceptor acceptor = new ConnectionAcceptor(
+                                counts, rates, quotas, listener.name(), channel, NetworkServer.this::countChanged);
+                        acceptors.add(acceptor);
+                        channel.pipeline().addLast(acceptor);
+                    }
+                })
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        accept(shared, channel, tls);
+                        accepted(channel, listener, tls);
                     }
                 });
         if (config.sendBufferBytes() > 0) {
@@ -145,79 +211,119 @@ public final class NetworkServer implements AutoCloseable {
         if (config.receiveBufferBytes() > 0) {
             bootstrap.option(ChannelOption.SO_RCVBUF, config.receiveBufferBytes());
         }
-        Future<?> bound = bootstrap.bind(address).awaitUninterruptibly();
-        if (!(bound instanceof io.netty.channel.ChannelFuture future) || !bound.isSuccess()) {
-            throw new IOException("cannot listen on " + address, bound.cause());
-        }
-        listeners.add(future.channel());
-        if (tls != null) {
-            var _ = loops.scheduleWithFixedDelay(
-                    () -> blocking.execute(tls::refresh), SWEEP_MS_MAX, SWEEP_MS_MAX, TimeUnit.MILLISECONDS);
-        }
-        return (InetSocketAddress) future.channel().localAddress();
+        return bootstrap;
     }
 
-    private void accept(Listener shared, Channel channel, @Nullable TlsEntrance tls) {
+    private void accepted(Channel channel, Listener listener, @Nullable TlsListener tls) {
         InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-        if (!limiter.enter(address)) {
-            REFUSALS.info("connection refused", address, "too many connections");
-            var _ = channel.close();
-            return;
-        }
         FrameReader reader = new FrameReader(config.requestBytesMax());
-        Connection connection = new Connection(shared, channel, address, reader);
+        Connection connection = new Connection(listener, channel, address, reader);
         connections.put(channel, connection);
-        var _ = channel.closeFuture().addListener(_ -> {
-            connections.remove(channel);
-            limiter.leave(address);
-        });
+        var _ = channel.closeFuture().addListener(_ -> connections.remove(channel));
         if (tls == null) {
-            if (!config.brokersInClear()) {
-                connection.identified(Caller.STRANGER);
+            if (!config.plaintextBrokers()) {
+                connection.identified(Peer.UNAUTHENTICATED);
             }
             channel.config().setRecvByteBufAllocator(new FrameAllocator(reader));
             channel.pipeline().addLast(connection);
         } else {
-            tls.open(channel, address, reader, connection);
+            tls.accepted(channel, address, reader, connection);
         }
-        if (shared.sasl() != null) {
-            shared.sasl().open(channel, address);
+        if (listener.sasl() != null) {
+            listener.sasl().accepted(channel, address);
         }
     }
 
-    public Traffic traffic() {
+    /**
+     * Changes the connection quotas. If there are more connections than allowed, those that have been idle longest are
+     * closed.
+     */
+    public void updateQuota(ConnectionQuota quota) {
+        counts.updateQuota(quota);
+        rates.limit(quota.rates());
+        countChanged();
+    }
+
+    private void countChanged() {
+        acceptors.forEach(ConnectionAcceptor::quotaChanged);
+        if (counts.excess() > 0) {
+            closeExcess();
+        }
+    }
+
+    private synchronized void closeExcess() {
+        long now = System.nanoTime();
+        List<Channel> idleLongest = connections.entrySet().stream()
+                .filter(each -> each.getValue().isOpen() && !closing.contains(each.getKey()))
+                .filter(each -> !counts.isProtected(each.getValue().listenerName()))
+                .sorted(Comparator.comparingLong(each -> each.getValue().lastProgressNanos() - now))
+                .limit(Math.max(0, counts.excess() - closing.size()))
+                .map(Map.Entry::getKey)
+                .toList();
+        closing.addAll(idleLongest);
+        for (Channel channel : idleLongest) {
+            LOG.debug("Closed the connection from {}: max.connections is exceeded", channel.remoteAddress());
+            var _ = channel.close().addListener(_ -> closing.remove(channel));
+        }
+    }
+
+    /** Decides what clients may do, also on open connections. It allows everything until it is given ACLs or super users. */
+    public Authorizer authorizer() {
+        return authorizer;
+    }
+
+    /** Limits what each client may use. Has to follow the cluster metadata. */
+    public ClientQuotas clientQuotas() {
+        return quotas;
+    }
+
+    public NetworkTraffic traffic() {
         return traffic;
     }
 
-    /** Open connections. */
+    /** Counts the requests of all listeners. */
+    public RequestStats requestStats() {
+        return stats;
+    }
+
+    /** Number of open connections. */
     public int connectionCount() {
-        return limiter.count();
+        return counts.total();
     }
 
-    /** Bytes of requests being read or served. */
+    /** Bytes of the requests that are being received or handled. */
     public long queuedRequestBytes() {
-        return memory.used();
+        return requestMemory.used();
     }
 
-    private void sweep() {
+    /** Estimated memory of the large responses that are being prepared or sent. */
+    long responseBytes() {
+        return responseMemory.used();
+    }
+
+    private void checkConnections() {
         long now = System.nanoTime();
-        forEachConnection(connection -> connection.checkIdle(now));
+        forEachConnection(connection -> connection.check(now));
+        countChanged();
     }
 
     private void forEachConnection(Consumer<Connection> action) {
         connections.forEach((channel, connection) -> channel.eventLoop().execute(() -> action.accept(connection)));
     }
 
-    /** Stops accepting and reading, lets what is being served finish for half a second, closes every connection. */
+    /**
+     * Stops accepting connections and requests, waits up to half a second for the responses in progress, and closes all
+     * connections.
+     */
     @Override
     public void close() {
         listeners.forEach(listener -> listener.close().awaitUninterruptibly());
-        forEachConnection(Connection::finish);
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(GRACE_MS);
+        forEachConnection(Connection::drain);
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SHUTDOWN_MS_MAX);
         for (Channel channel : connections.keySet()) {
             channel.closeFuture().awaitUninterruptibly(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
-        forEachConnection(Connection::abort);
-        loops.shutdownGracefully(0, GRACE_MS, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+        forEachConnection(Connection::close);
+        eventLoops.shutdownGracefully(0, SHUTDOWN_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
     }
 }

@@ -1,20 +1,26 @@
 package io.millrace.broker.network;
 
+import io.millrace.security.BrokerKey;
 import java.net.Socket;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Who takes connections of other brokers. They come in at the same port as clients and are told by their first bytes, with which no
- * request of Kafka's protocol can begin: read as a frame's size they are above 1.2 GB, and behind them would come an API key that
- * there is not.
+ * Receives the connections of other brokers, which share the client port. Their first bytes differ from those of every
+ * Kafka request: read as a request size they exceed 1.2 GB, and the bytes that follow are no API key.
  */
 public interface PeerConnections {
-    /** The first four bytes of all of them: "MRPE". */
+    /** The first four bytes of every connection between brokers: "MRPE". */
     int MAGIC = 0x4d525045;
 
     /**
-     * Must not block.
+     * Takes over a connection. Must not block.
      *
-     * @param magic the first eight bytes, which can still be read from the socket
+     * @param magic the first eight bytes, which name the protocol. They can still be read from the socket
      */
     void accepted(long magic, Socket socket);
+
+    /** Key with which brokers authenticate at a listener without TLS. Null if they use TLS among each other. */
+    default @Nullable BrokerKey key() {
+        return null;
+    }
 }

@@ -1,12 +1,13 @@
 package io.millrace.broker.network;
 
-import static io.millrace.broker.network.SaslEntrance.FRAME_BYTES_MAX;
-import static io.millrace.broker.network.SaslEntrance.REFUSALS;
-import static io.millrace.broker.network.SaslEntrance.REFUSAL_MS;
+import static io.millrace.broker.network.SaslListener.FAILURE_DELAY_MS;
+import static io.millrace.broker.network.SaslListener.REFUSALS;
+import static io.millrace.broker.network.SaslListener.REQUEST_BYTES_MAX;
 
 import io.millrace.broker.api.ConnectionClosedException;
-import io.millrace.broker.api.Login;
-import io.millrace.protocol.Failures;
+import io.millrace.broker.api.SaslSession;
+import io.millrace.broker.audit.AuditLog;
+import io.millrace.protocol.ErrorMapping;
 import io.millrace.security.sasl.SaslExchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
@@ -23,161 +25,204 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection's way in: one attempt, then it is open or closed. Who is in may log in anew, as the same user, and has to if sessions end. Belongs to
- * the connection's event loop; tokens are looked at elsewhere.
+ * The SASL authentication of one connection. A client has one attempt; if that fails, the connection is closed. An
+ * authenticated client may authenticate again as the same user, and has to if sessions are limited (KIP-368). Owned by
+ * the connection's event loop; {@link SaslListener} evaluates tokens on another thread.
  */
-final class SaslLogin implements Login {
-    private final SaslEntrance entrance;
+final class SaslLogin implements SaslSession {
+    /** A credential may have expired already, by the time that clocks may differ. */
+    private static final long SESSION_MS_MIN = 1_000;
+
+    private sealed interface Attempt {}
+
+    /** The client may send SaslHandshake. */
+    private record None() implements Attempt {}
+
+    /** The client has to send the next token. */
+    private record AwaitingToken(SaslExchange exchange) implements Attempt {}
+
+    private record EvaluatingToken(SaslExchange exchange) implements Attempt {}
+
+    /** The connection is about to be closed. */
+    private record Failed() implements Attempt {}
+
+    private final SaslListener listener;
     private final Connection connection;
     private final Channel channel;
-    private @Nullable SaslExchange attempt;
+    private Attempt attempt = new None();
+    /** Whether the client sends tokens without request headers: it knows only version 0 of SaslHandshake. */
+    private boolean bareTokens;
+    /** The last successful authentication. */
     private @Nullable SaslExchange session;
-    private @Nullable Service all;
-    private boolean bare;
-    private boolean checking;
-    private boolean refused;
-    private Future<?> deadline;
+    /** Serves all requests, once the client has authenticated. */
+    private @Nullable RequestService fullService;
+    /** Ends authentication that takes too long, and later the session. */
+    private Future<?> timeout;
 
-    SaslLogin(SaslEntrance entrance, Connection connection, Channel channel) {
-        this.entrance = entrance;
+    SaslLogin(SaslListener listener, Connection connection, Channel channel) {
+        this.listener = listener;
         this.connection = connection;
         this.channel = channel;
-        this.deadline = connection.eventLoop().schedule(this::late, entrance.loginMsMax(), TimeUnit.MILLISECONDS);
+        this.timeout =
+                connection.eventLoop().schedule(this::timedOut, listener.authenticationMsMax(), TimeUnit.MILLISECONDS);
     }
 
-    private void late() {
+    private void timedOut() {
         if (connection.isOpen()) {
             REFUSALS.info(
-                    "connection closed",
+                    "Closed the connection from {}: {}",
                     connection.clientAddress(),
-                    "nobody has logged in for " + entrance.loginMsMax() + " ms");
-            connection.abort();
+                    "it has not authenticated within " + listener.authenticationMsMax() + " ms");
+            connection.close();
         }
     }
 
-    /** Nothing but logging in is served from now on. */
-    void restrict(@Nullable Service served) {
-        all = served;
-        connection.serve(served == null ? null : entrance.forStrangers(served), FRAME_BYTES_MAX);
+    /**
+     * Accepts only authentication requests until the client has authenticated.
+     *
+     * @param service for the time afterwards; null closes the connection
+     */
+    void serveAuthentication(@Nullable RequestService service) {
+        fullService = service;
+        connection.serve(service == null ? null : listener.authenticationOnly(service), REQUEST_BYTES_MAX);
     }
 
-    /** Whether whoever is in still may be. */
-    boolean isCurrent() {
-        return session == null || entrance.users().contains(session.user());
+    /** Whether the authenticated user, if any, still exists. */
+    boolean isUserKnown() {
+        return session == null || session.isUserKnown();
     }
 
-    /** Nobody is waited for any more: a user is in, or a broker, which has proved before what it is, or the connection is closed. */
-    void ended() {
-        deadline.cancel(false);
-        entrance.known(channel);
+    /**
+     * Stops waiting for authentication: the client has authenticated, the peer is a broker, or the connection has
+     * ended.
+     */
+    void cancelTimeout() {
+        timeout.cancel(false);
+        listener.authenticated(channel);
     }
 
     @Override
     public CompletionStage<SaslHandshakeResponseData> begin(String mechanism, short version) {
-        SaslHandshakeResponseData response = new SaslHandshakeResponseData().setMechanisms(entrance.mechanisms());
-        if (refused || attempt != null) {
-            return refuse(response.setErrorCode(Errors.ILLEGAL_SASL_STATE.code()), "it begins a login within another");
+        SaslHandshakeResponseData response = new SaslHandshakeResponseData().setMechanisms(listener.mechanisms());
+        if (!(attempt instanceof None)) {
+            return fail(
+                    response.setErrorCode(Errors.ILLEGAL_SASL_STATE.code()),
+                    "SaslHandshake came before the previous authentication had ended");
         }
-        if (!entrance.mechanisms().contains(mechanism)
+        if (!listener.mechanisms().contains(mechanism)
                 || (session != null && !session.mechanism().equals(mechanism))) {
-            return refuse(
+            return fail(
                     response.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code()),
-                    "it wants another mechanism than " + entrance.mechanisms());
+                    "it uses none of the mechanisms " + listener.mechanisms()
+                            + ", or another one than at its first authentication");
         }
-        attempt = new SaslExchange(mechanism, entrance.users());
-        bare = version == 0;
-        if (bare && all != null) {
-            connection.serve(entrance.forTokens(all), FRAME_BYTES_MAX);
+        attempt = new AwaitingToken(new SaslExchange(mechanism, listener.servers()));
+        bareTokens = version == 0;
+        if (bareTokens && fullService != null) {
+            connection.serve(listener.tokensOnly(fullService), REQUEST_BYTES_MAX);
         }
         return CompletableFuture.completedFuture(response);
     }
 
     @Override
     public CompletionStage<? extends @Nullable SaslAuthenticateResponseData> proceed(byte[] token) {
-        return bare ? answered(token).thenApply(this::sendBare) : answered(token);
+        return bareTokens ? evaluate(token).thenApply(this::sendBareToken) : evaluate(token);
     }
 
-    /** The token alone, without a header. Who is refused is told nothing, as this has no words for it. */
-    private @Nullable SaslAuthenticateResponseData sendBare(SaslAuthenticateResponseData answer) {
-        if (answer.errorCode() == Errors.NONE.code()) {
-            byte[] token = answer.authBytes();
+    /**
+     * Sends the server's token without a response header. A failure has no such form: the connection is closed without
+     * an answer.
+     */
+    private @Nullable SaslAuthenticateResponseData sendBareToken(SaslAuthenticateResponseData response) {
+        if (response.errorCode() == Errors.NONE.code()) {
+            byte[] token = response.authBytes();
             ByteBuf frame = channel.alloc().buffer(Integer.BYTES + token.length);
             var _ = channel.writeAndFlush(frame.writeInt(token.length).writeBytes(token));
         }
         return null;
     }
 
-    private CompletionStage<SaslAuthenticateResponseData> answered(byte[] token) {
-        SaslExchange current = attempt;
-        if (refused || checking || current == null) {
-            return refuse(
+    private CompletionStage<SaslAuthenticateResponseData> evaluate(byte[] token) {
+        if (!(attempt instanceof AwaitingToken(SaslExchange exchange))) {
+            return fail(
                     new SaslAuthenticateResponseData()
                             .setErrorCode(Errors.ILLEGAL_SASL_STATE.code())
-                            .setErrorMessage("SaslAuthenticate comes after SaslHandshake, and one at a time"),
-                    "it goes on with a login that it has not begun");
+                            .setErrorMessage("Send SaslHandshake first, and one SaslAuthenticate request at a time"),
+                    "SaslAuthenticate came without SaslHandshake, or before the previous one was answered");
         }
-        checking = true;
-        return entrance.evaluate(connection.clientAddress(), current, token)
+        attempt = new EvaluatingToken(exchange);
+        return listener.evaluate(connection.clientAddress(), exchange, token)
                 .handleAsync(
-                        (next, failure) -> failure == null ? accepted(current, next) : failed(failure),
+                        (next, failure) -> failure == null ? evaluated(exchange, next) : failed(failure),
                         connection.eventLoop())
                 .thenCompose(Function.identity());
     }
 
-    private CompletionStage<SaslAuthenticateResponseData> accepted(SaslExchange current, byte[] next) {
-        checking = false;
+    private CompletionStage<SaslAuthenticateResponseData> evaluated(SaslExchange exchange, byte[] next) {
         SaslAuthenticateResponseData response = new SaslAuthenticateResponseData().setAuthBytes(next);
-        if (current.isComplete()) {
-            if (session != null && !session.user().equals(current.user())) {
-                return failed(
-                        new SaslAuthenticationException("Another user than before cannot take over a connection"));
+        if (exchange.isComplete()) {
+            if (session != null && !session.user().equals(exchange.user())) {
+                return failed(new SaslAuthenticationException(
+                        "Authentication failed: a connection cannot change its user. Open a new connection"));
             }
-            attempt = null;
-            session = current;
-            open(current.user());
-            response.setSessionLifetimeMs(entrance.sessionMsMax());
+            response.setSessionLifetimeMs(authenticated(exchange));
+        }
+        if (attempt instanceof EvaluatingToken) {
+            attempt = exchange.isComplete() ? new None() : new AwaitingToken(exchange);
         }
         return CompletableFuture.completedFuture(response);
     }
 
-    private void open(String user) {
-        ended();
-        connection.identified(new Caller(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user), false));
-        connection.serve();
-        if (entrance.sessionMsMax() > 0) {
-            deadline = connection
-                    .eventLoop()
-                    .schedule(() -> restrict(all), entrance.sessionMsMax(), TimeUnit.MILLISECONDS);
+    /** Returns the time until the client has to authenticate again, in ms; 0 for a session without end. */
+    private long authenticated(SaslExchange exchange) {
+        session = exchange;
+        cancelTimeout();
+        connection.identified(new Peer(
+                new KafkaPrincipal(KafkaPrincipal.USER_TYPE, exchange.user(), exchange.usesDelegationToken()), false));
+        connection.serveAll();
+        if (listener.sessionMsMax() == 0) {
+            return 0;
         }
+        long credentialMs = Math.max(SESSION_MS_MIN, exchange.expiryMs() - System.currentTimeMillis());
+        long sessionMs = Math.min(listener.sessionMsMax(), credentialMs);
+        timeout = connection
+                .eventLoop()
+                .schedule(() -> serveAuthentication(fullService), sessionMs, TimeUnit.MILLISECONDS);
+        return sessionMs;
     }
 
     private CompletionStage<SaslAuthenticateResponseData> failed(Throwable failure) {
-        Throwable cause = Failures.cause(failure);
+        Throwable cause = ErrorMapping.cause(failure);
         if (cause instanceof ConnectionClosedException) {
             return CompletableFuture.failedFuture(cause);
         }
-        String said = String.valueOf(cause.getMessage());
-        return refuse(
+        String message = String.valueOf(cause.getMessage());
+        if (cause instanceof NetworkException) {
+            return CompletableFuture.failedFuture(new ConnectionClosedException(message));
+        }
+        String reason = cause.getCause() == null ? "" : ": " + cause.getCause().getMessage();
+        return fail(
                 new SaslAuthenticateResponseData()
                         .setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code())
-                        .setErrorMessage(said),
-                said);
+                        .setErrorMessage(message),
+                message + reason);
     }
 
-    /** The answer comes late, to slow down who guesses, and is the last. */
-    private <R> CompletionStage<R> refuse(R response, String why) {
-        refused = true;
-        REFUSALS.info("login refused", connection.clientAddress(), why);
-        CompletableFuture<R> answer = new CompletableFuture<>();
+    /** Answers after a delay, which slows down guessing, and then closes the connection. */
+    private <R> CompletionStage<R> fail(R response, String reason) {
+        attempt = new Failed();
+        REFUSALS.info("Refused to authenticate {}: {}", connection.clientAddress(), reason);
+        AuditLog.loginFailed(connection.clientAddress(), reason);
+        CompletableFuture<R> delayed = new CompletableFuture<>();
         var _ = connection
                 .eventLoop()
                 .schedule(
                         () -> {
-                            answer.complete(response);
-                            connection.finish();
+                            delayed.complete(response);
+                            connection.drain();
                         },
-                        REFUSAL_MS,
+                        FAILURE_DELAY_MS,
                         TimeUnit.MILLISECONDS);
-        return answer;
+        return delayed;
     }
 }

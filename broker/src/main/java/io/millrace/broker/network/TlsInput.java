@@ -1,5 +1,6 @@
 package io.millrace.broker.network;
 
+import io.millrace.broker.network.frame.FrameReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -8,37 +9,37 @@ import java.util.ArrayDeque;
 import javax.net.ssl.SSLException;
 
 /**
- * Puts what TLS has decrypted where a socket would have been read into: the buffers of the connection's {@link FrameReader}. What a
- * connection that has stopped reading cannot take yet waits here, which is no more than one read of the socket brings. Belongs to the event
- * loop.
+ * Copies decrypted bytes into the buffers of the connection's {@link FrameReader}, where a connection without TLS reads
+ * them from the socket. While the connection does not read, at most the bytes of one read from the socket wait here.
+ * Owned by the event loop.
  */
-final class TlsInput extends ChannelDuplexHandler {
+public final class TlsInput extends ChannelDuplexHandler {
     /**
-     * Far more than replies make, which stop when the other end does not read. TLS answers some messages by itself, as often as they come,
-     * before anybody has said who they are.
+     * Limits the TLS records that wait for the client to read. Responses stay far below it. But TLS answers some
+     * messages by itself, also before the client has authenticated.
      */
-    private static final int UNREAD_RECORDS_MAX = 16 << 10;
+    private static final int UNSENT_RECORDS_MAX = 16 << 10;
 
     private final FrameReader reader;
-    private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
+    private final ArrayDeque<ByteBuf> decrypted = new ArrayDeque<>();
 
-    TlsInput(FrameReader reader) {
+    public TlsInput(FrameReader reader) {
         this.reader = reader;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        waiting.add((ByteBuf) message);
+        decrypted.add((ByteBuf) message);
         passOn(context);
     }
 
     private void passOn(ChannelHandlerContext context) {
-        for (ByteBuf next = waiting.peek(); next != null; next = waiting.peek()) {
+        for (ByteBuf next = decrypted.peek(); next != null; next = decrypted.peek()) {
             if (!next.isReadable()) {
-                waiting.remove().release();
+                decrypted.remove().release();
                 continue;
             }
-            ByteBuf target = reader.target(context.alloc());
+            ByteBuf target = reader.readBuffer(context.alloc());
             if (!target.isWritable()) {
                 target.release();
                 return;
@@ -50,20 +51,23 @@ final class TlsInput extends ChannelDuplexHandler {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        ChannelOutboundBuffer unread = context.channel().unsafe().outboundBuffer();
-        if (unread != null && unread.size() > UNREAD_RECORDS_MAX) {
-            TlsEntrance.REFUSALS.info("connection closed", context.channel().remoteAddress(), "it does not read");
+        ChannelOutboundBuffer unsent = context.channel().unsafe().outboundBuffer();
+        if (unsent != null && unsent.size() > UNSENT_RECORDS_MAX) {
+            TlsListener.REFUSALS.info(
+                    "Closed a connection from {}: {}",
+                    context.channel().remoteAddress(),
+                    "it does not read what TLS sends");
             context.channel().unsafe().closeForcibly();
             return;
         }
         context.fireChannelReadComplete();
     }
 
-    /** The connection reads, perhaps again. */
+    /** Passes on waiting bytes when the connection reads again. */
     @Override
     public void read(ChannelHandlerContext context) {
         context.read();
-        if (!waiting.isEmpty()) {
+        if (!decrypted.isEmpty()) {
             context.executor().execute(() -> {
                 passOn(context);
                 context.fireChannelReadComplete();
@@ -71,7 +75,7 @@ final class TlsInput extends ChannelDuplexHandler {
         }
     }
 
-    /** What the other end sends is no error of ours: it is said as what it is, a broken connection. */
+    /** Reports invalid TLS records as an I/O error of the connection: they are no failure of the broker. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
         context.fireExceptionCaught(failure.getCause() instanceof SSLException tls ? tls : failure);
@@ -79,7 +83,7 @@ final class TlsInput extends ChannelDuplexHandler {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
-        waiting.forEach(ByteBuf::release);
-        waiting.clear();
+        decrypted.forEach(ByteBuf::release);
+        decrypted.clear();
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.broker.network;
 
+import io.millrace.broker.network.frame.LogSliceRegion;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
@@ -8,21 +9,24 @@ import io.netty.handler.stream.ChunkedInput;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import java.io.IOException;
 
-/** Has slices of logs, which TLS must see, read piece by piece as the client takes them; everything else passes. Belongs to the event loop. */
+/**
+ * Reads log slices into memory in pieces, as fast as the client reads, because TLS cannot encrypt what sendfile sends.
+ * Passes on everything else. Owned by the event loop.
+ */
 final class TlsOutput extends ChunkedWriteHandler {
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) throws Exception {
-        super.write(context, message instanceof SliceRegion region ? new Pieces(region) : message, promise);
+        super.write(context, message instanceof LogSliceRegion region ? new Pieces(region) : message, promise);
     }
 
     private static final class Pieces implements ChunkedInput<ByteBuf> {
-        /** With what waits for the socket, a slow client holds some 100 KB. */
+        /** Together with the buffers of the socket, a slow client then holds about 100 KB. */
         private static final int PIECE_BYTES = 32 << 10;
 
-        private final SliceRegion region;
+        private final LogSliceRegion region;
         private int sent;
 
-        Pieces(SliceRegion region) {
+        Pieces(LogSliceRegion region) {
             this.region = region;
         }
 
@@ -38,11 +42,11 @@ final class TlsOutput extends ChunkedWriteHandler {
             }
         }
 
-        /** What netty asked before there was the other. */
+        /** Netty calls the variant with an allocator instead. */
         @Override
         @Deprecated
         public ByteBuf readChunk(ChannelHandlerContext context) {
-            throw new UnsupportedOperationException("readChunk with a context");
+            throw new UnsupportedOperationException("readChunk(ChannelHandlerContext)");
         }
 
         @Override

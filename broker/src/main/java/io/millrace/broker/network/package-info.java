@@ -1,14 +1,15 @@
 /**
- * Sockets: from bytes to requests, from responses to bytes.
+ * The client port: listeners, connections and their limits.
  *
  * <pre>
- * {@link io.millrace.broker.network.NetworkServer}  listeners, event loops, limits on connections
- * FrameDecoder      socket bytes -> frames, large ones read straight into their own buffer; admission before decoding
- * Connection        frames -> requests -> handlers; their replies, in request order, -> socket
- * ReplyWriter       response -> buffers and file ranges
+ * ConnectionAcceptor   accepts connections within the quotas
+ * TlsListener, SaslListener   encryption and authentication, where the listener has them
+ * Connection           life of one connection, and the choice between client and broker
+ * RequestIntake        frames -> requests -> handlers, within the memory limits
+ * ResponseQueue        responses, in the order of the requests -> socket
  * </pre>
  *
- * All of a connection's state belongs to its event loop; handlers complete on any thread and hop there once.
+ * The state of a connection belongs to its event loop. Handlers may complete on any thread.
  */
 @NullMarked
 package io.millrace.broker.network;

@@ -7,7 +7,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataLog.Applied;
-import io.millrace.metadata.controller.Placement;
+import io.millrace.metadata.controller.ReplicaPlacement;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Topics that come to be because somebody asked for them: ordinary ones under auto.create.topics.enable, and the coordinators'
- * own. Creation goes on behind the answer; who asks again finds the topic. Safe for any thread, never blocks.
+ * Creates topics that clients request before they exist: ordinary ones if auto.create.topics.enable is set, and the
+ * internal topics of coordinators. Requests do not wait for the creation; clients retry. Thread-safe, never blocks.
  */
 public final class AutoTopics {
     private static final Logger LOG = LoggerFactory.getLogger(AutoTopics.class);
@@ -32,32 +32,34 @@ public final class AutoTopics {
 
     private final MetadataLog metadata;
     private final TopicDefaults defaults;
-    private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
 
     public AutoTopics(MetadataLog metadata, TopicDefaults defaults) {
         this.metadata = metadata;
         this.defaults = defaults;
     }
 
-    /** Creates a topic with the broker's defaults, unless its creation is under way. */
+    /** Creates a topic with the default settings, unless that is already in progress. */
     public void create(String topic) {
         if (topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
             createOffsetsTopic();
         } else if (topic.equals(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
             createTransactionsTopic();
+        } else if (topic.equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME)) {
+            createShareStateTopic();
         } else if (!Topic.isInternal(topic)) {
             submit(request(topic, DEFAULT_PARTITIONS, DEFAULT_REPLICATION_FACTOR));
         }
     }
 
-    /** Creates the topic of group state. */
+    /** Creates __consumer_offsets. */
     public void createOffsetsTopic() {
         CreatableTopic request = request(Topic.GROUP_METADATA_TOPIC_NAME, defaults.offsets());
         config(request, TopicConfig.COMPRESSION_TYPE_CONFIG, "producer");
         submit(request);
     }
 
-    /** Creates the topic of transactions' state, whose records must not be lost to an unclean election. */
+    /** Creates __transaction_state. An unclean leader election must not lose its records. */
     public void createTransactionsTopic() {
         CoordinatorTopic topic = defaults.transactions();
         CreatableTopic request = request(Topic.TRANSACTION_STATE_TOPIC_NAME, topic);
@@ -67,12 +69,29 @@ public final class AutoTopics {
         submit(request);
     }
 
+    /** Creates __share_group_state. An unclean leader election must not lose its records. */
+    public void createShareStateTopic() {
+        CoordinatorTopic topic = defaults.shareState();
+        CreatableTopic request = request(Topic.SHARE_GROUP_STATE_TOPIC_NAME, topic);
+        config(request, TopicConfig.COMPRESSION_TYPE_CONFIG, "producer");
+        config(request, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, Integer.toString(topic.minInSyncReplicas()));
+        config(request, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, "false");
+        submit(request);
+    }
+
+    /** Creates a dead-letter topic for share groups. */
+    public void createDeadLetterTopic(String name) {
+        CreatableTopic request = request(name, DEFAULT_PARTITIONS, DEFAULT_REPLICATION_FACTOR);
+        config(request, TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG, "true");
+        submit(request);
+    }
+
     /**
-     * A coordinator's topic gets as many replicas as there are brokers where more are configured: a single broker must be able to serve
-     * groups and transactions.
+     * The replication factor is limited to the number of brokers, so that a single broker can serve groups and
+     * transactions.
      */
     private CreatableTopic request(String name, CoordinatorTopic topic) {
-        int brokers = Placement.over(metadata.image()).brokers();
+        int brokers = ReplicaPlacement.over(metadata.image()).brokers();
         int replicas = Math.min(topic.replicationFactor(), brokers);
         CreatableTopic request = request(name, topic.partitions(), (short) replicas);
         config(request, TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT);
@@ -89,32 +108,32 @@ public final class AutoTopics {
     }
 
     private void submit(CreatableTopic request) {
-        if (!underWay.add(request.name())) {
+        if (!inProgress.add(request.name())) {
             return;
         }
         ClusterImage image = metadata.image();
         TopicPlan plan = new TopicPlanner(image, defaults, configs -> Optional.empty())
-                .create(request, Uuid.randomUuid(), ThreadLocalRandom.current().nextInt(Placement.RANDOMS));
+                .create(request, Uuid.randomUuid(), ThreadLocalRandom.current().nextInt(ReplicaPlacement.RANDOM_BOUND));
         switch (plan) {
             case Planned planned -> {
                 var _ = metadata.submit(planned.command())
-                        .whenComplete((applied, failure) -> ended(request.name(), applied, failure));
+                        .whenComplete((applied, failure) -> onCompleted(request.name(), applied, failure));
             }
             case Refused refused -> {
-                underWay.remove(request.name());
-                LOG.warn("Topic {} is not created: {} {}", request.name(), refused.error(), refused.message());
+                inProgress.remove(request.name());
+                LOG.warn("Cannot create topic {}: {} {}", request.name(), refused.error(), refused.message());
             }
         }
     }
 
-    private void ended(String topic, @Nullable Applied applied, @Nullable Throwable failure) {
-        underWay.remove(topic);
+    private void onCompleted(String topic, @Nullable Applied applied, @Nullable Throwable failure) {
+        inProgress.remove(topic);
         if (failure != null) {
-            LOG.warn("Topic {} is not created", topic, failure);
+            LOG.warn("Cannot create topic {}", topic, failure);
         } else if (applied != null && applied.result() instanceof CommandResult.Refused refused) {
-            LOG.info("Topic {} is not created: {} {}", topic, refused.error(), refused.message());
+            LOG.info("Cannot create topic {}: {} {}", topic, refused.error(), refused.message());
         } else {
-            LOG.info("Topic {} is created because it was asked for", topic);
+            LOG.info("Created topic {} automatically", topic);
         }
     }
 }

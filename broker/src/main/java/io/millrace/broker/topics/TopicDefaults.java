@@ -1,17 +1,28 @@
 package io.millrace.broker.topics;
 
 /**
- * What a topic gets where the request does not say.
+ * Settings for topics whose request does not contain them.
  *
  * @param numPartitions num.partitions
  * @param replicationFactor default.replication.factor
- * @param offsets the topic of groups' state
- * @param transactions the topic of transactions' state
+ * @param offsets settings of __consumer_offsets
+ * @param transactions settings of __transaction_state
+ * @param shareState settings of __share_group_state
  */
 public record TopicDefaults(
-        int numPartitions, short replicationFactor, CoordinatorTopic offsets, CoordinatorTopic transactions) {
+        int numPartitions,
+        short replicationFactor,
+        CoordinatorTopic offsets,
+        CoordinatorTopic transactions,
+        CoordinatorTopic shareState) {
+    /** Uses the same settings for __share_group_state as for __transaction_state. */
+    public TopicDefaults(
+            int numPartitions, short replicationFactor, CoordinatorTopic offsets, CoordinatorTopic transactions) {
+        this(numPartitions, replicationFactor, offsets, transactions, transactions);
+    }
+
     /**
-     * A topic that coordinators have their state in.
+     * Settings of a coordinator's internal topic.
      *
      * @param partitions offsets.topic.num.partitions, transaction.state.log.num.partitions
      * @param replicationFactor offsets.topic.replication.factor, transaction.state.log.replication.factor

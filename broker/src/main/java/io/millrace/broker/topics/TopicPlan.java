@@ -3,11 +3,11 @@ package io.millrace.broker.topics;
 import io.millrace.metadata.MetadataCommand;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What a request about a topic comes to, before anything is written. */
+/** The decision about one topic of a request, before anything is written. */
 public sealed interface TopicPlan {
-    /** To be carried out by this command. */
+    /** Accepted: the command makes the change. */
     record Planned(MetadataCommand command) implements TopicPlan {}
 
-    /** Not to be carried out. */
+    /** Rejected with this error. */
     record Refused(Errors error, String message) implements TopicPlan {}
 }

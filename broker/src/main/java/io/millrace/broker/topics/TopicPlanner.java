@@ -2,17 +2,17 @@ package io.millrace.broker.topics;
 
 import io.millrace.broker.topics.TopicPlan.Planned;
 import io.millrace.broker.topics.TopicPlan.Refused;
-import io.millrace.metadata.ChosenReplicas;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
-import io.millrace.metadata.Commands;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.CreatePartitions;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.TopicImage;
-import io.millrace.metadata.config.CordonedDirectories;
-import io.millrace.metadata.controller.Placement;
+import io.millrace.metadata.command.CommandProcessor;
+import io.millrace.metadata.command.ExplicitReplicationFactor;
+import io.millrace.metadata.config.CordonedLogDirs;
+import io.millrace.metadata.controller.ReplicaPlacement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -31,63 +31,65 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCon
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Turns the topics of one CreateTopics or CreatePartitions request into commands or refusals (KIP-4, 195, 464). Each command is
- * tried on an image of the planner's own, so that topics planned earlier in the request count, and a validate-only request
- * hears what the real one would. Everything random comes from the caller. One request, one thread.
+ * Turns the topics of one CreateTopics or CreatePartitions request into metadata commands or errors (KIP-4, 195, 464).
+ *
+ * <p>The planner applies each command to its own copy of the cluster image. Later topics of the request are validated
+ * against it, and a validate-only request gets the same result as a real one. The caller provides all random values.
+ * Not thread-safe.
  */
 public final class TopicPlanner {
     private static final int DEFAULT = -1;
 
     private final TopicDefaults defaults;
     private final ConfigCheck configCheck;
-    private final Placement placement;
+    private final ReplicaPlacement placement;
     private ClusterImage image;
 
     public TopicPlanner(ClusterImage image, TopicDefaults defaults, ConfigCheck configCheck) {
         this.image = image;
         this.defaults = defaults;
         this.configCheck = configCheck;
-        this.placement = Placement.over(image);
+        this.placement = ReplicaPlacement.over(image);
     }
 
-    /** Why a topic cannot have this configuration. */
+    /** Returns an error message if a topic cannot have these configurations. */
     public interface ConfigCheck {
-        Optional<String> problem(Map<String, String> configs);
+        Optional<String> check(Map<String, String> configs);
     }
 
     /**
-     * @param id the new topic's id
-     * @param random places the replicas: 0 to {@link Placement#RANDOMS} - 1
+     * @param id of the new topic
+     * @param random selects the brokers of the replicas: 0 to {@link ReplicaPlacement#RANDOM_BOUND} - 1
      */
     public TopicPlan create(CreatableTopic topic, Uuid id, int random) {
-        return name(topic.name())
-                .or(() -> configs(topic))
-                .or(() -> shape(topic))
+        return nameError(topic.name())
+                .or(() -> configError(topic))
+                .or(() -> assignmentError(topic))
                 .<TopicPlan>map(refused -> refused)
                 .orElseGet(() ->
-                        tried(new CreateTopic(topic.name(), id, assignment(topic, random), ownConfiguration(topic))));
+                        simulate(new CreateTopic(topic.name(), id, assignment(topic, random), configsToStore(topic))));
     }
 
     /** @param random as in {@link #create} */
-    public TopicPlan extend(CreatePartitionsTopic request, int random) {
+    public TopicPlan addPartitions(CreatePartitionsTopic request, int random) {
         Optional<TopicImage> found = image.topic(request.name());
         if (found.isEmpty()) {
-            return new Refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no topic '" + request.name() + "'.");
+            return new Refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, "Topic '" + request.name() + "' does not exist.");
         }
         TopicImage topic = found.get();
-        int present = topic.partitions().size();
-        return increase(request, topic)
+        int partitionCount = topic.partitions().size();
+        return increaseError(request, topic)
                 .<TopicPlan>map(refused -> refused)
-                .orElseGet(() ->
-                        tried(new CreatePartitions(topic.id(), present, assignmentOfNew(request, topic, random))));
+                .orElseGet(() -> simulate(
+                        new CreatePartitions(topic.id(), partitionCount, newAssignment(request, topic, random))));
     }
 
-    /** With everything planned so far. */
+    /** The cluster image including the changes planned so far. */
     public ClusterImage image() {
         return image;
     }
 
-    /** How many partitions the topic would have; 0 where it cannot be told. */
+    /** Number of partitions that the topic would have; 0 if the request is invalid. */
     public int partitions(CreatableTopic topic) {
         if (!topic.assignments().isEmpty()) {
             return topic.assignments().size();
@@ -95,15 +97,15 @@ public final class TopicPlanner {
         return topic.numPartitions() == DEFAULT ? defaults.numPartitions() : Math.max(0, topic.numPartitions());
     }
 
-    /** How many partitions the topic would gain; 0 where it cannot be told. */
+    /** Number of partitions that would be added; 0 if the request is invalid. */
     public int increase(CreatePartitionsTopic request) {
         return image.topic(request.name())
                 .map(topic -> Math.max(0, request.count() - topic.partitions().size()))
                 .orElse(0);
     }
 
-    private TopicPlan tried(MetadataCommand command) {
-        Applied applied = Commands.apply(image, command);
+    private TopicPlan simulate(MetadataCommand command) {
+        Applied applied = CommandProcessor.apply(image, command);
         if (applied.result() instanceof CommandResult.Refused refused) {
             return new Refused(refused.error(), refused.message());
         }
@@ -111,25 +113,28 @@ public final class TopicPlanner {
         return new Planned(command);
     }
 
-    /** Before all else: who creates a topic "if it is not there" must hear that it is, whatever else is asked. */
-    private Optional<Refused> name(String name) {
+    /**
+     * Checked first: a client that creates a topic unless it exists must get TOPIC_ALREADY_EXISTS, even if the rest of
+     * its request is invalid.
+     */
+    private Optional<Refused> nameError(String name) {
         try {
             Topic.validate(name);
         } catch (InvalidTopicException e) {
             return refused(Errors.INVALID_TOPIC_EXCEPTION, String.valueOf(e.getMessage()));
         }
         return image.topic(name).isPresent()
-                ? refused(Errors.TOPIC_ALREADY_EXISTS, "There is a topic '" + name + "' already.")
+                ? refused(Errors.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists.")
                 : Optional.empty();
     }
 
-    private Optional<Refused> configs(CreatableTopic topic) {
+    private Optional<Refused> configError(CreatableTopic topic) {
         for (CreatableTopicConfig config : topic.configs()) {
             if (config.value() == null) {
-                return refused(Errors.INVALID_CONFIG, "The value of " + config.name() + " is null.");
+                return refused(Errors.INVALID_CONFIG, "Null value not supported for topic configs: " + config.name());
             }
         }
-        return configCheck.problem(configsOf(topic)).map(message -> new Refused(Errors.INVALID_CONFIG, message));
+        return configCheck.check(configsOf(topic)).map(message -> new Refused(Errors.INVALID_CONFIG, message));
     }
 
     private static Map<String, String> configsOf(CreatableTopic topic) {
@@ -138,57 +143,72 @@ public final class TopicPlanner {
         return configs;
     }
 
-    private Optional<Refused> shape(CreatableTopic topic) {
-        return topic.assignments().isEmpty() ? counts(topic) : manual(topic);
+    private Optional<Refused> assignmentError(CreatableTopic topic) {
+        return topic.assignments().isEmpty() ? countError(topic) : manualAssignmentError(topic);
     }
 
-    private Optional<Refused> counts(CreatableTopic topic) {
+    private Optional<Refused> countError(CreatableTopic topic) {
         if (topic.replicationFactor() != DEFAULT && topic.replicationFactor() < 1) {
-            return refused(Errors.INVALID_REPLICATION_FACTOR, "The replication factor is -1 (default) or at least 1.");
+            return refused(
+                    Errors.INVALID_REPLICATION_FACTOR,
+                    "Replication factor must be larger than 0, or -1 to use the default value.");
         }
         if (topic.numPartitions() != DEFAULT && topic.numPartitions() < 1) {
-            return refused(Errors.INVALID_PARTITIONS, "The number of partitions is -1 (default) or at least 1.");
+            return refused(Errors.INVALID_PARTITIONS, "Number of partitions was set to an invalid non-positive value.");
         }
-        return enoughBrokers(replicationFactor(topic));
+        return brokerCountError(replicationFactor(topic));
     }
 
-    private Optional<Refused> enoughBrokers(int replicationFactor) {
-        if (!placement.canLead()) {
-            return refused(Errors.INVALID_REPLICATION_FACTOR, "All brokers are fenced, about to stop, or cordoned.");
+    private Optional<Refused> brokerCountError(int replicationFactor) {
+        if (!placement.hasActiveBroker()) {
+            return replicationFactorError(
+                    replicationFactor, "All brokers are currently fenced, or have all their log directories cordoned.");
         }
         return replicationFactor <= placement.brokers()
                 ? Optional.empty()
-                : refused(
-                        Errors.INVALID_REPLICATION_FACTOR,
-                        replicationFactor + " replicas need as many brokers; " + placement.brokers()
-                                + " may get some.");
+                : replicationFactorError(
+                        replicationFactor,
+                        "The target replication factor of " + replicationFactor + " cannot be reached because only "
+                                + placement.brokers()
+                                + " broker(s) are registered or some brokers have all their log directories cordoned.");
     }
 
-    private Optional<Refused> manual(CreatableTopic topic) {
+    private static Optional<Refused> replicationFactorError(int replicationFactor, String reason) {
+        return refused(
+                Errors.INVALID_REPLICATION_FACTOR,
+                "Unable to replicate the partition " + replicationFactor + " time(s): " + reason);
+    }
+
+    private Optional<Refused> manualAssignmentError(CreatableTopic topic) {
         if (topic.replicationFactor() != DEFAULT || topic.numPartitions() != DEFAULT) {
             return refused(
                     Errors.INVALID_REQUEST,
-                    "With an assignment given, the number of partitions and the replication factor must be -1.");
+                    "A manual partition assignment was specified, but "
+                            + (topic.replicationFactor() != DEFAULT ? "replication factor" : "numPartitions")
+                            + " was not set to -1.");
         }
         List<CreatableReplicaAssignment> sorted = sorted(topic);
         for (int i = 0; i < sorted.size(); i++) {
             if (sorted.get(i).partitionIndex() != i) {
-                return refused(Errors.INVALID_REPLICA_ASSIGNMENT, "The assignment must name partitions 0 to n-1.");
+                return refused(
+                        Errors.INVALID_REPLICA_ASSIGNMENT,
+                        "partitions should be a consecutive 0-based integer sequence");
             }
         }
-        return cordoned(sorted.stream().map(CreatableReplicaAssignment::brokerIds));
+        return cordonedBrokerError(sorted.stream().map(CreatableReplicaAssignment::brokerIds));
     }
 
-    /** Who is to be taken away gets nothing new, whoever asks for it (KIP-1066). */
-    private Optional<Refused> cordoned(Stream<List<Integer>> assignment) {
+    /** Cordoned brokers get no new replicas, not even by a manual assignment (KIP-1066). */
+    private Optional<Refused> cordonedBrokerError(Stream<List<Integer>> assignment) {
         return assignment
                 .flatMap(List::stream)
                 .map(image.brokers()::get)
-                .filter(broker -> broker != null && CordonedDirectories.coverAll(image, broker))
+                .filter(broker -> broker != null && CordonedLogDirs.coverAll(image, broker))
                 .findFirst()
                 .flatMap(broker -> refused(
                         Errors.INVALID_REPLICA_ASSIGNMENT,
-                        "All log directories of broker " + broker.id() + " are cordoned."));
+                        "The manual partition assignment includes broker " + broker.id()
+                                + ", but all its log directories are cordoned."));
     }
 
     private static List<CreatableReplicaAssignment> sorted(CreatableTopic topic) {
@@ -205,53 +225,63 @@ public final class TopicPlanner {
                         .toList();
     }
 
-    /** The default is a wish: as many as there are brokers do until there are more. */
+    /**
+     * The default replication factor is limited to the number of brokers. Replicas are added when there are more
+     * brokers.
+     */
     private int replicationFactor(CreatableTopic topic) {
         return topic.replicationFactor() == DEFAULT
                 ? Math.max(1, Math.min(defaults.replicationFactor(), placement.brokers()))
                 : topic.replicationFactor();
     }
 
-    /** A single broker leaves no choice, so that what was asked of it says nothing of what is wanted from several. */
-    private Map<String, String> ownConfiguration(CreatableTopic topic) {
+    /**
+     * Remembers that the user has chosen the replication factor. With a single broker there is no choice, so the factor
+     * of the request does not count.
+     */
+    private Map<String, String> configsToStore(CreatableTopic topic) {
         Map<String, String> configs = configsOf(topic);
-        boolean chosen = !topic.assignments().isEmpty() || topic.replicationFactor() != DEFAULT;
-        if (chosen && placement.brokers() > 1 && !Topic.isInternal(topic.name())) {
-            ChosenReplicas.mark(configs);
+        boolean isExplicit = !topic.assignments().isEmpty() || topic.replicationFactor() != DEFAULT;
+        if (isExplicit && placement.brokers() > 1 && !Topic.isInternal(topic.name())) {
+            ExplicitReplicationFactor.markExplicit(configs);
         }
         return configs;
     }
 
-    private Optional<Refused> increase(CreatePartitionsTopic request, TopicImage topic) {
+    private Optional<Refused> increaseError(CreatePartitionsTopic request, TopicImage topic) {
         int added = request.count() - topic.partitions().size();
         if (added <= 0) {
+            int partitionCount = topic.partitions().size();
             return refused(
                     Errors.INVALID_PARTITIONS,
-                    "Topic '" + request.name() + "' has " + topic.partitions().size() + " partitions; "
-                            + request.count() + " are not more.");
+                    added == 0
+                            ? "Topic already has " + partitionCount + " partition(s)."
+                            : "The topic " + request.name() + " currently has " + partitionCount + " partition(s); "
+                                    + request.count() + " would not be an increase.");
         }
-        List<CreatePartitionsAssignment> given = request.assignments();
-        if (given == null) {
-            return enoughBrokers(replicationFactor(topic));
+        List<CreatePartitionsAssignment> assignments = request.assignments();
+        if (assignments == null) {
+            return brokerCountError(replicationFactor(topic));
         }
-        return given.size() == added
-                ? cordoned(given.stream().map(CreatePartitionsAssignment::brokerIds))
+        return assignments.size() == added
+                ? cordonedBrokerError(assignments.stream().map(CreatePartitionsAssignment::brokerIds))
                 : refused(
                         Errors.INVALID_REPLICA_ASSIGNMENT,
-                        added + " new partitions need as many assignments; there are " + given.size() + ".");
+                        "Attempted to add " + added + " additional partition(s), but only " + assignments.size()
+                                + " assignment(s) were specified.");
     }
 
-    private List<List<Integer>> assignmentOfNew(CreatePartitionsTopic request, TopicImage topic, int random) {
-        List<CreatePartitionsAssignment> given = request.assignments();
-        if (given == null) {
+    private List<List<Integer>> newAssignment(CreatePartitionsTopic request, TopicImage topic, int random) {
+        List<CreatePartitionsAssignment> assignments = request.assignments();
+        if (assignments == null) {
             int added = request.count() - topic.partitions().size();
             return placement.place(added, replicationFactor(topic), random, image.replicas());
         }
-        return given.stream().map(CreatePartitionsAssignment::brokerIds).toList();
+        return assignments.stream().map(CreatePartitionsAssignment::brokerIds).toList();
     }
 
     private static int replicationFactor(TopicImage topic) {
-        return topic.partitions().getFirst().staying().size();
+        return topic.partitions().getFirst().targetReplicas().size();
     }
 
     private static Optional<Refused> refused(Errors error, String message) {

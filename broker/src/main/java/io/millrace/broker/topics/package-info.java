@@ -1,10 +1,10 @@
 /**
- * Deciding about topics: what a request to create or extend one comes to, where its replicas go, and the topics the broker makes
- * by itself.
+ * Decides about the creation and extension of topics: validates requests, places replicas, and creates topics
+ * automatically.
  *
  * <pre>
- * request -> {@link io.millrace.broker.topics.TopicPlanner} (pure: image + request + random start -> command or refusal)
- *         -> metadata log -> image
+ * request -> {@link io.millrace.broker.topics.TopicPlanner} (pure: cluster image + request + random value -> command or error)
+ *         -> metadata log -> cluster image
  * </pre>
  */
 @NullMarked

@@ -1,9 +1,6 @@
 /**
- * What the transaction coordinator needs of the broker.
- *
- * <pre>
- * {@link io.millrace.broker.transactions.MarkerSender}   decisions on their way to the leaders of the partitions that took part
- * </pre>
+ * Connects the transaction coordinator to the brokers: {@link io.millrace.broker.transactions.TransactionMarkerSender}
+ * sends the markers of completed transactions to the partition leaders.
  */
 @NullMarked
 package io.millrace.broker.transactions;

@@ -1,11 +1,11 @@
 package io.millrace.broker.verification;
 
-import io.millrace.replication.Partition;
-import io.millrace.storage.TransactionTerms;
+import io.millrace.replication.partition.Partition;
+import io.millrace.storage.TransactionVerificationState;
 import java.util.concurrent.ScheduledExecutorService;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Something of a transaction on its way into a partition. */
+/** A write to a partition that is part of a transaction. */
 public interface TransactionalWrite {
     Partition partition();
 
@@ -14,15 +14,18 @@ public interface TransactionalWrite {
     /** Sequence number of the first record. */
     int sequence();
 
-    /** For another try in a moment. */
+    /** Schedules retries of the verification. */
     ScheduledExecutorService timer();
 
-    /** It may go in. Comes on any thread, in the order of the producer's writes to this partition; must not block. */
-    void admit(TransactionTerms terms);
+    /**
+     * The write may be appended. Called on any thread, in the order of the producer's writes to the partition; must not
+     * block.
+     */
+    void proceed(TransactionVerificationState terms);
 
-    /** It may not; the other outcome. */
-    void refuse(Errors error);
+    /** The write must not be appended. */
+    void reject(Errors error);
 
-    /** Whose transaction it is. */
-    record Producer(String transactionalId, long id, short epoch, ClientSupport support) {}
+    /** The producer and its transaction. */
+    record Producer(String transactionalId, long id, short epoch, TransactionSupport support) {}
 }

@@ -1,13 +1,13 @@
 /**
- * Which batches of transactions may begin one in a partition of this broker (KIP-890): their transaction's coordinator is asked
- * first, so that no late batch opens a transaction that nobody will ever end. And how transactions end here.
+ * Verifies that transactional writes belong to an open transaction (KIP-890), so that a late batch cannot open a
+ * transaction that nobody ends. Also ends transactions in the partitions of this broker.
  *
  * <pre>
- * {@link io.millrace.broker.verification.TransactionGate}    what partitions' batches and groups' offsets come through, in the order they came
- *   ProducerLine         those of one producer for one partition
- *   CoordinatorQuestions AddPartitionsToTxn, one request a coordinator at a time, with all that has gathered meanwhile
- * {@link io.millrace.broker.verification.Markers}            the ends of transactions, into partitions and groups
- * {@link io.millrace.broker.verification.HungTransactions}   those that nobody ends, found and aborted
+ * {@link io.millrace.broker.verification.TransactionVerifier}         lets writes proceed once their transaction is verified
+ *   PendingProducerWrites     queue of one producer for one partition
+ *   AddPartitionsToTxnClient  requests to the transaction coordinators
+ * {@link io.millrace.broker.verification.LocalMarkerWriter}           writes transaction markers to partitions and groups
+ * {@link io.millrace.broker.verification.HangingTransactionAborter}   finds and aborts transactions that no coordinator knows
  * </pre>
  */
 @NullMarked

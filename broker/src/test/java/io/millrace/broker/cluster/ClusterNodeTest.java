@@ -4,23 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.millrace.broker.cluster.JoinAnswer.Admitted;
+import io.millrace.broker.cluster.join.JoinClient;
+import io.millrace.broker.cluster.join.JoinRequest;
+import io.millrace.broker.cluster.join.JoinResponse.Admitted;
+import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.network.NetworkConfig;
 import io.millrace.broker.network.NetworkServer;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.LevelRange;
+import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
+import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
-import io.millrace.metadata.MetadataCommand.FoundCluster;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.PartitionImage;
-import io.millrace.metadata.controller.LeaderDuties;
+import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.local.NodeIdentity;
-import io.millrace.metadata.ratis.GrowingMetadataLog;
+import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -46,19 +49,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that is alone, and what others make of it. */
+/** A single broker that other brokers join or contact. */
 @Timeout(60)
 class ClusterNodeTest {
     private static final Duration SESSION = Duration.ofMillis(700);
-    private static final Uuid OTHER = new Uuid(5, 5);
+    private static final Uuid OTHER_DIRECTORY = new Uuid(5, 5);
     private static final Uuid TOPIC = new Uuid(7, 7);
 
     @TempDir
     private Path directory;
 
-    private final PeerDoor door = new PeerDoor(SocketFactory.getDefault());
+    private final PeerConnectionRouter router = new PeerConnectionRouter(SocketFactory.getDefault());
     private final NetworkServer server =
-            new NetworkServer(NetworkConfig.DEFAULTS, door, Executors.newVirtualThreadPerTaskExecutor());
+            new NetworkServer(NetworkConfig.DEFAULTS, router, Executors.newVirtualThreadPerTaskExecutor());
     private String address = "";
 
     @BeforeEach
@@ -81,23 +84,23 @@ class ClusterNodeTest {
                 true,
                 100,
                 true,
-                new LeaderDuties.Settings(SESSION.toNanos(), false, Long.MAX_VALUE));
+                new ControllerTasks.Settings(SESSION.toNanos(), false, Long.MAX_VALUE));
     }
 
-    /** One that serves. */
-    private ClusterNode alone() throws Exception {
-        ClusterNode node = ClusterNode.alone(settings("first"), door);
-        apply(node, new FoundCluster(node.identity().clusterId(), FeatureLevel.LATEST));
-        register(node, Joining.resolved(address).getPort());
-        node.serve(stalled -> {});
+    /** Starts a single broker that serves clients. */
+    private ClusterNode startStandalone() throws Exception {
+        ClusterNode node = ClusterNode.openStandalone(settings("first"), router);
+        apply(node, new CreateCluster(node.identity().clusterId(), FeatureLevel.LATEST));
+        register(node, JoinClient.resolve(address).getPort());
+        node.serve(new OneLogDir(), refuse -> {});
         return node;
     }
 
     private void register(ClusterNode node, int port) throws IOException {
-        node.register(List.of(new Endpoint("TEST", "127.0.0.1", port, SecurityProtocol.PLAINTEXT)), new OneDisk());
+        node.register(List.of(new Endpoint("TEST", "127.0.0.1", port, SecurityProtocol.PLAINTEXT)), new OneLogDir());
     }
 
-    private final class OneDisk implements Disks {
+    private final class OneLogDir implements LogDirStatus {
         @Override
         public List<Path> directories() {
             return List.of(directory);
@@ -128,26 +131,27 @@ class ClusterNodeTest {
         node.metadata().submit(command).get(20, TimeUnit.SECONDS);
     }
 
-    private Joining joining(Uuid cluster, boolean newcomer) {
-        AdmitBroker broker = new AdmitBroker(AdmitBroker.ANY_ID, OTHER, address, null, LevelRange.KNOWN);
-        return new Joining(SocketFactory.getDefault(), List.of(address), new JoinRequest(cluster, newcomer, broker), 0);
+    private JoinClient client(Uuid cluster, boolean joins) {
+        AdmitBroker broker =
+                new AdmitBroker(AdmitBroker.ANY_ID, OTHER_DIRECTORY, address, null, FeatureLevelRange.KNOWN);
+        return new JoinClient(SocketFactory.getDefault(), List.of(address), new JoinRequest(cluster, joins, broker), 0);
     }
 
-    /** Its own admission is refused as long as its directory passes for another broker's. */
+    /** The broker's own admission is refused while another broker is registered with its directory. */
     @Test
-    void aNodeWhoseFirstStepIntoAClusterFailsHalfWayGoesOnServingAndTakesItAgain() throws Exception {
-        ClusterNode node = alone();
-        apply(node, new AdmitBroker(7, node.identity().directoryId(), "h:1", null, LevelRange.KNOWN));
+    void keepsServingAndRetriesIfBecomingMemberFailsHalfway() throws Exception {
+        ClusterNode node = startStandalone();
+        apply(node, new AdmitBroker(7, node.identity().directoryId(), "h:1", null, FeatureLevelRange.KNOWN));
         CompletableFuture<Admitted> admitted = new CompletableFuture<>();
         Thread.ofVirtual().start(() -> {
             try {
-                admitted.complete(joining(Uuid.ZERO_UUID, true).untilAdmitted());
+                admitted.complete(client(Uuid.ZERO_UUID, true).awaitAdmission());
             } catch (IOException e) {
                 admitted.completeExceptionally(e);
             }
         });
-        await().atMost(Duration.ofSeconds(30)).until(node::isAmongOthers);
-        await("it is not fenced")
+        await().atMost(Duration.ofSeconds(30)).until(node::isMember);
+        await("the broker to stay unfenced")
                 .during(SESSION.multipliedBy(3))
                 .atMost(SESSION.multipliedBy(4))
                 .until(() -> Objects.requireNonNull(
@@ -156,42 +160,43 @@ class ClusterNodeTest {
         assertThat(admitted).isNotDone();
         apply(node, new UnregisterBroker(7));
         assertThat(admitted.get(30, TimeUnit.SECONDS).brokerId()).isEqualTo(1);
-        assertThat(node.metadata().image().admitted()).containsOnlyKeys(0, 1);
+        assertThat(node.metadata().image().members()).containsOnlyKeys(0, 1);
         node.close();
         node.metadata().close();
     }
 
-    /** Else the next start after a crash would take it for one that begins, and all it has for lost. */
+    /** Otherwise the start after a crash would take it for a new member whose data is lost. */
     @Test
-    void aNodeIsNoClusterBeforeItIsKnownThatItHasRun() throws Exception {
-        ClusterNode node = alone();
+    void doesNotBecomeMemberBeforeItsRunIsRecorded() throws Exception {
+        ClusterNode node = startStandalone();
         Path metaDirectory = settings("first").metaDirectory();
-        assertThat(metaDirectory.resolve("run.tmp").toFile().mkdirs()).isTrue();
-        assertThat(joining(Uuid.ZERO_UUID, true).isRemoved()).isFalse();
-        assertThat(GrowingMetadataLog.isCluster(metaDirectory)).isFalse();
+        Path obstacle = metaDirectory.resolve("run.tmp");
+        assertThat(obstacle.resolve("full").toFile().mkdirs()).isTrue();
+        assertThat(client(Uuid.ZERO_UUID, true).isRemoved()).isFalse();
+        assertThat(UpgradableMetadataLog.isCluster(metaDirectory)).isFalse();
         node.metadata().close();
     }
 
-    /** A member asks a node whose directory is from before there were members. */
     @Test
-    void aNodeThatKnowsOfNoOthersTellsNoneOfThemThatItWasRemovedButStops() throws Exception {
-        ClusterNode node = alone();
-        assertThat(joining(node.identity().clusterId(), false).isRemoved()).isFalse();
-        assertThat(node.outdated().get(20, TimeUnit.SECONDS)).contains("older copy");
+    void stopsIfMemberProvesThatDataDirectoryIsOutdated() throws Exception {
+        ClusterNode node = startStandalone();
+        assertThat(client(node.identity().clusterId(), false).isRemoved()).isFalse();
+        assertThat(node.mustStop().get(20, TimeUnit.SECONDS)).contains("older copy");
         node.metadata().close();
     }
 
-    /** The id may have stood for a broker with more disks: this one would lead what went with the others. */
+    /** The broker id may have belonged to a broker with more disks, whose replicas this one must not lead. */
     @Test
-    void aBrokerThatBeginsWithSomeLogsHasLostTheOthersOfItsId() throws Exception {
-        ClusterNode first = alone();
-        PeerDoor entrance = new PeerDoor(SocketFactory.getDefault());
-        try (NetworkServer reached =
-                new NetworkServer(NetworkConfig.DEFAULTS, entrance, Executors.newVirtualThreadPerTaskExecutor())) {
-            int port = reached.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+    void newMemberReportsReplicasWithoutLogAsLost() throws Exception {
+        ClusterNode first = startStandalone();
+        PeerConnectionRouter secondRouter = new PeerConnectionRouter(SocketFactory.getDefault());
+        try (NetworkServer secondServer =
+                new NetworkServer(NetworkConfig.DEFAULTS, secondRouter, Executors.newVirtualThreadPerTaskExecutor())) {
+            int port = secondServer
+                    .listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .getPort();
-            ClusterNode second = ClusterNode.among(settings("second", address), entrance, "127.0.0.1:" + port);
-            apply(second, new RegisterBroker(new BrokerRegistration(1, OTHER, 0, List.of(), null, true)));
+            ClusterNode second = ClusterNode.openMember(settings("second", address), secondRouter, "127.0.0.1:" + port);
+            apply(second, new RegisterBroker(new BrokerRegistration(1, OTHER_DIRECTORY, 0, List.of(), null, true)));
             apply(second, new CreateTopic("t", TOPIC, List.of(List.of(0, 1), List.of(0, 1)), Map.of()));
             register(second, port);
             assertThat(second.metadata().image().topic("t").orElseThrow().partitions())
@@ -204,36 +209,38 @@ class ClusterNodeTest {
         first.metadata().close();
     }
 
-    /** Else it would run alone, under the id of a cluster that there is. */
+    /** Otherwise the broker would start as the only one of a cluster that exists elsewhere. */
     @Test
-    void aCrashWhileABrokerIsTakenInLeavesNoneThatTakesItselfForTheCluster() throws Exception {
+    void hasNoIdentityAfterCrashDuringAdmission() throws Exception {
         NodeSettings settings = settings("second", address);
         Path obstacle = settings.metaDirectory().resolve("cluster.tmp");
-        door.admitBy(request -> {
+        router.onJoinRequest(request -> {
             assertThat(obstacle.resolve("full").toFile().mkdirs()).isTrue();
             return new Admitted(new Uuid(6, 6), 3);
         });
-        Arrival arrival = new Arrival(settings, new PeerDoor(SocketFactory.getDefault()), "127.0.0.1:1");
-        assertThatThrownBy(arrival::join).isInstanceOf(IOException.class);
-        assertThat(NodeIdentity.isComplete(settings.metaDirectory())).isFalse();
+        ClusterBootstrap bootstrap =
+                new ClusterBootstrap(settings, new PeerConnectionRouter(SocketFactory.getDefault()), "127.0.0.1:1");
+        assertThatThrownBy(bootstrap::join).isInstanceOf(IOException.class);
+        assertThat(NodeIdentity.isMember(settings.metaDirectory())).isFalse();
         Files.delete(obstacle.resolve("full"));
         Files.delete(obstacle);
-        door.admitBy(request -> new Admitted(new Uuid(6, 6), 3));
-        assertThat(arrival.join().orElseThrow().brokerId()).isEqualTo(3);
+        router.onJoinRequest(request -> new Admitted(new Uuid(6, 6), 3));
+        assertThat(bootstrap.join().orElseThrow().brokerId()).isEqualTo(3);
     }
 
     @Test
-    void aRemovedBrokerAsksForItsIdAndItsCluster() throws Exception {
+    void removedBrokerRequestsItsFormerIdAndCluster() throws Exception {
         NodeSettings settings = settings("third", address);
-        NodeIdentity.readOrBegin(settings.metaDirectory()).admitted(settings.metaDirectory(), 4, new Uuid(6, 6));
-        NodeIdentity.removed(settings.metaDirectory());
-        CompletableFuture<JoinRequest> asked = new CompletableFuture<>();
-        door.admitBy(request -> {
-            asked.complete(request);
+        NodeIdentity.readOrCreateUnassigned(settings.metaDirectory())
+                .assign(settings.metaDirectory(), 4, new Uuid(6, 6));
+        NodeIdentity.markRemoved(settings.metaDirectory());
+        CompletableFuture<JoinRequest> received = new CompletableFuture<>();
+        router.onJoinRequest(request -> {
+            received.complete(request);
             return new Admitted(request.cluster(), request.broker().id());
         });
-        new Arrival(settings, new PeerDoor(SocketFactory.getDefault()), "127.0.0.1:1").join();
-        assertThat(asked.resultNow().cluster()).isEqualTo(new Uuid(6, 6));
-        assertThat(asked.resultNow().broker().id()).isEqualTo(4);
+        new ClusterBootstrap(settings, new PeerConnectionRouter(SocketFactory.getDefault()), "127.0.0.1:1").join();
+        assertThat(received.resultNow().cluster()).isEqualTo(new Uuid(6, 6));
+        assertThat(received.resultNow().broker().id()).isEqualTo(4);
     }
 }

@@ -3,7 +3,7 @@ package io.millrace.broker.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.groups.InternalTopicLog.ShardAppend;
-import io.millrace.storage.TransactionTerms;
+import io.millrace.storage.TransactionVerificationState;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -12,12 +12,13 @@ import org.junit.jupiter.api.Test;
 
 class InternalTopicLogTest {
     @Test
-    void aShardsAppendWaitsForReplicasForTenSeconds() {
+    void appendIsLateAfterItsTimeout() {
         ShardAppend append = new ShardAppend(
                 MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]))
                         .buffer(),
-                TransactionTerms.NONE);
-        // Such a clock may begin anywhere, and overflow.
+                TransactionVerificationState.NONE,
+                TimeUnit.SECONDS.toNanos(10));
+        // System.nanoTime() can start at any value, and overflow.
         long start = Long.MAX_VALUE - 1;
 
         assertThat(append.isLate(start)).isFalse();

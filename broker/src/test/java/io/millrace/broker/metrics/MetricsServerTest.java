@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,12 +21,15 @@ class MetricsServerTest {
     @BeforeEach
     void start() throws IOException {
         String text = new MetricsText()
-                .gauge("millrace_things", "How many\nthings \\ there are.")
+                .gauge("millrace_items", "Number of\nitems \\ stored.")
                 .sample("place", "a \"b\" \\c\nd", 3)
-                .counter("millrace_deeds_total", "Deeds.")
+                .counter("millrace_events_total", "Events.")
                 .sample(7)
                 .toString();
-        server = MetricsServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), () -> text);
+        server = MetricsServer.start(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                () -> text,
+                new HealthPages(List::of, () -> List.of("a-0 is not in sync", "b")));
     }
 
     @AfterEach
@@ -35,28 +39,36 @@ class MetricsServerTest {
     }
 
     @Test
-    void metricsComeAsPrometheusReadsThem() throws Exception {
-        HttpResponse<String> answer = ask("GET", "/metrics");
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.headers().firstValue("Content-Type")).contains("text/plain; version=0.0.4; charset=utf-8");
-        assertThat(answer.body()).isEqualTo("""
-                        # HELP millrace_things How many\\nthings \\\\ there are.
-                        # TYPE millrace_things gauge
-                        millrace_things{place="a \\"b\\" \\\\c\\nd"} 3
-                        # HELP millrace_deeds_total Deeds.
-                        # TYPE millrace_deeds_total counter
-                        millrace_deeds_total 7
-                        """);
+    void servesMetricsInPrometheusFormat() throws Exception {
+        HttpResponse<String> response = send("GET", "/metrics");
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().firstValue("Content-Type")).contains("text/plain; version=0.0.4; charset=utf-8");
+        assertThat(response.body()).isEqualTo("""
+            # HELP millrace_items Number of\\nitems \\\\ stored.
+            # TYPE millrace_items gauge
+            millrace_items{place="a \\"b\\" \\\\c\\nd"} 3
+            # HELP millrace_events_total Events.
+            # TYPE millrace_events_total counter
+            millrace_events_total 7
+            """);
     }
 
     @Test
-    void nothingElseIsThere() throws Exception {
-        assertThat(ask("GET", "/").statusCode()).isEqualTo(404);
-        assertThat(ask("GET", "/metrics/more").statusCode()).isEqualTo(404);
-        assertThat(ask("POST", "/metrics").statusCode()).isEqualTo(405);
+    void reportsReasonsForNotBeingReady() throws Exception {
+        assertThat(send("GET", "/health/live").statusCode()).isEqualTo(200);
+        HttpResponse<String> ready = send("GET", "/health/ready");
+        assertThat(ready.statusCode()).isEqualTo(503);
+        assertThat(ready.body()).isEqualTo("a-0 is not in sync\nb\n");
     }
 
-    private HttpResponse<String> ask(String method, String path) throws Exception {
+    @Test
+    void rejectsOtherPathsAndMethods() throws Exception {
+        assertThat(send("GET", "/").statusCode()).isEqualTo(404);
+        assertThat(send("GET", "/metrics/more").statusCode()).isEqualTo(404);
+        assertThat(send("POST", "/metrics").statusCode()).isEqualTo(405);
+    }
+
+    private HttpResponse<String> send(String method, String path) throws Exception {
         URI uri = URI.create("http://127.0.0.1:" + server.address().getPort() + path);
         HttpRequest request = HttpRequest.newBuilder(uri)
                 .method(method, HttpRequest.BodyPublishers.noBody())

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.millrace.broker.api.ConnectionClosedException;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.network.NetworkConfig.ConnectionLimits;
-import io.millrace.broker.network.TestHandlers.Call;
-import io.millrace.broker.network.TestHandlers.Echo;
-import io.millrace.broker.network.TestHandlers.Held;
+import io.millrace.broker.network.TestHandlers.EchoHandler;
+import io.millrace.broker.network.TestHandlers.ManualProduceHandler;
+import io.millrace.broker.network.TestHandlers.PendingRequest;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Runs with the epoll transport and with the NIO transport. */
 @ParameterizedClass
 @ValueSource(booleans = {true, false})
 class NetworkServerTest {
@@ -43,8 +44,8 @@ class NetworkServerTest {
 
     private final boolean epoll;
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
-    private final Held produces = new Held();
-    private final RequestDispatcher dispatcher = new RequestDispatcher(List.of(new Echo(), produces));
+    private final ManualProduceHandler produces = new ManualProduceHandler();
+    private final RequestDispatcher dispatcher = new RequestDispatcher(List.of(new EchoHandler(), produces));
     private @Nullable NetworkServer running;
 
     NetworkServerTest(boolean epoll) {
@@ -52,7 +53,7 @@ class NetworkServerTest {
     }
 
     @AfterEach
-    void everythingIsGivenBack() {
+    void releasesAllMemory() {
         if (running != null) {
             await().until(() -> server().queuedRequestBytes() == 0);
             server().close();
@@ -66,12 +67,12 @@ class NetworkServerTest {
         try (TestClient client = connect(config(LIMITS))) {
             heartbeat(client, 7, 1234);
 
-            assertThat(heartbeatAnswer(client)).isEqualTo(1234);
+            assertThat(heartbeatResponse(client)).isEqualTo(1234);
         }
     }
 
     @Test
-    void answersAThousandRequestsSentInOneGo() throws IOException {
+    void answersThousandRequestsSentAtOnce() throws IOException {
         try (TestClient client = connect(config(LIMITS))) {
             ByteBuffer all = ByteBuffer.allocate(1 << 17);
             for (int i = 0; i < 1000; i++) {
@@ -80,15 +81,15 @@ class NetworkServerTest {
             client.send(all.flip());
 
             for (int i = 0; i < 1000; i++) {
-                HeartbeatResponseData answer = new HeartbeatResponseData();
-                assertThat(client.receive(ApiKeys.HEARTBEAT, VERSION, answer)).isEqualTo(i);
-                assertThat(answer.throttleTimeMs()).isEqualTo(i);
+                HeartbeatResponseData response = new HeartbeatResponseData();
+                assertThat(client.receive(ApiKeys.HEARTBEAT, VERSION, response)).isEqualTo(i);
+                assertThat(response.throttleTimeMs()).isEqualTo(i);
             }
         }
     }
 
     @Test
-    void answersByteByByte() throws IOException {
+    void answersRequestSentByteByByte() throws IOException {
         try (TestClient client = connect(config(LIMITS))) {
             client.socket().setTcpNoDelay(true);
             ByteBuffer frame =
@@ -97,36 +98,36 @@ class NetworkServerTest {
                 client.send(ByteBuffer.wrap(new byte[] {frame.get()}));
             }
 
-            assertThat(heartbeatAnswer(client)).isEqualTo(5);
+            assertThat(heartbeatResponse(client)).isEqualTo(5);
         }
     }
 
     @Test
-    void repliesKeepTheOrderOfTheRequests() throws IOException {
+    void sendsResponsesInOrderOfRequests() throws IOException {
         try (TestClient client = connect(config(LIMITS))) {
             produce(client, 1, 100);
             produce(client, 2, 100);
             heartbeat(client, 3, 0);
-            await().until(() -> produces.calls.size() == 2);
-            Call<ProduceRequestData> first = produces.calls.remove();
+            await().until(() -> produces.pending.size() == 2);
+            PendingRequest<ProduceRequestData> first = produces.pending.remove();
             produces.answerNext(new ProduceResponseData());
             assertThat(client.socket().getInputStream().available()).isZero();
             first.context().releaseBody();
-            first.answer().complete(new ProduceResponseData());
+            first.response().complete(new ProduceResponseData());
 
-            assertThat(produceAnswer(client)).isEqualTo(1);
-            assertThat(produceAnswer(client)).isEqualTo(2);
+            assertThat(produceResponse(client)).isEqualTo(1);
+            assertThat(produceResponse(client)).isEqualTo(2);
             assertThat(client.receive(ApiKeys.HEARTBEAT, VERSION, new HeartbeatResponseData()))
                     .isEqualTo(3);
         }
     }
 
     @Test
-    void aRequestWithoutAnAnswerIsSkipped() throws IOException {
+    void sendsNothingForRequestWithoutResponse() throws IOException {
         try (TestClient client = connect(config(LIMITS))) {
             produce(client, 1, 100);
             heartbeat(client, 2, 0);
-            await().until(() -> produces.calls.size() == 1);
+            await().until(() -> produces.pending.size() == 1);
             produces.answerNext(null);
 
             assertThat(client.receive(ApiKeys.HEARTBEAT, VERSION, new HeartbeatResponseData()))
@@ -135,39 +136,40 @@ class NetworkServerTest {
     }
 
     @Test
-    void theBytesOfARequestAreItsOwnUntilReleased() throws IOException {
+    void keepsBytesOfRequestUntilReleased() throws IOException {
         try (TestClient client = connect(config(LIMITS))) {
             for (int i = 0; i < 20; i++) {
                 produce(client, i, 20_000 + i, (byte) i);
             }
-            await().until(() -> produces.calls.size() == 20);
+            await().until(() -> produces.pending.size() == 20);
             for (int i = 0; i < 20; i++) {
                 ByteBuffer records =
-                        records(Objects.requireNonNull(produces.calls.peek()).request());
+                        records(Objects.requireNonNull(produces.pending.peek()).request());
                 assertThat(records.remaining()).isEqualTo(20_000 + i);
                 while (records.hasRemaining()) {
                     assertThat(records.get()).isEqualTo((byte) i);
                 }
                 produces.answerNext(new ProduceResponseData());
-                assertThat(produceAnswer(client)).isEqualTo(i);
+                assertThat(produceResponse(client)).isEqualTo(i);
             }
         }
     }
 
     @Test
-    void framesLargerThanAChunkArriveWhole() throws IOException {
+    void receivesRequestsLargerThanAChunk() throws IOException {
         try (TestClient client = connect(config(LIMITS))) {
             produce(client, 1, 5 << 20);
-            await().until(() -> produces.calls.size() == 1);
-            assertThat(records(produces.calls.element().request()).remaining()).isEqualTo(5 << 20);
+            await().until(() -> produces.pending.size() == 1);
+            assertThat(records(produces.pending.element().request()).remaining())
+                    .isEqualTo(5 << 20);
             produces.answerNext(new ProduceResponseData());
 
-            assertThat(produceAnswer(client)).isEqualTo(1);
+            assertThat(produceResponse(client)).isEqualTo(1);
         }
     }
 
     @Test
-    void aConnectionServesNoMoreRequestsThanAllowedAtATime() throws IOException {
+    void limitsRequestsInFlightPerConnection() throws IOException {
         ConnectionLimits three = new ConnectionLimits(1 << 20, 3, 10, 10, 60_000);
         try (TestClient client = connect(config(three))) {
             for (int i = 0; i < 10; i++) {
@@ -175,174 +177,216 @@ class NetworkServerTest {
             }
             for (int i = 0; i < 10; i++) {
                 int held = Math.min(3, 10 - i);
-                await().until(() -> produces.calls.size() == held);
+                await().until(() -> produces.pending.size() == held);
                 produces.answerNext(new ProduceResponseData());
-                assertThat(produceAnswer(client)).isEqualTo(i);
+                assertThat(produceResponse(client)).isEqualTo(i);
             }
         }
     }
 
     @Test
-    void aConnectionHoldsNoMoreBytesThanAllowed() throws IOException {
+    void limitsQueuedBytesPerConnection() throws IOException {
         ConnectionLimits few = new ConnectionLimits(50_000, 100, 10, 10, 60_000);
         try (TestClient client = connect(config(few))) {
             for (int i = 0; i < 6; i++) {
                 produce(client, i, 40_000);
             }
-            await().until(() -> produces.calls.size() == 2);
+            await().until(() -> produces.pending.size() == 2);
             for (int i = 0; i < 6; i++) {
-                await().until(() -> !produces.calls.isEmpty());
-                assertThat(produces.calls).hasSizeLessThanOrEqualTo(2);
+                await().until(() -> !produces.pending.isEmpty());
+                assertThat(produces.pending).hasSizeLessThanOrEqualTo(2);
                 produces.answerNext(new ProduceResponseData());
-                assertThat(produceAnswer(client)).isEqualTo(i);
+                assertThat(produceResponse(client)).isEqualTo(i);
             }
         }
     }
 
     @Test
-    void theBrokerHoldsNoMoreBytesThanAllowed() throws IOException {
+    void limitsQueuedBytesOfAllConnections() throws IOException {
         NetworkConfig config = new NetworkConfig(2, 1 << 20, 100_000, LIMITS, -1, -1, true);
         try (TestClient one = connect(config);
-                TestClient two = again()) {
+                TestClient two = connectAgain()) {
             for (int i = 0; i < 4; i++) {
                 produce(one, i, 60_000);
                 produce(two, i, 60_000);
             }
             for (int i = 0; i < 8; i++) {
-                await().until(() -> !produces.calls.isEmpty());
+                await().until(() -> !produces.pending.isEmpty());
                 assertThat(server().queuedRequestBytes()).isLessThan(100_000 + 2 * 61_000);
                 produces.answerNext(new ProduceResponseData());
             }
             for (int i = 0; i < 4; i++) {
-                assertThat(produceAnswer(one)).isEqualTo(i);
-                assertThat(produceAnswer(two)).isEqualTo(i);
+                assertThat(produceResponse(one)).isEqualTo(i);
+                assertThat(produceResponse(two)).isEqualTo(i);
             }
         }
     }
 
     @Test
-    void badFramesCloseTheirConnectionAlone() throws IOException {
-        List<ByteBuffer> bad = List.of(
+    void closesOnlyTheConnectionThatSendsInvalidFrame() throws IOException {
+        List<ByteBuffer> invalid = List.of(
                 ByteBuffer.allocate(4).putInt(-1).flip(),
                 ByteBuffer.allocate(4).putInt(Integer.MAX_VALUE).flip(),
                 ByteBuffer.allocate(4).putInt(0).flip(),
                 ByteBuffer.wrap(new byte[] {0, 0, 0, 4, 99, 99, 0, 0}),
                 ByteBuffer.wrap(new byte[] {0, 0, 0, 4, 0, 12, 0, 99}),
                 ByteBuffer.wrap("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII)));
-        try (TestClient good = connect(config(LIMITS))) {
-            for (ByteBuffer frame : bad) {
-                try (TestClient client = again()) {
+        try (TestClient other = connect(config(LIMITS))) {
+            for (ByteBuffer frame : invalid) {
+                try (TestClient client = connectAgain()) {
                     client.send(frame);
-                    assertThat(client.closedByServer()).isTrue();
+                    assertThat(client.isClosedByServer()).isTrue();
                 }
             }
-            heartbeat(good, 1, 9);
-            assertThat(heartbeatAnswer(good)).isEqualTo(9);
+            heartbeat(other, 1, 9);
+            assertThat(heartbeatResponse(other)).isEqualTo(9);
         }
     }
 
     @Test
-    void whatAHandlerThrowsBecomesTheRequestsOwnError() throws IOException {
+    void answersWithErrorIfHandlerThrows() throws IOException {
         try (TestClient client = connect(config(LIMITS))) {
             client.send(ApiKeys.HEARTBEAT, VERSION, 1, new HeartbeatRequestData().setGroupId("throw"));
-            HeartbeatResponseData answer = new HeartbeatResponseData();
+            HeartbeatResponseData response = new HeartbeatResponseData();
 
-            assertThat(client.receive(ApiKeys.HEARTBEAT, VERSION, answer)).isEqualTo(1);
-            assertThat(answer.errorCode()).isEqualTo((short) -1);
+            assertThat(client.receive(ApiKeys.HEARTBEAT, VERSION, response)).isEqualTo(1);
+            assertThat(response.errorCode()).isEqualTo((short) -1);
         }
     }
 
     @Test
-    void aHandlerCanCloseTheConnection() throws IOException {
+    void closesConnectionOnRequestOfHandler() throws IOException {
         try (TestClient client = connect(config(LIMITS))) {
             produce(client, 1, 10);
-            await().until(() -> produces.calls.size() == 1);
-            Call<ProduceRequestData> call = produces.calls.remove();
-            call.context().releaseBody();
-            call.answer().completeExceptionally(new ConnectionClosedException("asked by the test"));
+            await().until(() -> produces.pending.size() == 1);
+            PendingRequest<ProduceRequestData> request = produces.pending.remove();
+            request.context().releaseBody();
+            request.response().completeExceptionally(new ConnectionClosedException("requested by the test"));
 
-            assertThat(client.closedByServer()).isTrue();
+            assertThat(client.isClosedByServer()).isTrue();
         }
     }
 
     @Test
-    void aClientThatLeavesIsForgotten() throws IOException {
+    void releasesRequestsOfDisconnectedClient() throws IOException {
         try (TestClient client = connect(config(LIMITS))) {
             produce(client, 1, 30_000);
             client.send(TestClient.frame(ApiKeys.PRODUCE, PRODUCE_VERSION, 2, request(3 << 20, (byte) 0))
                     .limit(1 << 20));
-            await().until(() -> produces.calls.size() == 1);
+            await().until(() -> produces.pending.size() == 1);
         }
         await().until(() -> server().connectionCount() == 0);
-        assertThat(produces.calls.element().context().connected()).isFalse();
+        assertThat(produces.pending.element().context().connected()).isFalse();
         produces.answerNext(new ProduceResponseData());
     }
 
     @Test
-    void aHalfClosedConnectionIsClosed() throws IOException {
+    void closesHalfClosedConnection() throws IOException {
         try (TestClient client = connect(config(LIMITS))) {
             produce(client, 1, 100);
-            await().until(() -> produces.calls.size() == 1);
+            await().until(() -> produces.pending.size() == 1);
             client.socket().shutdownOutput();
 
-            assertThat(client.closedByServer()).isTrue();
+            assertThat(client.isClosedByServer()).isTrue();
             produces.answerNext(new ProduceResponseData());
         }
     }
 
     @Test
-    void idleConnectionsAreClosed() throws IOException {
+    void closesIdleConnection() throws IOException {
         try (TestClient client = connect(config(new ConnectionLimits(1 << 20, 10, 10, 10, 200)))) {
             heartbeat(client, 1, 0);
-            heartbeatAnswer(client);
+            heartbeatResponse(client);
 
-            assertThat(client.closedByServer()).isTrue();
+            assertThat(client.isClosedByServer()).isTrue();
         }
     }
 
     @Test
-    void connectionsAboveTheLimitsAreRefused() throws IOException {
+    void refusesConnectionsAboveLimitPerAddress() throws IOException {
         try (TestClient _ = connect(config(new ConnectionLimits(1 << 20, 10, 10, 2, 60_000)));
-                TestClient _ = again();
-                TestClient third = again()) {
-            assertThat(third.closedByServer()).isTrue();
+                TestClient _ = connectAgain();
+                TestClient third = connectAgain()) {
+            assertThat(third.isClosedByServer()).isTrue();
         }
         await().until(() -> server().connectionCount() == 0);
-        try (TestClient next = again()) {
+        try (TestClient next = connectAgain()) {
             heartbeat(next, 1, 3);
-            assertThat(heartbeatAnswer(next)).isEqualTo(3);
+            assertThat(heartbeatResponse(next)).isEqualTo(3);
         }
     }
 
     @Test
-    void clientsAreTurnedAwayForAsLongAsTheBrokerSaysSo() throws IOException {
+    void delaysConnectionAboveBrokerLimitUntilAnotherCloses() throws IOException {
+        try (TestClient first = connect(config(new ConnectionLimits(1 << 20, 10, 1, 10, 60_000)))) {
+            heartbeat(first, 1, 3);
+            assertThat(heartbeatResponse(first)).isEqualTo(3);
+            try (TestClient second = connectAgain()) {
+                heartbeat(second, 1, 4);
+                heartbeat(first, 2, 5);
+                assertThat(heartbeatResponse(first)).isEqualTo(5);
+                assertThat(server().connectionCount()).isEqualTo(1);
+
+                first.socket().close();
+                assertThat(heartbeatResponse(second)).isEqualTo(4);
+            }
+        }
+    }
+
+    @Test
+    void appliesChangedQuotaImmediately() throws IOException {
+        try (TestClient idle = connect(config(LIMITS));
+                TestClient busy = connectAgain()) {
+            heartbeat(idle, 1, 3);
+            assertThat(heartbeatResponse(idle)).isEqualTo(3);
+            heartbeat(busy, 1, 4);
+            assertThat(heartbeatResponse(busy)).isEqualTo(4);
+
+            server().updateQuota(new ConnectionQuota(10, 2));
+            try (TestClient third = connectAgain()) {
+                assertThat(third.isClosedByServer()).isTrue();
+            }
+            server().updateQuota(new ConnectionQuota(1, 10));
+            assertThat(idle.isClosedByServer()).isTrue();
+            try (TestClient waiting = connectAgain()) {
+                heartbeat(waiting, 1, 5);
+                server().updateQuota(new ConnectionQuota(10, 10));
+                assertThat(heartbeatResponse(waiting)).isEqualTo(5);
+            }
+            heartbeat(busy, 2, 6);
+            assertThat(heartbeatResponse(busy)).isEqualTo(6);
+        }
+    }
+
+    @Test
+    void refusesClientsWhileRequested() throws IOException {
         try (TestClient client = connect(config(LIMITS))) {
             heartbeat(client, 1, 3);
-            assertThat(heartbeatAnswer(client)).isEqualTo(3);
-            server().turnAway(true);
-            assertThat(client.closedByServer()).isTrue();
+            assertThat(heartbeatResponse(client)).isEqualTo(3);
+            server().refuseClients(true);
+            assertThat(client.isClosedByServer()).isTrue();
         }
-        try (TestClient next = again()) {
+        try (TestClient next = connectAgain()) {
             heartbeat(next, 1, 3);
-            assertThat(next.closedByServer()).isTrue();
+            assertThat(next.isClosedByServer()).isTrue();
         }
-        server().turnAway(false);
-        try (TestClient next = again()) {
+        server().refuseClients(false);
+        try (TestClient next = connectAgain()) {
             heartbeat(next, 1, 3);
-            assertThat(heartbeatAnswer(next)).isEqualTo(3);
+            assertThat(heartbeatResponse(next)).isEqualTo(3);
         }
     }
 
     @Test
-    void closingLetsWhatIsServedBeAnswered() throws Exception {
+    void answersRequestsInFlightBeforeItCloses() throws Exception {
         try (TestClient client = connect(config(LIMITS))) {
             produce(client, 1, 100);
-            await().until(() -> produces.calls.size() == 1);
+            await().until(() -> produces.pending.size() == 1);
             Thread closing = Thread.ofVirtual().start(() -> server().close());
             produces.answerNext(new ProduceResponseData());
 
-            assertThat(produceAnswer(client)).isEqualTo(1);
-            assertThat(client.closedByServer()).isTrue();
+            assertThat(produceResponse(client)).isEqualTo(1);
+            assertThat(client.isClosedByServer()).isTrue();
             closing.join();
         }
     }
@@ -358,10 +402,10 @@ class NetworkServerTest {
                 config, (magic, socket) -> {}, Executors.newVirtualThreadPerTaskExecutor(), epoll, allocator);
         running.serve(dispatcher);
         address = running.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        return again();
+        return connectAgain();
     }
 
-    private TestClient again() throws IOException {
+    private TestClient connectAgain() throws IOException {
         return new TestClient(Objects.requireNonNull(address));
     }
 
@@ -369,14 +413,15 @@ class NetworkServerTest {
         return Objects.requireNonNull(running);
     }
 
-    private static void heartbeat(TestClient client, int correlationId, int echo) throws IOException {
-        client.send(ApiKeys.HEARTBEAT, VERSION, correlationId, new HeartbeatRequestData().setGenerationId(echo));
+    private static void heartbeat(TestClient client, int correlationId, int generationId) throws IOException {
+        client.send(
+                ApiKeys.HEARTBEAT, VERSION, correlationId, new HeartbeatRequestData().setGenerationId(generationId));
     }
 
-    private static int heartbeatAnswer(TestClient client) throws IOException {
-        HeartbeatResponseData answer = new HeartbeatResponseData();
-        client.receive(ApiKeys.HEARTBEAT, VERSION, answer);
-        return answer.throttleTimeMs();
+    private static int heartbeatResponse(TestClient client) throws IOException {
+        HeartbeatResponseData response = new HeartbeatResponseData();
+        client.receive(ApiKeys.HEARTBEAT, VERSION, response);
+        return response.throttleTimeMs();
     }
 
     private static void produce(TestClient client, int correlationId, int bytes) throws IOException {
@@ -398,7 +443,7 @@ class NetworkServerTest {
         return request;
     }
 
-    private static int produceAnswer(TestClient client) throws IOException {
+    private static int produceResponse(TestClient client) throws IOException {
         return client.receive(ApiKeys.PRODUCE, PRODUCE_VERSION, new ProduceResponseData());
     }
 

@@ -4,16 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.millrace.broker.api.AdminApis;
+import io.millrace.broker.AdminApis;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.network.NetworkConfig.ConnectionLimits;
-import io.millrace.broker.network.TestHandlers.Echo;
-import io.millrace.metadata.PasswordVerifier;
+import io.millrace.broker.network.TestHandlers.EchoHandler;
+import io.millrace.metadata.StoredScramCredential;
 import io.millrace.security.ClusterKey;
+import io.millrace.security.sasl.ConfiguredUsers;
 import io.millrace.security.sasl.Passwords;
 import io.millrace.security.sasl.SaslExchange;
-import io.millrace.security.sasl.Users;
+import io.millrace.security.sasl.SaslServers;
+import io.millrace.security.sasl.UserCredentials;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,16 +43,16 @@ import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/** A listener that asks who comes, and who comes to it. */
+/** Connects clients to a SASL listener. */
 class SaslLoginTest {
     private static final int HEARTBEAT_VERSION = 4;
-    private static final int LATEST = 2;
+    private static final int AUTHENTICATE_VERSION = 2;
     private static final byte[] SALT = {1, 2, 3};
-    /** Idle connections are looked at four times as often, and deleted users with them. */
+    /** Connections, and with them deleted users, are checked four times per idle limit, so every second. */
     private static final ConnectionLimits LIMITS = new ConnectionLimits(16 << 20, 256, 100, 100, 4_000);
 
-    private volatile PMap<String, PMap<ScramMechanism, PasswordVerifier>> present = HashTreePMap.empty();
-    private final List<ApiHandler<?>> handlers = new ArrayList<>(AdminApis.logins());
+    private volatile PMap<String, PMap<ScramMechanism, StoredScramCredential>> users = HashTreePMap.empty();
+    private final List<ApiHandler<?>> handlers = new ArrayList<>(AdminApis.authentication());
     private NetworkServer server = server(LIMITS);
 
     private static NetworkServer server(ConnectionLimits limits) {
@@ -62,39 +64,43 @@ class SaslLoginTest {
 
     @BeforeEach
     void serve() throws Exception {
-        handlers.add(new Echo());
+        handlers.add(new EchoHandler());
         server.serve(new RequestDispatcher(handlers));
         var formatter =
                 new ScramFormatter(org.apache.kafka.common.security.scram.internals.ScramMechanism.SCRAM_SHA_256);
-        PasswordVerifier password = Passwords.verifier(
+        StoredScramCredential password = Passwords.verifier(
                 ScramMechanism.SCRAM_SHA_256, 4096, SALT, formatter.saltedPassword("geheim", SALT, 4096));
-        present = HashTreePMap.singleton("ann", HashTreePMap.singleton(ScramMechanism.SCRAM_SHA_256, password));
+        users = HashTreePMap.singleton("ann", HashTreePMap.singleton(ScramMechanism.SCRAM_SHA_256, password));
     }
 
     @AfterEach
-    void nobodyIsLeft() {
+    void releasesAllConnectionsAndMemory() {
         server.close();
         assertThat(server.connectionCount()).isZero();
         assertThat(server.queuedRequestBytes()).isZero();
     }
 
-    private TestClient connect(long sessionMsMax, long loginMsMax) throws IOException {
-        var entrance = new SaslEntrance(
-                List.of(SaslExchange.PLAIN), sessionMsMax, new Users(() -> present, ClusterKey.random()), loginMsMax);
+    private TestClient connect(long sessionMsMax, long authenticationMsMax) throws IOException {
+        var listener = new SaslListener(
+                List.of(SaslExchange.PLAIN),
+                sessionMsMax,
+                new SaslServers(
+                        new UserCredentials(() -> users, ClusterKey.random()), ConfiguredUsers.NONE, null, null),
+                authenticationMsMax);
         return new TestClient(
-                server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, entrance));
+                server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, listener));
     }
 
     private TestClient connect() throws IOException {
         return connect(0, 60_000);
     }
 
-    private static Errors begin(TestClient client, String mechanism) throws IOException {
+    private static Errors handshake(TestClient client, String mechanism) throws IOException {
         client.send(ApiKeys.SASL_HANDSHAKE, 1, 1, new SaslHandshakeRequestData().setMechanism(mechanism));
-        SaslHandshakeResponseData answer = new SaslHandshakeResponseData();
-        client.receive(ApiKeys.SASL_HANDSHAKE, 1, answer);
-        assertThat(answer.mechanisms()).containsExactly("PLAIN");
-        return Errors.forCode(answer.errorCode());
+        SaslHandshakeResponseData response = new SaslHandshakeResponseData();
+        client.receive(ApiKeys.SASL_HANDSHAKE, 1, response);
+        assertThat(response.mechanisms()).containsExactly("PLAIN");
+        return Errors.forCode(response.errorCode());
     }
 
     private static SaslAuthenticateRequestData token(String user, String password) {
@@ -102,17 +108,17 @@ class SaslLoginTest {
                 .setAuthBytes(("\0" + user + "\0" + password).getBytes(StandardCharsets.UTF_8));
     }
 
-    private static SaslAuthenticateResponseData answer(TestClient client) throws IOException {
-        SaslAuthenticateResponseData answer = new SaslAuthenticateResponseData();
-        client.receive(ApiKeys.SASL_AUTHENTICATE, LATEST, answer);
-        return answer;
+    private static SaslAuthenticateResponseData receive(TestClient client) throws IOException {
+        SaslAuthenticateResponseData response = new SaslAuthenticateResponseData();
+        client.receive(ApiKeys.SASL_AUTHENTICATE, AUTHENTICATE_VERSION, response);
+        return response;
     }
 
-    private static SaslAuthenticateResponseData logIn(TestClient client, String user, String password)
+    private static SaslAuthenticateResponseData authenticate(TestClient client, String user, String password)
             throws IOException {
-        assertThat(begin(client, "PLAIN")).isEqualTo(Errors.NONE);
-        client.send(ApiKeys.SASL_AUTHENTICATE, LATEST, 2, token(user, password));
-        return answer(client);
+        assertThat(handshake(client, "PLAIN")).isEqualTo(Errors.NONE);
+        client.send(ApiKeys.SASL_AUTHENTICATE, AUTHENTICATE_VERSION, 2, token(user, password));
+        return receive(client);
     }
 
     private static void heartbeat(TestClient client) throws IOException {
@@ -121,17 +127,17 @@ class SaslLoginTest {
 
     private static boolean isServed(TestClient client) throws IOException {
         heartbeat(client);
-        HeartbeatResponseData answer = new HeartbeatResponseData();
-        client.receive(ApiKeys.HEARTBEAT, HEARTBEAT_VERSION, answer);
-        return answer.throttleTimeMs() == 7;
+        HeartbeatResponseData response = new HeartbeatResponseData();
+        client.receive(ApiKeys.HEARTBEAT, HEARTBEAT_VERSION, response);
+        return response.throttleTimeMs() == 7;
     }
 
     @Test
-    void whoHasLoggedInIsServed() throws IOException {
+    void servesAuthenticatedClient() throws IOException {
         try (TestClient client = connect()) {
-            SaslAuthenticateResponseData answer = logIn(client, "ann", "geheim");
-            assertThat(answer.errorCode()).isZero();
-            assertThat(answer.sessionLifetimeMs()).isZero();
+            SaslAuthenticateResponseData response = authenticate(client, "ann", "geheim");
+            assertThat(response.errorCode()).isZero();
+            assertThat(response.sessionLifetimeMs()).isZero();
             assertThat(isServed(client)).isTrue();
             client.send(
                     ApiKeys.HEARTBEAT,
@@ -142,9 +148,9 @@ class SaslLoginTest {
         }
     }
 
-    /** As clients do that know no SaslAuthenticate. */
+    /** Old clients do not know SaslAuthenticate (KIP-43). */
     @Test
-    void tokensMayComeBare() throws IOException {
+    void acceptsTokensWithoutRequestHeaders() throws IOException {
         for (String password : List.of("geheim", "wrong")) {
             try (TestClient client = connect()) {
                 client.send(ApiKeys.SASL_HANDSHAKE, 0, 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
@@ -158,55 +164,55 @@ class SaslLoginTest {
                     assertThat(client.receive().hasRemaining()).isFalse();
                     assertThat(isServed(client)).isTrue();
                 } else {
-                    assertThat(client.closedByServer()).isTrue();
+                    assertThat(client.isClosedByServer()).isTrue();
                 }
             }
         }
     }
 
     @Test
-    void aStrangerIsServedNothing() throws IOException {
+    void closesConnectionThatSendsOtherRequestsBeforeAuthentication() throws IOException {
         try (TestClient client = connect()) {
             heartbeat(client);
-            assertThat(client.closedByServer()).isTrue();
+            assertThat(client.isClosedByServer()).isTrue();
         }
         try (TestClient client = connect()) {
-            assertThat(begin(client, "PLAIN")).isEqualTo(Errors.NONE);
+            assertThat(handshake(client, "PLAIN")).isEqualTo(Errors.NONE);
             heartbeat(client);
-            assertThat(client.closedByServer()).isTrue();
+            assertThat(client.isClosedByServer()).isTrue();
         }
         try (TestClient client = connect()) {
             client.send(ByteBuffer.allocate(8)
                     .putInt(PeerConnections.MAGIC)
                     .putInt(1)
                     .flip());
-            assertThat(client.closedByServer()).isTrue();
+            assertThat(client.isClosedByServer()).isTrue();
         }
     }
 
     @Test
-    void aStrangerAndAWrongPasswordAreAnsweredAlikeAndOnce() throws IOException {
-        List<String> said = new ArrayList<>();
+    void answersUnknownUserAndWrongPasswordAlike() throws IOException {
+        List<String> messages = new ArrayList<>();
         for (String user : List.of("ann", "bob")) {
             try (TestClient client = connect()) {
-                SaslAuthenticateResponseData answer = logIn(client, user, "wrong");
-                assertThat(answer.errorCode()).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
-                said.add(answer.errorMessage());
-                assertThat(client.closedByServer()).isTrue();
+                SaslAuthenticateResponseData response = authenticate(client, user, "wrong");
+                assertThat(response.errorCode()).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
+                messages.add(response.errorMessage());
+                assertThat(client.isClosedByServer()).isTrue();
             }
         }
-        assertThat(said.getFirst()).isEqualTo(said.getLast()).doesNotContain("wrong\0", "ann");
+        assertThat(messages.getFirst()).isEqualTo(messages.getLast()).doesNotContain("wrong\0", "ann");
     }
 
-    /** Who sends a guess after the other without waiting has the first one looked at. */
+    /** A client that sends several guesses without waiting has only the first one evaluated. */
     @Test
-    void thereIsOneAttemptAConnection() throws IOException {
+    void allowsOneAttemptPerConnection() throws IOException {
         try (TestClient client = connect()) {
-            assertThat(begin(client, "PLAIN")).isEqualTo(Errors.NONE);
-            client.send(ApiKeys.SASL_AUTHENTICATE, LATEST, 2, token("ann", "wrong"));
+            assertThat(handshake(client, "PLAIN")).isEqualTo(Errors.NONE);
+            client.send(ApiKeys.SASL_AUTHENTICATE, AUTHENTICATE_VERSION, 2, token("ann", "wrong"));
             client.send(ApiKeys.SASL_HANDSHAKE, 1, 3, new SaslHandshakeRequestData().setMechanism("PLAIN"));
-            client.send(ApiKeys.SASL_AUTHENTICATE, LATEST, 4, token("ann", "geheim"));
-            assertThat(answer(client).errorCode()).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
+            client.send(ApiKeys.SASL_AUTHENTICATE, AUTHENTICATE_VERSION, 4, token("ann", "geheim"));
+            assertThat(receive(client).errorCode()).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
             SaslHandshakeResponseData second = new SaslHandshakeResponseData();
             client.receive(ApiKeys.SASL_HANDSHAKE, 1, second);
             assertThat(second.errorCode()).isEqualTo(Errors.ILLEGAL_SASL_STATE.code());
@@ -214,47 +220,49 @@ class SaslLoginTest {
     }
 
     @Test
-    void anotherMechanismIsRefusedWithThoseThereAre() throws IOException {
+    void rejectsUnknownMechanismAndNamesSupportedOnes() throws IOException {
         try (TestClient client = connect()) {
-            assertThat(begin(client, "GSSAPI")).isEqualTo(Errors.UNSUPPORTED_SASL_MECHANISM);
-            assertThat(client.closedByServer()).isTrue();
+            assertThat(handshake(client, "GSSAPI")).isEqualTo(Errors.UNSUPPORTED_SASL_MECHANISM);
+            assertThat(client.isClosedByServer()).isTrue();
         }
     }
 
     @Test
-    void aStrangersTokenIsShortAndComesInTime() throws IOException {
+    void limitsSizeAndTimeOfAuthentication() throws IOException {
         try (TestClient client = connect()) {
-            assertThat(begin(client, "PLAIN")).isEqualTo(Errors.NONE);
-            client.send(ApiKeys.SASL_AUTHENTICATE, LATEST, 2, token("ann", "x".repeat(20_000)));
-            assertThat(client.closedByServer()).isTrue();
+            assertThat(handshake(client, "PLAIN")).isEqualTo(Errors.NONE);
+            client.send(ApiKeys.SASL_AUTHENTICATE, AUTHENTICATE_VERSION, 2, token("ann", "x".repeat(20_000)));
+            assertThat(client.isClosedByServer()).isTrue();
         }
         try (TestClient silent = connect(0, 200)) {
-            assertThat(silent.closedByServer()).isTrue();
+            assertThat(silent.isClosedByServer()).isTrue();
         }
         try (TestClient slow = connect(0, 200)) {
-            assertThat(begin(slow, "PLAIN")).isEqualTo(Errors.NONE);
+            assertThat(handshake(slow, "PLAIN")).isEqualTo(Errors.NONE);
             slow.send(ByteBuffer.wrap(new byte[] {0, 0, 1}));
-            assertThat(slow.closedByServer()).isTrue();
+            assertThat(slow.isClosedByServer()).isTrue();
         }
     }
 
     @Test
-    void whoSaysNothingIsOneOfFewAndWhoIsInStays() throws IOException {
+    void limitsUnauthenticatedConnectionsButKeepsAuthenticatedOnes() throws IOException {
         server.close();
         server = server(NetworkConfig.DEFAULTS.connections());
         server.serve(new RequestDispatcher(handlers));
         List<TestClient> silent = new ArrayList<>();
-        try (TestClient known = connect()) {
-            assertThat(logIn(known, "ann", "geheim").errorCode()).isZero();
-            for (int i = 0; i <= SaslEntrance.STRANGERS_MAX / Strangers.SHARE; i++) {
-                silent.add(new TestClient((InetSocketAddress) known.socket().getRemoteSocketAddress()));
+        try (TestClient authenticated = connect()) {
+            assertThat(authenticate(authenticated, "ann", "geheim").errorCode()).isZero();
+            for (int i = 0; i <= SaslListener.UNAUTHENTICATED_MAX / UnauthenticatedConnections.NETWORK_FRACTION; i++) {
+                silent.add(new TestClient(
+                        (InetSocketAddress) authenticated.socket().getRemoteSocketAddress()));
             }
 
-            // One of the last is refused, as event loops take them side by side, or pushes out one that has been there
-            // for a second.
-            await().atMost(Duration.ofSeconds(20)).until(() -> isOneClosed(silent));
+            // The last connection is refused, or replaces one that is older than a second. Which one is closed depends
+            // on
+            // the event loops, which accept concurrently.
+            await().atMost(Duration.ofSeconds(20)).until(() -> isAnyClosed(silent));
             await().atMost(Duration.ofSeconds(20)).until(() -> server.connectionCount() == silent.size());
-            assertThat(isServed(known)).isTrue();
+            assertThat(isServed(authenticated)).isTrue();
         } finally {
             for (TestClient client : silent) {
                 client.close();
@@ -262,7 +270,7 @@ class SaslLoginTest {
         }
     }
 
-    private static boolean isOneClosed(List<TestClient> clients) throws IOException {
+    private static boolean isAnyClosed(List<TestClient> clients) throws IOException {
         for (TestClient client : clients) {
             if (isClosed(client)) {
                 return true;
@@ -274,18 +282,19 @@ class SaslLoginTest {
     private static boolean isClosed(TestClient client) throws IOException {
         client.socket().setSoTimeout(1);
         try {
-            return client.closedByServer();
+            return client.isClosedByServer();
         } catch (SocketTimeoutException open) {
             return false;
         }
     }
 
     @Test
-    void aSessionEndsUnlessTheUserLogsInAnew() throws Exception {
+    void endsSessionUnlessClientAuthenticatesAgain() throws Exception {
         try (TestClient client = connect(500, 60_000)) {
-            assertThat(logIn(client, "ann", "geheim").sessionLifetimeMs()).isEqualTo(500);
+            assertThat(authenticate(client, "ann", "geheim").sessionLifetimeMs())
+                    .isEqualTo(500);
             TimeUnit.MILLISECONDS.sleep(600);
-            assertThat(logIn(client, "ann", "geheim").errorCode()).isZero();
+            assertThat(authenticate(client, "ann", "geheim").errorCode()).isZero();
             assertThat(isServed(client)).isTrue();
             assertThatThrownBy(() -> {
                         while (isServed(client)) {
@@ -297,21 +306,22 @@ class SaslLoginTest {
     }
 
     @Test
-    void nobodyTakesOverAnothersConnection() throws IOException {
-        present = present.plus("bob", java.util.Objects.requireNonNull(present.get("ann")));
+    void rejectsChangeOfUserOnConnection() throws IOException {
+        users = users.plus("bob", java.util.Objects.requireNonNull(users.get("ann")));
         try (TestClient client = connect()) {
-            assertThat(logIn(client, "ann", "geheim").errorCode()).isZero();
-            assertThat(logIn(client, "bob", "geheim").errorCode()).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
-            assertThat(client.closedByServer()).isTrue();
+            assertThat(authenticate(client, "ann", "geheim").errorCode()).isZero();
+            assertThat(authenticate(client, "bob", "geheim").errorCode())
+                    .isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
+            assertThat(client.isClosedByServer()).isTrue();
         }
     }
 
     @Test
-    void whoIsDeletedIsOut() throws IOException {
+    void closesConnectionOfDeletedUser() throws IOException {
         try (TestClient client = connect()) {
-            assertThat(logIn(client, "ann", "geheim").errorCode()).isZero();
-            present = HashTreePMap.empty();
-            assertThat(client.closedByServer()).isTrue();
+            assertThat(authenticate(client, "ann", "geheim").errorCode()).isZero();
+            users = HashTreePMap.empty();
+            assertThat(client.isClosedByServer()).isTrue();
         }
     }
 }

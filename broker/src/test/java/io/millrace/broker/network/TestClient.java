@@ -13,19 +13,19 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** A client that speaks in single frames. */
-final class TestClient implements AutoCloseable {
+/** A blocking client that sends and receives single frames. */
+public final class TestClient implements AutoCloseable {
     private static final int TIMEOUT_MS = 20_000;
 
     private final Socket socket;
     private final DataInputStream in;
 
-    TestClient(InetSocketAddress address) throws IOException {
+    public TestClient(InetSocketAddress address) throws IOException {
         this(address, 0);
     }
 
-    /** @param receiveBufferBytes 0 leaves it to the system */
-    TestClient(InetSocketAddress address, int receiveBufferBytes) throws IOException {
+    /** @param receiveBufferBytes 0 for the system's default */
+    public TestClient(InetSocketAddress address, int receiveBufferBytes) throws IOException {
         socket = new Socket();
         if (receiveBufferBytes > 0) {
             socket.setReceiveBufferSize(receiveBufferBytes);
@@ -35,7 +35,7 @@ final class TestClient implements AutoCloseable {
         in = new DataInputStream(socket.getInputStream());
     }
 
-    Socket socket() {
+    public Socket socket() {
         return socket;
     }
 
@@ -45,7 +45,7 @@ final class TestClient implements AutoCloseable {
         socket.getOutputStream().write(all);
     }
 
-    void send(ApiKeys key, int version, int correlationId, ApiMessage body) throws IOException {
+    public void send(ApiKeys key, int version, int correlationId, ApiMessage body) throws IOException {
         send(frame(key, version, correlationId, body));
     }
 
@@ -61,26 +61,26 @@ final class TestClient implements AutoCloseable {
         return out.buffer().flip();
     }
 
-    /** A reply, without its size. */
+    /** Receives a response and returns it without its size field. */
     ByteBuffer receive() throws IOException {
         byte[] frame = new byte[in.readInt()];
         in.readFully(frame);
         return ByteBuffer.wrap(frame);
     }
 
-    /** A reply's correlation id; its body is read into the message. */
-    int receive(ApiKeys key, int version, ApiMessage body) throws IOException {
+    /** Receives a response, reads its body into the given message and returns its correlation id. */
+    public int receive(ApiKeys key, int version, ApiMessage body) throws IOException {
         ByteBuffer frame = receive();
         ResponseHeader header = ResponseHeader.parse(frame, key.responseHeaderVersion((short) version));
         body.read(new ByteBufferAccessor(frame), (short) version);
         if (frame.hasRemaining()) {
-            throw new IOException(frame.remaining() + " bytes behind the reply");
+            throw new IOException("The response has " + frame.remaining() + " bytes too many");
         }
         return header.correlationId();
     }
 
-    /** Waits until the server has closed the connection; fails if a byte comes instead. */
-    boolean closedByServer() throws IOException {
+    /** Waits until the server closes the connection. Returns false if it sends something instead. */
+    public boolean isClosedByServer() throws IOException {
         try {
             return in.read() < 0;
         } catch (SocketException _) {

@@ -16,15 +16,15 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Handlers that answer when, and with what, a test tells them. */
-final class TestHandlers {
+/** Request handlers whose responses are controlled by a test. */
+public final class TestHandlers {
     private TestHandlers() {}
 
-    /** A request at a handler. */
-    record Call<Q>(RequestContext context, Q request, CompletableFuture<@Nullable ApiMessage> answer) {}
+    /** A request that a handler has received and not answered yet. */
+    record PendingRequest<Q>(RequestContext context, Q request, CompletableFuture<@Nullable ApiMessage> response) {}
 
-    /** Answers heartbeats at once, with the generation as throttle time. */
-    static final class Echo implements ApiHandler<HeartbeatRequestData> {
+    /** Answers heartbeats immediately, with the generation id as the throttle time. Fails for the group "throw". */
+    public static final class EchoHandler implements ApiHandler<HeartbeatRequestData> {
         @Override
         public ApiKeys key() {
             return ApiKeys.HEARTBEAT;
@@ -40,17 +40,14 @@ final class TestHandlers {
             if (request.groupId().equals("throw")) {
                 throw new IllegalStateException("expected by the test");
             }
-            return CompletableFuture.completedFuture(answer(request));
-        }
-
-        static HeartbeatResponseData answer(HeartbeatRequestData request) {
-            return new HeartbeatResponseData().setThrottleTimeMs(request.generationId());
+            return CompletableFuture.completedFuture(
+                    new HeartbeatResponseData().setThrottleTimeMs(request.generationId()));
         }
     }
 
-    /** Leaves produces to the test, with their bytes retained. */
-    static final class Held implements ApiHandler<ProduceRequestData> {
-        final Queue<Call<ProduceRequestData>> calls = new ConcurrentLinkedQueue<>();
+    /** Leaves produce requests to the test, with their bytes retained. */
+    public static final class ManualProduceHandler implements ApiHandler<ProduceRequestData> {
+        final Queue<PendingRequest<ProduceRequestData>> pending = new ConcurrentLinkedQueue<>();
 
         @Override
         public ApiKeys key() {
@@ -65,23 +62,23 @@ final class TestHandlers {
         @Override
         public CompletionStage<? extends @Nullable ApiMessage> handle(
                 RequestContext context, ProduceRequestData request) {
-            CompletableFuture<@Nullable ApiMessage> answer = new CompletableFuture<>();
+            CompletableFuture<@Nullable ApiMessage> response = new CompletableFuture<>();
             context.retainBody();
-            calls.add(new Call<>(context, request, answer));
-            return answer;
+            pending.add(new PendingRequest<>(context, request, response));
+            return response;
         }
 
-        /** Answers the oldest one. */
+        /** Answers the oldest pending request. */
         void answerNext(@Nullable ProduceResponseData response) {
-            Call<ProduceRequestData> call = calls.remove();
-            call.context().releaseBody();
-            call.answer().complete(response);
+            PendingRequest<ProduceRequestData> oldest = pending.remove();
+            oldest.context().releaseBody();
+            oldest.response().complete(response);
         }
     }
 
-    /** Leaves fetches to the test. */
-    static final class Fetches implements ApiHandler<FetchRequestData> {
-        final Queue<Call<FetchRequestData>> calls = new ConcurrentLinkedQueue<>();
+    /** Leaves fetch requests to the test. */
+    public static final class ManualFetchHandler implements ApiHandler<FetchRequestData> {
+        public final Queue<PendingRequest<FetchRequestData>> pending = new ConcurrentLinkedQueue<>();
 
         @Override
         public ApiKeys key() {
@@ -96,13 +93,14 @@ final class TestHandlers {
         @Override
         public CompletionStage<? extends @Nullable ApiMessage> handle(
                 RequestContext context, FetchRequestData request) {
-            CompletableFuture<@Nullable ApiMessage> answer = new CompletableFuture<>();
-            calls.add(new Call<>(context, request, answer));
-            return answer;
+            CompletableFuture<@Nullable ApiMessage> response = new CompletableFuture<>();
+            pending.add(new PendingRequest<>(context, request, response));
+            return response;
         }
 
-        void answerNext(FetchResponseData response) {
-            calls.remove().answer().complete(response);
+        /** Answers the oldest pending request. */
+        public void answerNext(FetchResponseData response) {
+            pending.remove().response().complete(response);
         }
     }
 }

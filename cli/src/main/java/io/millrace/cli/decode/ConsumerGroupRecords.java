@@ -1,123 +1,108 @@
 package io.millrace.cli.decode;
 
+import io.millrace.cli.output.JsonText;
+import io.millrace.coordinator.group.record.AssignedPartition;
 import io.millrace.coordinator.group.record.ConsumerGroupRecord;
-import io.millrace.coordinator.group.record.ConsumerGroupRecord.EpochValue;
-import io.millrace.coordinator.group.record.ConsumerGroupRecord.PatternValue;
-import io.millrace.coordinator.group.record.ConsumerGroupRecord.TargetEpochValue;
-import io.millrace.coordinator.group.record.ConsumerMemberValue;
+import io.millrace.coordinator.group.record.ConsumerGroupRecord.AssignmentEpochValue;
+import io.millrace.coordinator.group.record.ConsumerGroupRecord.GroupEpochValue;
+import io.millrace.coordinator.group.record.ConsumerGroupRecord.ResolvedRegex;
 import io.millrace.coordinator.group.record.CurrentAssignmentValue;
-import io.millrace.coordinator.group.record.Partition;
+import io.millrace.coordinator.group.record.MemberMetadataValue;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The records of consumer groups of the new protocol (KIP-848). */
+/** Decodes the records of consumer groups with the new protocol (KIP-848). */
 final class ConsumerGroupRecords {
     private ConsumerGroupRecords() {}
 
-    static Decoded of(ConsumerGroupRecord record) {
+    static Decoded decode(ConsumerGroupRecord record) {
         return switch (record) {
-            case ConsumerGroupRecord.Epoch(String group, EpochValue value) ->
-                Decoded.of(key("group epoch", group), value == null ? null : epoch(value));
-            case ConsumerGroupRecord.TargetEpoch(String group, TargetEpochValue value) ->
-                Decoded.of(key("assignment epoch", group), value == null ? null : epoch(value));
-            case ConsumerGroupRecord.Member(String group, String memberId, ConsumerMemberValue value) ->
-                Decoded.of(key("member", group, "memberId", memberId), value == null ? null : member(value));
-            case ConsumerGroupRecord.Target(String group, String memberId, var value) ->
+            case ConsumerGroupRecord.GroupEpoch(String group, GroupEpochValue value) ->
+                Decoded.of(key("group epoch", group), value == null ? null : groupEpoch(value));
+            case ConsumerGroupRecord.AssignmentEpoch(String group, AssignmentEpochValue value) ->
+                Decoded.of(key("assignment epoch", group), value == null ? null : assignmentEpoch(value));
+            case ConsumerGroupRecord.MemberMetadata(String group, String memberId, MemberMetadataValue value) ->
+                Decoded.of(memberKey("member", group, memberId), value == null ? null : member(value));
+            case ConsumerGroupRecord.TargetAssignment(String group, String memberId, var value) ->
                 Decoded.of(
-                        key("target assignment", group, "memberId", memberId),
-                        value == null ? null : Map.of("partitions", partitions(value)));
-            case ConsumerGroupRecord.Current(String group, String memberId, CurrentAssignmentValue value) ->
+                        memberKey("target assignment", group, memberId),
+                        value == null ? null : Map.of("partitions", indexesByTopic(value)));
+            case ConsumerGroupRecord.CurrentAssignment(String group, String memberId, CurrentAssignmentValue value) ->
                 Decoded.of(
-                        key("current assignment", group, "memberId", memberId), value == null ? null : current(value));
-            case ConsumerGroupRecord.Pattern(String group, String pattern, PatternValue value) ->
+                        memberKey("current assignment", group, memberId),
+                        value == null ? null : currentAssignment(value));
+            case ConsumerGroupRecord.RegularExpression(String group, String pattern, ResolvedRegex value) ->
                 Decoded.of(
-                        key("regular expression", group, "expression", pattern), value == null ? null : pattern(value));
+                        JsonText.object("type", "regular expression", "group", group, "expression", pattern),
+                        value == null ? null : resolvedRegex(value));
         };
     }
 
-    private static Map<String, Object> key(String type, String group, String... part) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("type", type);
-        fields.put("group", group);
-        if (part.length == 2) {
-            fields.put(part[0], part[1]);
-        }
-        return fields;
+    static Map<String, @Nullable Object> key(String type, String group) {
+        return JsonText.object("type", type, "group", group);
     }
 
-    private static Map<String, Object> epoch(EpochValue value) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("epoch", value.epoch());
-        fields.put("metadataHash", value.metadataHash());
-        return fields;
+    static Map<String, @Nullable Object> memberKey(String type, String group, String memberId) {
+        return JsonText.object("type", type, "group", group, "memberId", memberId);
     }
 
-    private static Map<String, Object> epoch(TargetEpochValue value) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("epoch", value.epoch());
-        fields.put("assignmentTimestamp", value.timestampMs());
-        return fields;
+    static Map<String, @Nullable Object> groupEpoch(GroupEpochValue value) {
+        return JsonText.object("epoch", value.epoch(), "metadataHash", value.metadataHash());
     }
 
-    private static Map<String, Object> member(ConsumerMemberValue value) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        putIfKnown(fields, "groupInstanceId", value.instanceId());
-        putIfKnown(fields, "rackId", value.rackId());
+    static Map<String, @Nullable Object> assignmentEpoch(AssignmentEpochValue value) {
+        return JsonText.object("epoch", value.epoch(), "assignmentTimestamp", value.timestampMs());
+    }
+
+    private static Map<String, @Nullable Object> member(MemberMetadataValue value) {
+        Map<String, @Nullable Object> fields = JsonText.object();
+        GroupRecords.putIfPresent(fields, "groupInstanceId", value.instanceId());
+        GroupRecords.putIfPresent(fields, "rackId", value.rackId());
         fields.put("clientId", value.clientId());
         fields.put("clientHost", value.clientHost());
         fields.put("subscribedTopicNames", value.topics());
-        putIfKnown(fields, "subscribedTopicRegex", value.pattern());
+        GroupRecords.putIfPresent(fields, "subscribedTopicRegex", value.regex());
         fields.put("rebalanceTimeoutMs", value.rebalanceTimeoutMs());
-        putIfKnown(fields, "serverAssignor", value.assignor());
-        ConsumerMemberValue.Classic classic = value.classic();
+        GroupRecords.putIfPresent(fields, "serverAssignor", value.assignor());
+        MemberMetadataValue.ClassicMetadata classic = value.classic();
         if (classic != null) {
             fields.put("sessionTimeoutMs", classic.sessionTimeoutMs());
             fields.put(
                     "classicProtocols",
                     classic.protocols().stream()
-                            .map(ConsumerMemberValue.Protocol::name)
+                            .map(MemberMetadataValue.ClassicProtocol::name)
                             .toList());
         }
         return fields;
     }
 
-    private static Map<String, Object> current(CurrentAssignmentValue value) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("memberEpoch", value.epoch());
-        fields.put("previousMemberEpoch", value.previousEpoch());
-        fields.put("state", value.state().name());
-        fields.put("assignedPartitions", partitions(value.assigned().keySet()));
-        fields.put("partitionsPendingRevocation", partitions(value.revoking().keySet()));
-        return fields;
+    private static Map<String, @Nullable Object> currentAssignment(CurrentAssignmentValue value) {
+        return JsonText.object(
+                "memberEpoch", value.memberEpoch(),
+                "previousMemberEpoch", value.previousMemberEpoch(),
+                "state", value.state().name(),
+                "assignedPartitions", indexesByTopic(value.assigned().keySet()),
+                "partitionsPendingRevocation",
+                        indexesByTopic(value.pendingRevocation().keySet()));
     }
 
-    private static Map<String, Object> pattern(PatternValue value) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("topics", value.topics());
-        fields.put("version", value.version());
-        fields.put("timestamp", value.timestampMs());
-        return fields;
+    private static Map<String, @Nullable Object> resolvedRegex(ResolvedRegex value) {
+        return JsonText.object(
+                "topics", value.topics(), "version", value.metadataVersion(), "timestamp", value.timestampMs());
     }
 
-    /** Indexes by topic id. */
-    private static Map<String, Object> partitions(Collection<Partition> partitions) {
+    /** The keys are topic ids. */
+    static Map<String, List<Integer>> indexesByTopic(Collection<AssignedPartition> partitions) {
         Map<String, List<Integer>> byTopic = new TreeMap<>();
         partitions.stream()
                 .sorted()
                 .forEach(
                         partition -> byTopic.computeIfAbsent(partition.topicId().toString(), id -> new ArrayList<>())
                                 .add(partition.index()));
-        return new LinkedHashMap<>(byTopic);
-    }
-
-    private static void putIfKnown(Map<String, Object> fields, String name, @Nullable Object value) {
-        if (value != null) {
-            fields.put(name, value);
-        }
+        return byTopic;
     }
 }

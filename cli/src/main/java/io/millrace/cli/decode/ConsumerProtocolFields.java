@@ -10,13 +10,23 @@ import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.types.SchemaException;
 
-/** What consumers of a classic group tell each other; the broker itself never looks into it. */
+/**
+ * Decodes subscriptions and assignments of consumers in classic groups. They are in Kafka's consumer protocol, which only the consumers
+ * themselves interpret. Other members of groups may use other formats, whose bytes stay as they are.
+ */
 final class ConsumerProtocolFields {
     private ConsumerProtocolFields() {}
 
-    /** Its fields, or the bytes as they are if they are something else. */
     static Object subscription(byte[] bytes) {
-        return read(bytes, buffer -> fields(ConsumerProtocol.deserializeSubscription(buffer)));
+        return decode(bytes, buffer -> fields(ConsumerProtocol.deserializeSubscription(buffer)));
+    }
+
+    static Object assignment(byte[] bytes) {
+        return decode(
+                bytes,
+                buffer -> Map.of(
+                        "partitions",
+                        names(ConsumerProtocol.deserializeAssignment(buffer).partitions())));
     }
 
     private static Map<String, Object> fields(Subscription subscription) {
@@ -28,24 +38,16 @@ final class ConsumerProtocolFields {
         return fields;
     }
 
-    static Object assignment(byte[] bytes) {
-        return read(
-                bytes,
-                buffer -> Map.of(
-                        "partitions",
-                        names(ConsumerProtocol.deserializeAssignment(buffer).partitions())));
-    }
-
     private static List<String> names(List<TopicPartition> partitions) {
         return partitions.stream().map(TopicPartition::toString).toList();
     }
 
-    private static Object read(byte[] bytes, Function<ByteBuffer, Object> reading) {
+    private static Object decode(byte[] bytes, Function<ByteBuffer, Object> decoder) {
         if (bytes.length == 0) {
-            return bytes; // a member that has been given nothing yet
+            return bytes; // a member without an assignment
         }
         try {
-            return reading.apply(ByteBuffer.wrap(bytes));
+            return decoder.apply(ByteBuffer.wrap(bytes));
         } catch (SchemaException e) {
             return bytes;
         }

@@ -8,7 +8,7 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.Record;
 
-/** How a transaction has ended (KIP-98); of other control records only what they are. */
+/** Decodes control records. Of transaction markers (KIP-98) it shows key and value, of other control records only the type. */
 final class ControlRecords {
     private ControlRecords() {}
 
@@ -26,7 +26,7 @@ final class ControlRecords {
                 default -> Decoded.of(key, record.value());
             };
         } catch (KafkaException | IllegalArgumentException e) {
-            throw new MalformedRecordException("no control record: " + e.getMessage(), e);
+            throw new MalformedRecordException("not a valid control record: " + e.getMessage(), e);
         }
     }
 }

@@ -4,9 +4,9 @@ import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record's key and value as they are shown: fields under their names (a map), or the bytes as they are (a buffer).
+ * The key and value of a record for output. Each is a map of fields, or a buffer with the bytes if it was not decoded.
  *
- * @param note why it is shown as it is, if there is something to say
+ * @param note why the record could not be decoded, null if it could or need not be
  */
 public record Decoded(
         @Nullable Object key,
@@ -16,13 +16,11 @@ public record Decoded(
         return new Decoded(key, value, null);
     }
 
-    /** The bytes as they are. */
     static Decoded raw(Record record) {
         return new Decoded(record.key(), record.value(), null);
     }
 
-    /** The bytes as they are, since they could not be decoded. */
-    static Decoded raw(Record record, String why) {
-        return new Decoded(record.key(), record.value(), why);
+    static Decoded raw(Record record, String note) {
+        return new Decoded(record.key(), record.value(), note);
     }
 }

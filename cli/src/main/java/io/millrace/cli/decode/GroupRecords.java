@@ -1,57 +1,52 @@
 package io.millrace.cli.decode;
 
+import io.millrace.cli.output.JsonText;
 import io.millrace.coordinator.group.record.ConsumerGroupRecord;
 import io.millrace.coordinator.group.record.GroupMetadataValue;
 import io.millrace.coordinator.group.record.GroupMetadataValue.MemberMetadata;
 import io.millrace.coordinator.group.record.GroupRecord;
 import io.millrace.coordinator.group.record.OffsetCommitKey;
 import io.millrace.coordinator.group.record.OffsetCommitValue;
-import java.util.LinkedHashMap;
+import io.millrace.coordinator.group.record.ShareGroupRecord;
+import io.millrace.coordinator.group.record.StreamsGroupRecord;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
-/** The records of {@code __consumer_offsets}: committed offsets, the generations of classic groups, and what consumer groups consist of. */
+/** Decodes the records of {@code __consumer_offsets}: committed offsets, and groups of all types. */
 final class GroupRecords {
     private GroupRecords() {}
 
     static Decoded decode(Record record) {
         return GroupRecord.read(record.key(), record.value())
-                .map(GroupRecords::of)
-                .orElseGet(() -> Decoded.raw(
-                        record, "a record of type " + GroupRecord.type(record.key()) + ", which is not known here"));
+                .map(GroupRecords::decode)
+                .orElseGet(() -> Decoded.raw(record, "unknown record type " + GroupRecord.type(record.key())));
     }
 
-    private static Decoded of(GroupRecord record) {
+    private static Decoded decode(GroupRecord record) {
         return switch (record) {
-            case GroupRecord.Offset(OffsetCommitKey key, OffsetCommitValue value) ->
+            case GroupRecord.CommittedOffset(OffsetCommitKey key, OffsetCommitValue value) ->
                 Decoded.of(offsetKey(key), value == null ? null : offset(value));
-            case GroupRecord.Group(var key, GroupMetadataValue value) -> {
-                Map<String, Object> fields = new LinkedHashMap<>();
-                fields.put("type", "group");
-                fields.put("group", key.group());
-                yield Decoded.of(fields, value == null ? null : group(value));
-            }
-            case ConsumerGroupRecord consumer -> ConsumerGroupRecords.of(consumer);
+            case GroupRecord.GroupMetadata(var key, GroupMetadataValue value) ->
+                Decoded.of(JsonText.object("type", "group", "group", key.group()), value == null ? null : group(value));
+            case ConsumerGroupRecord consumerGroup -> ConsumerGroupRecords.decode(consumerGroup);
+            case ShareGroupRecord shareGroup -> ShareGroupRecords.decode(shareGroup);
+            case StreamsGroupRecord streamsGroup -> StreamsGroupRecords.decode(streamsGroup);
         };
     }
 
-    private static Map<String, Object> offsetKey(OffsetCommitKey key) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("type", "offset");
-        fields.put("group", key.group());
-        fields.put("topic", key.topic());
-        fields.put("partition", key.partition());
-        return fields;
+    private static Map<String, @Nullable Object> offsetKey(OffsetCommitKey key) {
+        return JsonText.object(
+                "type", "offset", "group", key.group(), "topic", key.topic(), "partition", key.partition());
     }
 
-    private static Map<String, Object> offset(OffsetCommitValue value) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("offset", value.offset());
-        fields.put("leaderEpoch", value.leaderEpoch());
-        fields.put("metadata", value.metadata());
-        fields.put("commitTimestamp", value.commitTimestampMs());
+    private static Map<String, @Nullable Object> offset(OffsetCommitValue value) {
+        Map<String, @Nullable Object> fields = JsonText.object(
+                "offset", value.offset(),
+                "leaderEpoch", value.leaderEpoch(),
+                "metadata", value.metadata(),
+                "commitTimestamp", value.commitTimestampMs());
         if (value.expireTimestampMs() != OffsetCommitValue.NONE) {
             fields.put("expireTimestamp", value.expireTimestampMs());
         }
@@ -61,38 +56,37 @@ final class GroupRecords {
         return fields;
     }
 
-    private static Map<String, Object> group(GroupMetadataValue value) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("protocolType", value.protocolType());
-        fields.put("generation", value.generation());
-        putIfKnown(fields, "protocol", value.protocol());
-        putIfKnown(fields, "leader", value.leader());
+    private static Map<String, @Nullable Object> group(GroupMetadataValue value) {
+        Map<String, @Nullable Object> fields =
+                JsonText.object("protocolType", value.protocolType(), "generation", value.generation());
+        putIfPresent(fields, "protocol", value.protocol());
+        putIfPresent(fields, "leader", value.leader());
         fields.put("stateTimestamp", value.stateTimestampMs());
-        boolean consumers = value.protocolType().equals("consumer");
+        boolean isConsumerProtocol = value.protocolType().equals("consumer");
         fields.put(
                 "members",
                 value.members().stream()
-                        .map(member -> member(member, consumers))
+                        .map(member -> member(member, isConsumerProtocol))
                         .toList());
         return fields;
     }
 
-    private static Map<String, Object> member(MemberMetadata member, boolean consumer) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("memberId", member.memberId());
-        putIfKnown(fields, "groupInstanceId", member.groupInstanceId());
+    private static Map<String, @Nullable Object> member(MemberMetadata member, boolean isConsumerProtocol) {
+        Map<String, @Nullable Object> fields = JsonText.object("memberId", member.memberId());
+        putIfPresent(fields, "groupInstanceId", member.groupInstanceId());
         fields.put("clientId", member.clientId());
         fields.put("clientHost", member.clientHost());
         fields.put("rebalanceTimeoutMs", member.rebalanceTimeoutMs());
         fields.put("sessionTimeoutMs", member.sessionTimeoutMs());
         byte[] subscription = member.subscription().bytes();
         byte[] assignment = member.assignment().bytes();
-        fields.put("subscription", consumer ? ConsumerProtocolFields.subscription(subscription) : subscription);
-        fields.put("assignment", consumer ? ConsumerProtocolFields.assignment(assignment) : assignment);
+        fields.put(
+                "subscription", isConsumerProtocol ? ConsumerProtocolFields.subscription(subscription) : subscription);
+        fields.put("assignment", isConsumerProtocol ? ConsumerProtocolFields.assignment(assignment) : assignment);
         return fields;
     }
 
-    private static void putIfKnown(Map<String, Object> fields, String name, @Nullable Object value) {
+    static void putIfPresent(Map<String, @Nullable Object> fields, String name, @Nullable Object value) {
         if (value != null) {
             fields.put(name, value);
         }

@@ -2,12 +2,11 @@ package io.millrace.cli.decode;
 
 import org.apache.kafka.common.record.internal.Record;
 
-/** Tells what a record says. */
+/** Decodes the key and value of a record. */
 @FunctionalInterface
 public interface RecordDecoder {
-    /** Shows keys and values as they are. */
+    /** Leaves keys and values as bytes. */
     RecordDecoder NONE = Decoded::raw;
 
-    /** Never fails: what cannot be decoded is shown as it is, with the reason. */
     Decoded decode(Record record);
 }

@@ -1,9 +1,9 @@
 /**
- * What the records of a broker's own topics, and control records, say: bytes to fields under their names.
+ * Decodes control records and the records of internal topics for {@code millrace log dump}.
  *
  * <pre>
- * directory of the log, batch -> {@link io.millrace.cli.decode.Decoding} -> {@link io.millrace.cli.decode.RecordDecoder}
- * record -> RecordDecoder -> {@link io.millrace.cli.decode.Decoded} -> a line of text or JSON
+ * {@link io.millrace.cli.decode.DecodeMode}      chooses a decoder for each batch
+ * {@link io.millrace.cli.decode.RecordDecoder}   turns a record into {@link io.millrace.cli.decode.Decoded} fields
  * </pre>
  */
 @NullMarked

@@ -12,17 +12,17 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Finds its way into logback through its service loader, when the first logger is made: one appender, to stderr.
- * A {@code -Dlogback.configurationFile} takes precedence.
+ * Configures logback with one appender, to stderr. Logback finds this class with its service loader and calls it for the first logger.
+ * {@code -Dlogback.configurationFile} takes precedence.
  */
 public final class ConsoleLogging extends ContextAwareBase implements Configurator {
-    /** Level of Millrace's own loggers; others (Netty, kafka-clients) are shown from WARN on, or not at all if this is OFF. */
+    /** Level of Millrace's own loggers. Libraries log from WARN on; at TRACE from DEBUG on, at OFF nothing. */
     public static final String LEVEL_PROPERTY = "millrace.log.level";
 
     private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %msg%n";
 
-    /** The level by its name, in any case; empty if there is none of that name. */
-    public static Optional<String> level(String name) {
+    /** The level's name in capitals; empty if there is no such level. */
+    public static Optional<String> parseLevel(String name) {
         String upper = name.toUpperCase(Locale.ROOT);
         return Level.toLevel(upper, null) == null ? Optional.empty() : Optional.of(upper);
     }
@@ -32,19 +32,20 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
         if (System.getProperty("logback.configurationFile") != null) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
-        Level own = Level.toLevel(System.getProperty(LEVEL_PROPERTY), Level.INFO);
-        context.getLogger("io.millrace").setLevel(own);
+        Level level = Level.toLevel(System.getProperty(LEVEL_PROPERTY), Level.INFO);
+        context.getLogger("io.millrace").setLevel(level);
         var root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-        root.setLevel(own == Level.TRACE ? Level.DEBUG : own.isGreaterOrEqual(Level.WARN) ? own : Level.WARN);
-        if (own == Level.INFO || own == Level.WARN) {
-            // it repeats, with stack traces, what our network says once: that a broker cannot be reached
+        root.setLevel(level == Level.TRACE ? Level.DEBUG : level.isGreaterOrEqual(Level.WARN) ? level : Level.WARN);
+        if (level == Level.INFO || level == Level.WARN) {
+            // Ratis logs every failed connection with a stack trace. Millrace's own network code logs an unreachable
+            // broker once.
             context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
         }
-        root.addAppender(stderr(context));
+        root.addAppender(stderrAppender(context));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    private static ConsoleAppender<ILoggingEvent> stderr(LoggerContext context) {
+    private static ConsoleAppender<ILoggingEvent> stderrAppender(LoggerContext context) {
         var layout = new PatternLayout();
         layout.setContext(context);
         layout.setPattern(PATTERN);

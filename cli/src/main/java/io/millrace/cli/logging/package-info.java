@@ -1,4 +1,4 @@
-/** Logging of the command and the broker, configured in code: reading an XML file would cost a tenth of the start. */
+/** Logging of the broker and the other commands. It is configured in code, because reading an XML file takes a tenth of the startup time. */
 @NullMarked
 package io.millrace.cli.logging;
 

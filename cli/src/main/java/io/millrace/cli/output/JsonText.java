@@ -5,17 +5,32 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes JSON documents, one a line. */
+/** Writes JSON in one line. */
 public final class JsonText {
     private static final JsonFactory FACTORY = new JsonFactory();
 
     private JsonText() {}
 
-    /** What {@code content} writes, as one line without its newline. */
-    public static String of(Content content) {
+    /** An object with its fields in the given order: name, value, name, value... */
+    public static Map<String, @Nullable Object> object(@Nullable Object... namesAndValues) {
+        Map<String, @Nullable Object> object = new LinkedHashMap<>();
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            object.put(String.valueOf(namesAndValues[i]), namesAndValues[i + 1]);
+        }
+        return object;
+    }
+
+    /** Maps become objects, lists arrays and bytes base64. */
+    public static String of(@Nullable Object value) {
+        return write(json -> writeValue(json, value));
+    }
+
+    /** For output that is too frequent to build maps for it. */
+    public static String write(Content content) {
         var text = new StringWriter();
         try (JsonGenerator json = FACTORY.createGenerator(text)) {
             content.write(json);
@@ -25,31 +40,30 @@ public final class JsonText {
         return text.toString();
     }
 
-    /** Writes maps, lists, numbers, booleans and strings as what they are in JSON; bytes as base64. */
-    public static void write(JsonGenerator json, @Nullable Object value) throws IOException {
+    private static void writeValue(JsonGenerator json, @Nullable Object value) throws IOException {
         switch (value) {
+            case null -> json.writeNull();
             case Map<?, ?> map -> {
                 json.writeStartObject();
                 for (Map.Entry<?, ?> field : map.entrySet()) {
                     json.writeFieldName(String.valueOf(field.getKey()));
-                    write(json, field.getValue());
+                    writeValue(json, field.getValue());
                 }
                 json.writeEndObject();
             }
             case Iterable<?> list -> {
                 json.writeStartArray();
                 for (Object element : list) {
-                    write(json, element);
+                    writeValue(json, element);
                 }
                 json.writeEndArray();
             }
             case byte[] bytes -> json.writeBinary(bytes);
-            case null -> json.writeNull();
             default -> json.writePOJO(value);
         }
     }
 
-    /** Part of a document. */
+    /** Writes a JSON value. */
     @FunctionalInterface
     public interface Content {
         void write(JsonGenerator json) throws IOException;

@@ -2,10 +2,11 @@ package io.millrace.cli.output;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Rows under headings, columns aligned: numbers to the right, all else to the left. */
+/** A text table with aligned columns: columns of numbers to the right, others to the left. */
 public final class Table {
-    private static final String GAP = "  ";
+    private static final String COLUMN_GAP = "  ";
 
     private final List<List<String>> rows = new ArrayList<>();
     private final int columns;
@@ -15,48 +16,53 @@ public final class Table {
         columns = headings.length;
     }
 
-    public void row(Object... cells) {
+    /** Adds a row. Null is shown as "-". */
+    public void row(@Nullable Object... cells) {
         if (cells.length != columns) {
-            throw new IllegalArgumentException(cells.length + " cells in a table of " + columns + " columns");
+            throw new IllegalArgumentException(cells.length + " cells in a table with " + columns + " columns");
         }
         List<String> row = new ArrayList<>(columns);
         for (Object cell : cells) {
-            row.add(String.valueOf(cell));
+            row.add(cell == null ? "-" : cell.toString());
         }
         rows.add(row);
     }
 
-    /** The lines, each ended by a newline. */
+    /** The whole table. Every line ends with a newline. */
     public String text() {
         int[] widths = new int[columns];
         boolean[] numeric = new boolean[columns];
         for (int column = 0; column < columns; column++) {
             widths[column] = width(column);
-            numeric[column] = numeric(column);
+            numeric[column] = isNumeric(column);
         }
         var text = new StringBuilder();
         for (List<String> row : rows) {
             var line = new StringBuilder();
             for (int column = 0; column < columns; column++) {
-                append(line, row.get(column), widths[column], numeric[column]);
-                line.append(GAP);
+                appendCell(line, row.get(column), widths[column], numeric[column]);
+                line.append(COLUMN_GAP);
             }
             text.append(line.toString().stripTrailing()).append('\n');
         }
         return text.toString();
     }
 
-    private static void append(StringBuilder line, String cell, int width, boolean right) {
+    private static void appendCell(StringBuilder line, String cell, int width, boolean alignRight) {
         String padding = " ".repeat(width - cell.length());
-        line.append(right ? padding + cell : cell + padding);
+        line.append(alignRight ? padding + cell : cell + padding);
     }
 
     private int width(int column) {
         return rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0);
     }
 
-    private boolean numeric(int column) {
-        return rows.size() > 1
-                && rows.stream().skip(1).map(row -> row.get(column)).allMatch(cell -> cell.matches("-?\\d+|-"));
+    private boolean isNumeric(int column) {
+        List<String> cells = rows.stream()
+                .skip(1)
+                .map(row -> row.get(column))
+                .filter(cell -> !cell.equals("-"))
+                .toList();
+        return !cells.isEmpty() && cells.stream().allMatch(cell -> cell.matches("-?\\d+"));
     }
 }

@@ -1,4 +1,4 @@
-/** What commands print: aligned tables for people, JSON documents for programs. */
+/** Output formats: aligned tables for people, JSON for programs. */
 @NullMarked
 package io.millrace.cli.output;
 

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 
-/** Bytes as text: UTF-8 where they are that, base64 where not. */
+/** Converts bytes to text: UTF-8 where they are valid UTF-8, otherwise base64. */
 public final class ByteText {
     private ByteText() {}
 

@@ -7,11 +7,11 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/** For programs: one JSON object a line, in the form that {@link JsonRecordParser} reads. */
+/** Formats records as JSON, one object per line. {@link JsonRecordParser} reads the same format. */
 public final class JsonFormatter implements RecordFormatter {
     @Override
     public String format(ConsumerRecord<byte[], byte[]> consumed) {
-        return JsonText.of(json -> {
+        return JsonText.write(json -> {
             json.writeStartObject();
             json.writeStringField("topic", consumed.topic());
             json.writeNumberField("partition", consumed.partition());

@@ -20,24 +20,30 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line is a JSON object.
+ * Parses lines with one JSON object each.
  *
  * <pre>
- * key, value              text; null for none; anything else is sent as its JSON text
- * keyBase64, valueBase64  instead of them, for bytes that are no text
- * headers                 {"name": "text", ...} or [{"key": "name", "value": "text" | "valueBase64": ...}, ...]
- * timestamp               milliseconds since 1970 or "2026-01-31T12:00:00Z"
- * partition               its number
- * topic, offset           accepted and ignored, so that what was consumed can be produced again
+ * key, value              a string or null; other JSON values are sent as JSON text
+ * keyBase64, valueBase64  the same as base64, for bytes that are not UTF-8
+ * headers                 {"name": "text", ...} or [{"key": "name", "value": "text" or "valueBase64": ...}, ...]
+ * timestamp               milliseconds since 1970, or "2026-01-31T12:00:00Z"
+ * partition               a number
+ * topic, offset           ignored, so that the output of {@code millrace consume --json} can be produced again
  * </pre>
  */
 public final class JsonRecordParser implements RecordParser {
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    private final RecordTemplate template;
+    private final RecordDefaults defaults;
 
-    public JsonRecordParser(RecordTemplate template) {
-        this.template = template;
+    public JsonRecordParser(RecordDefaults defaults) {
+        this.defaults = defaults;
+    }
+
+    /** Skips blank lines, which many files have at their end. */
+    @Override
+    public boolean isSkipped(byte[] line) {
+        return new String(line, StandardCharsets.ISO_8859_1).isBlank();
     }
 
     @Override
@@ -53,9 +59,9 @@ public final class JsonRecordParser implements RecordParser {
                 fields.read(name, json);
             }
             if (json.nextToken() != null) {
-                throw new RecordFormatException("something follows the JSON object");
+                throw new RecordFormatException("it has text after the JSON object");
             }
-            return fields.record(template);
+            return fields.toRecord(defaults);
         } catch (JsonProcessingException e) {
             throw new RecordFormatException("it is not valid JSON: " + e.getOriginalMessage());
         } catch (IOException e) {
@@ -63,7 +69,7 @@ public final class JsonRecordParser implements RecordParser {
         }
     }
 
-    /** What one object says. */
+    /** The fields of one object. */
     private static final class Fields {
         private byte @Nullable [] key;
         private byte @Nullable [] value;
@@ -82,19 +88,19 @@ public final class JsonRecordParser implements RecordParser {
                 case "partition" -> partition = json.currentToken() == JsonToken.VALUE_NULL ? null : integer(json);
                 case "topic", "offset" -> json.skipChildren();
                 default ->
-                    throw new RecordFormatException("it has an unknown field '" + name
-                            + "'; known are key, value, keyBase64, valueBase64, headers, timestamp, partition");
+                    throw new RecordFormatException("it has the unknown field '" + name
+                            + "'. Use key, value, keyBase64, valueBase64, headers, timestamp or partition");
             }
         }
 
-        ProducerRecord<byte[], byte[]> record(RecordTemplate template) {
-            List<Header> all = new ArrayList<>(template.headers());
+        ProducerRecord<byte[], byte[]> toRecord(RecordDefaults defaults) {
+            List<Header> all = new ArrayList<>(defaults.headers());
             all.addAll(headers);
             return new ProducerRecord<>(
-                    template.topic(),
-                    partition == null ? template.partition() : partition,
+                    defaults.topic(),
+                    partition == null ? defaults.partition() : partition,
                     timestampMs,
-                    template.keyOr(key),
+                    defaults.keyOr(key),
                     value,
                     all);
         }
@@ -129,7 +135,7 @@ public final class JsonRecordParser implements RecordParser {
 
     private static int integer(JsonParser json) throws IOException {
         if (json.currentToken() != JsonToken.VALUE_NUMBER_INT) {
-            throw new RecordFormatException("'" + json.currentName() + "' is not a number");
+            throw new RecordFormatException("'" + json.currentName() + "' is not an integer");
         }
         return json.getIntValue();
     }
@@ -139,7 +145,8 @@ public final class JsonRecordParser implements RecordParser {
             case VALUE_NULL -> null;
             case VALUE_NUMBER_INT -> json.getLongValue();
             case VALUE_STRING -> instant(json.getText()).toEpochMilli();
-            default -> throw new RecordFormatException("'timestamp' is neither milliseconds nor an ISO 8601 instant");
+            default ->
+                throw new RecordFormatException("'timestamp' must be milliseconds or a time like 2026-01-31T12:00:00Z");
         };
     }
 
@@ -147,7 +154,7 @@ public final class JsonRecordParser implements RecordParser {
         try {
             return Instant.parse(text);
         } catch (DateTimeParseException e) {
-            throw new RecordFormatException("'timestamp' is not like 2026-01-31T12:00:00Z: " + text);
+            throw new RecordFormatException("'timestamp' must be a time like 2026-01-31T12:00:00Z, not " + text);
         }
     }
 
@@ -166,13 +173,13 @@ public final class JsonRecordParser implements RecordParser {
                     headers.add(header(json));
                 }
             }
-            default -> throw new RecordFormatException("'headers' is neither an object nor an array");
+            default -> throw new RecordFormatException("'headers' must be an object or an array");
         }
     }
 
     private static Header header(JsonParser json) throws IOException {
         if (json.currentToken() != JsonToken.START_OBJECT) {
-            throw new RecordFormatException("an element of 'headers' is not an object with key and value");
+            throw new RecordFormatException("'headers' must contain objects with key and value");
         }
         String name = null;
         byte[] value = null;
@@ -183,7 +190,7 @@ public final class JsonRecordParser implements RecordParser {
                 case "key" -> name = json.getText();
                 case "value" -> value = bytes(json);
                 case "valueBase64" -> value = base64(json);
-                default -> throw new RecordFormatException("a header has an unknown field '" + field + "'");
+                default -> throw new RecordFormatException("a header has the unknown field '" + field + "'");
             }
         }
         if (name == null) {

@@ -3,14 +3,17 @@ package io.millrace.cli.record;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts a stream of bytes at its newlines and leaves the bytes as they are. Bounded: a longer line is an error. */
+/** Splits a stream of bytes into lines that end with LF or CRLF. A line that is longer than the limit is an error. */
 public final class LineReader {
     private final InputStream in;
     private final int maxLineBytes;
     private final byte[] buffer = new byte[1 << 16];
+    /** The part of {@link #buffer} that is not consumed yet. */
     private int from;
+
     private int to;
     private long lineNumber;
 
@@ -19,47 +22,50 @@ public final class LineReader {
         this.maxLineBytes = maxLineBytes;
     }
 
-    /** Number of the line that {@link #next} gave last, counted from 1. */
+    /** The number of the last line from {@link #next}, counted from 1. */
     public long lineNumber() {
         return lineNumber;
     }
 
-    /** The next line without its newline; null at the end. A last line without newline counts. */
+    /** Returns the next line without its line ending, or null at the end of the stream. The last line may lack a newline. */
     public byte @Nullable [] next() throws IOException {
         var line = new ByteArrayOutputStream(256);
-        boolean any = false;
+        boolean hasBytes = false;
         while (from < to || fill()) {
-            any = true;
-            int end = newline();
+            hasBytes = true;
+            int end = indexOfNewline();
             append(line, end);
             if (end < to) {
                 from = end + 1;
                 lineNumber++;
-                return line.toByteArray();
+                return withoutCarriageReturn(line.toByteArray());
             }
             from = to;
         }
-        if (!any) {
+        if (!hasBytes) {
             return null;
         }
         lineNumber++;
         return line.toByteArray();
     }
 
+    private static byte[] withoutCarriageReturn(byte[] line) {
+        return line.length > 0 && line[line.length - 1] == '\r' ? Arrays.copyOf(line, line.length - 1) : line;
+    }
+
     private void append(ByteArrayOutputStream line, int end) {
         if (line.size() + (end - from) > maxLineBytes) {
-            throw new RecordFormatException(
-                    "it is longer than " + maxLineBytes + " bytes; a record is at most that long");
+            throw new RecordFormatException("it is longer than " + maxLineBytes + " bytes, the limit for a record");
         }
         line.write(buffer, from, end - from);
     }
 
-    private int newline() {
-        int at = from;
-        while (at < to && buffer[at] != '\n') {
-            at++;
+    private int indexOfNewline() {
+        int index = from;
+        while (index < to && buffer[index] != '\n') {
+            index++;
         }
-        return at;
+        return index;
     }
 
     private boolean fill() throws IOException {

@@ -2,7 +2,7 @@ package io.millrace.cli.record;
 
 import java.io.Serial;
 
-/** A line that is no record; the message says why, as the end of a sentence about the line. */
+/** An input line that is not a valid record. The message continues a sentence about the line: "it is longer than 100 bytes". */
 public final class RecordFormatException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

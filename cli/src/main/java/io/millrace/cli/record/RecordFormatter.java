@@ -2,9 +2,9 @@ package io.millrace.cli.record;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** Makes a line of a record. */
+/** Formats a record as one line. */
 @FunctionalInterface
 public interface RecordFormatter {
-    /** The line, without newline. */
+    /** Returns the line without a newline. */
     String format(ConsumerRecord<byte[], byte[]> consumed);
 }

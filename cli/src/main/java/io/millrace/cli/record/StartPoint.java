@@ -12,45 +12,45 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where in each partition consuming begins. */
+/** The position in each partition from which {@code consume} starts: the value of {@code --from}. */
 public sealed interface StartPoint {
-    /** First record that is still there. */
+    /** The first available record. */
     record Beginning() implements StartPoint {}
 
-    /** What comes from now on. */
+    /** Only new records. */
     record End() implements StartPoint {}
 
-    /** This offset, or the first one behind it that is there. */
+    /** This offset, or the next available one. */
     record Offset(long offset) implements StartPoint {}
 
     /** The last records of each partition. */
     record Last(long records) implements StartPoint {}
 
-    /** First record with at least this timestamp. */
+    /** The first record with this timestamp or a later one. */
     record Time(long timestampMs) implements StartPoint {}
 
-    /** The forms {@link #parse} takes, for help and errors. */
-    String FORMS = "beginning, end, an offset (42), the last N of each partition (-10), "
-            + "a time (2026-01-31T12:00:00Z, 2026-01-31, @1769860800000) or an age (90s, 15m, 2h, 7d)";
+    String VALID_VALUES = "beginning, end, an offset (42), the last N records of each partition (-10), "
+            + "an age (90s, 15m, 2h, 7d) or a time (2026-01-31, 2026-01-31T12:00:00Z, @1769860800000)";
 
     /**
-     * @param now what ages count from
-     * @param zone of times that name none
-     * @throws IllegalArgumentException naming {@link #FORMS}
+     * @param now to calculate the time for an age
+     * @param zone for times without one
+     * @throws IllegalArgumentException with the {@link #VALID_VALUES}
      */
     static StartPoint parse(String text, Instant now, ZoneId zone) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "beginning", "earliest", "start" -> new Beginning();
             case "end", "latest" -> new End();
             default ->
-                number(text)
-                        .or(() -> age(text, now))
-                        .or(() -> time(text, zone))
-                        .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is none of " + FORMS));
+                parseNumber(text)
+                        .or(() -> parseAge(text, now))
+                        .or(() -> parseTime(text, zone))
+                        .orElseThrow(() ->
+                                new IllegalArgumentException("invalid value '" + text + "'. Use " + VALID_VALUES));
         };
     }
 
-    private static Optional<StartPoint> number(String text) {
+    private static Optional<StartPoint> parseNumber(String text) {
         if (!text.matches("[@-]?\\d{1,18}")) {
             return Optional.empty();
         }
@@ -62,7 +62,7 @@ public sealed interface StartPoint {
                 });
     }
 
-    private static Optional<StartPoint> age(String text, Instant now) {
+    private static Optional<StartPoint> parseAge(String text, Instant now) {
         Matcher age = Pattern.compile("(\\d{1,9})([smhd])").matcher(text);
         if (!age.matches()) {
             return Optional.empty();
@@ -77,15 +77,16 @@ public sealed interface StartPoint {
         return Optional.of(new Time(Math.max(0, now.minus(duration).toEpochMilli())));
     }
 
-    private static Optional<StartPoint> time(String text, ZoneId zone) {
-        return instant(text, Instant::parse)
-                .or(() -> instant(text, t -> LocalDateTime.parse(t).atZone(zone).toInstant()))
+    private static Optional<StartPoint> parseTime(String text, ZoneId zone) {
+        return tryParse(text, Instant::parse)
                 .or(() ->
-                        instant(text, t -> LocalDate.parse(t).atStartOfDay(zone).toInstant()))
+                        tryParse(text, t -> LocalDateTime.parse(t).atZone(zone).toInstant()))
+                .or(() -> tryParse(
+                        text, t -> LocalDate.parse(t).atStartOfDay(zone).toInstant()))
                 .map(instant -> new Time(instant.toEpochMilli()));
     }
 
-    private static Optional<Instant> instant(String text, Function<String, Instant> parser) {
+    private static Optional<Instant> tryParse(String text, Function<String, Instant> parser) {
         try {
             return Optional.of(parser.apply(text));
         } catch (DateTimeParseException e) {

@@ -6,8 +6,8 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For people: the value, and before it what was asked for, between tabs. Bytes that are not UTF-8 appear as
- * {@code base64:...}, null as {@code null}.
+ * Formats records as text: the value, and before it the requested parts, separated by tabs. Bytes that are not UTF-8 are shown as
+ * {@code base64:...}, and null as {@code null}.
  *
  * <pre>
  * partition:offset  timestamp  header=value,...  key  value

@@ -5,18 +5,18 @@ import java.util.Arrays;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
-/** A line is a value, or a key, a separator and a value. Bytes pass through as they are. */
+/** Parses lines with a value, or with a key, a separator and a value. The bytes are not converted. */
 public final class TextParser implements RecordParser {
-    private final RecordTemplate template;
+    private final RecordDefaults defaults;
     private final byte @Nullable [] keySeparator;
     private final byte @Nullable [] nullMarker;
 
     /**
-     * @param keySeparator what ends the key; null: lines are values only
-     * @param nullMarker a value that is exactly this is sent as null, a tombstone; null: nothing is
+     * @param keySeparator null if the lines have no keys
+     * @param nullMarker values that are equal to this are sent as null (tombstones)
      */
-    public TextParser(RecordTemplate template, @Nullable String keySeparator, @Nullable String nullMarker) {
-        this.template = template;
+    public TextParser(RecordDefaults defaults, @Nullable String keySeparator, @Nullable String nullMarker) {
+        this.defaults = defaults;
         this.keySeparator = keySeparator == null ? null : keySeparator.getBytes(StandardCharsets.UTF_8);
         this.nullMarker = nullMarker == null ? null : nullMarker.getBytes(StandardCharsets.UTF_8);
     }
@@ -24,25 +24,25 @@ public final class TextParser implements RecordParser {
     @Override
     public ProducerRecord<byte[], byte[]> parse(byte[] line) {
         if (keySeparator == null) {
-            return template.record(null, value(line));
+            return defaults.toRecord(null, value(line));
         }
-        int at = indexOf(line, keySeparator);
-        if (at < 0) {
+        int keyEnd = indexOf(line, keySeparator);
+        if (keyEnd < 0) {
             throw new RecordFormatException(
-                    "it has no key separator '" + new String(keySeparator, StandardCharsets.UTF_8) + "'");
+                    "it does not contain the key separator '" + new String(keySeparator, StandardCharsets.UTF_8) + "'");
         }
-        byte[] key = Arrays.copyOf(line, at);
-        return template.record(key, value(Arrays.copyOfRange(line, at + keySeparator.length, line.length)));
+        byte[] key = Arrays.copyOf(line, keyEnd);
+        return defaults.toRecord(key, value(Arrays.copyOfRange(line, keyEnd + keySeparator.length, line.length)));
     }
 
     private byte @Nullable [] value(byte[] bytes) {
         return Arrays.equals(bytes, nullMarker) ? null : bytes;
     }
 
-    private static int indexOf(byte[] line, byte[] wanted) {
-        for (int at = 0; at + wanted.length <= line.length; at++) {
-            if (Arrays.equals(line, at, at + wanted.length, wanted, 0, wanted.length)) {
-                return at;
+    private static int indexOf(byte[] line, byte[] part) {
+        for (int start = 0; start + part.length <= line.length; start++) {
+            if (Arrays.equals(line, start, start + part.length, part, 0, part.length)) {
+                return start;
             }
         }
         return -1;

@@ -1,12 +1,10 @@
 /**
- * Records as lines: what {@code millrace produce} reads and {@code millrace consume} writes.
+ * {@code millrace produce} and {@code millrace consume}: records as lines of text or JSON. The JSON of {@code consume} can be produced again.
  *
  * <pre>
- * stdin  -> {@link io.millrace.cli.record.LineReader} -> {@link io.millrace.cli.record.RecordParser} -> ProducerRecord
- * ConsumerRecord -> {@link io.millrace.cli.record.RecordFormatter} -> stdout
+ * stdin -> {@link io.millrace.cli.record.LineReader} -> {@link io.millrace.cli.record.RecordParser} -> ProduceRun -> broker
+ * broker -> ConsumeLoop -> {@link io.millrace.cli.record.RecordFormatter} -> stdout
  * </pre>
- *
- * The JSON written here can be read back here and gives the same record.
  */
 @NullMarked
 package io.millrace.cli.record;

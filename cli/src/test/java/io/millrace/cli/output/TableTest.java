@@ -7,33 +7,33 @@ import org.junit.jupiter.api.Test;
 
 class TableTest {
     @Test
-    void wordsGoLeftAndNumbersRight() {
+    void alignsTextLeftAndNumbersRight() {
         var table = new Table("NAME", "SIZE");
         table.row("a", 1);
         table.row("longer", 1000);
 
         assertThat(table.text()).isEqualTo("""
-                NAME    SIZE
-                a          1
-                longer  1000
-                """);
+            NAME    SIZE
+            a          1
+            longer  1000
+            """);
     }
 
     @Test
-    void aDashIsAMissingNumber() {
+    void showsMissingValuesAsDash() {
         var table = new Table("LAG", "MEMBER");
-        table.row("-", "-");
+        table.row(null, null);
         table.row(12345, "m");
 
         assertThat(table.text()).isEqualTo("""
-                  LAG  MEMBER
-                    -  -
-                12345  m
-                """);
+              LAG  MEMBER
+                -  -
+            12345  m
+            """);
     }
 
     @Test
-    void aRowOfAnotherWidthIsABug() {
+    void rejectsRowWithWrongNumberOfCells() {
         var table = new Table("A", "B");
 
         assertThatThrownBy(() -> table.row("x")).isInstanceOf(IllegalArgumentException.class);

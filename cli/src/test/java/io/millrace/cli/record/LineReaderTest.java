@@ -12,29 +12,34 @@ import org.junit.jupiter.api.Test;
 
 class LineReaderTest {
     @Test
-    void cutsAtNewlinesOnly() throws IOException {
-        assertThat(lines("a\n\nb\r\nc")).containsExactly("a", "", "b\r", "c");
+    void splitsAtLfAndCrlf() throws IOException {
+        assertThat(lines("a\n\nb\r\nc\r\n\r\n")).containsExactly("a", "", "b", "c", "");
     }
 
     @Test
-    void aNewlineAtTheEndBeginsNoLine() throws IOException {
+    void keepsOtherCarriageReturns() throws IOException {
+        assertThat(lines("a\rb\r\r\nc\r")).containsExactly("a\rb\r", "c\r");
+    }
+
+    @Test
+    void finalNewlineDoesNotStartAnotherLine() throws IOException {
         assertThat(lines("a\n")).containsExactly("a");
     }
 
     @Test
-    void nothingIsNoLine() throws IOException {
+    void emptyInputHasNoLines() throws IOException {
         assertThat(lines("")).isEmpty();
     }
 
     @Test
-    void linesMayBeLongerThanTheBuffer() throws IOException {
+    void readsLinesThatAreLongerThanTheBuffer() throws IOException {
         String big = "x".repeat(200_000);
 
         assertThat(lines(big + "\ny")).containsExactly(big, "y");
     }
 
     @Test
-    void bytesThatAreNoTextStayAsTheyAre() throws IOException {
+    void keepsBytesThatAreNotText() throws IOException {
         byte[] bytes = {(byte) 0xff, 0, (byte) 0xc3};
 
         assertThat(new LineReader(new ByteArrayInputStream(bytes), 10).next()).isEqualTo(bytes);
@@ -50,7 +55,7 @@ class LineReaderTest {
     }
 
     @Test
-    void aLineAboveTheBoundIsRefused() {
+    void rejectsLineAboveTheLimit() {
         var reader = new LineReader(new ByteArrayInputStream(new byte[101]), 100);
 
         assertThatThrownBy(reader::next)

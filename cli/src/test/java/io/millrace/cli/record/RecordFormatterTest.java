@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RecordFormatterTest {
-    private static final byte[] NO_TEXT = {(byte) 0xc3, 0x28};
+    private static final byte[] NOT_UTF8 = {(byte) 0xc3, 0x28};
 
     @Test
-    void textIsTheValueAlone() {
+    void textShowsOnlyTheValueByDefault() {
         var formatter = new TextFormatter(false, false, false, "\t");
 
         assertThat(formatter.format(consumed(bytes("k"), bytes("grüße"), List.of())))
                 .isEqualTo("grüße");
         assertThat(formatter.format(consumed(null, null, List.of()))).isEqualTo("null");
-        assertThat(formatter.format(consumed(null, NO_TEXT, List.of()))).isEqualTo("base64:wyg=");
+        assertThat(formatter.format(consumed(null, NOT_UTF8, List.of()))).isEqualTo("base64:wyg=");
     }
 
     @Test
-    void textHasBeforeTheValueWhatWasAskedFor() {
+    void textShowsRequestedPartsBeforeTheValue() {
         var formatter = new TextFormatter(true, true, true, " -> ");
         List<Header> headers = List.of(new RecordHeader("a", bytes("1")), new RecordHeader("b", (byte[]) null));
 
@@ -38,7 +38,7 @@ class RecordFormatterTest {
     }
 
     @Test
-    void jsonSaysEverythingInOneLine() {
+    void jsonShowsAllPartsInOneLine() {
         List<Header> headers = List.of(new RecordHeader("a", bytes("1")));
 
         assertThat(new JsonFormatter().format(consumed(bytes("k"), bytes("v\n\"w\""), headers)))
@@ -47,21 +47,21 @@ class RecordFormatterTest {
     }
 
     @Test
-    void whatJsonWritesJsonReadsAgain() {
+    void parsesItsOwnJsonOutput() {
         long seed = System.nanoTime();
         var random = new Random(seed);
         for (int round = 0; round < 500; round++) {
             ConsumerRecord<byte[], byte[]> consumed =
                     consumed(bytes(random), bytes(random), List.of(new RecordHeader("h" + round, bytes(random))));
             String line = new JsonFormatter().format(consumed);
-            ProducerRecord<byte[], byte[]> again =
-                    new JsonRecordParser(new RecordTemplate("t", null, null, List.of())).parse(bytes(line));
+            ProducerRecord<byte[], byte[]> parsed =
+                    new JsonRecordParser(new RecordDefaults("t", null, null, List.of())).parse(bytes(line));
 
-            assertThat(again.key()).as("seed %d: %s", seed, line).isEqualTo(consumed.key());
-            assertThat(again.value()).as("seed %d: %s", seed, line).isEqualTo(consumed.value());
-            assertThat(again.headers()).as("seed %d: %s", seed, line).isEqualTo(consumed.headers());
-            assertThat(again.timestamp()).isEqualTo(consumed.timestamp());
-            assertThat(again.partition()).isEqualTo(consumed.partition());
+            assertThat(parsed.key()).as("seed %d: %s", seed, line).isEqualTo(consumed.key());
+            assertThat(parsed.value()).as("seed %d: %s", seed, line).isEqualTo(consumed.value());
+            assertThat(parsed.headers()).as("seed %d: %s", seed, line).isEqualTo(consumed.headers());
+            assertThat(parsed.timestamp()).isEqualTo(consumed.timestamp());
+            assertThat(parsed.partition()).isEqualTo(consumed.partition());
         }
     }
 

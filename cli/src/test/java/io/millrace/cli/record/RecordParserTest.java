@@ -13,40 +13,41 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordParserTest {
-    private static final RecordTemplate PLAIN = new RecordTemplate("t", null, null, List.of());
+    private static final RecordDefaults NO_DEFAULTS = new RecordDefaults("t", null, null, List.of());
 
     @Test
-    void aTextLineIsAValue() {
-        var line = text(new TextParser(PLAIN, null, null), "a:b");
+    void textLineIsTheValue() {
+        var line = text(new TextParser(NO_DEFAULTS, null, null), "a:b");
 
         assertThat(line.key()).isNull();
         assertThat(string(line.value())).isEqualTo("a:b");
     }
 
     @Test
-    void theFirstSeparatorEndsTheKey() {
-        var line = text(new TextParser(PLAIN, "::", null), "k::v::w");
+    void keyEndsAtTheFirstSeparator() {
+        var line = text(new TextParser(NO_DEFAULTS, "::", null), "k::v::w");
 
         assertThat(string(line.key())).isEqualTo("k");
         assertThat(string(line.value())).isEqualTo("v::w");
     }
 
     @Test
-    void aLineWithoutTheSeparatorIsRefused() {
-        assertThatThrownBy(() -> text(new TextParser(PLAIN, ":", null), "novalue"))
+    void rejectsTextWithoutSeparator() {
+        assertThatThrownBy(() -> text(new TextParser(NO_DEFAULTS, ":", null), "novalue"))
                 .isInstanceOf(RecordFormatException.class)
                 .hasMessageContaining("':'");
     }
 
     @Test
-    void theNullMarkerMakesATombstone() {
-        assertThat(text(new TextParser(PLAIN, ":", "NULL"), "k:NULL").value()).isNull();
+    void nullMarkerBecomesTombstone() {
+        assertThat(text(new TextParser(NO_DEFAULTS, ":", "NULL"), "k:NULL").value())
+                .isNull();
     }
 
     @Test
-    void theTemplateFillsInWhatLinesDoNotSay() {
-        var template = new RecordTemplate("t", 3, "k", List.of(new RecordHeader("h", bytes("v"))));
-        var line = text(new TextParser(template, null, null), "x");
+    void defaultsApplyWhereTheLineHasNoValue() {
+        var defaults = new RecordDefaults("t", 3, "k", List.of(new RecordHeader("h", bytes("v"))));
+        var line = text(new TextParser(defaults, null, null), "x");
 
         assertThat(line.partition()).isEqualTo(3);
         assertThat(string(line.key())).isEqualTo("k");
@@ -54,9 +55,10 @@ class RecordParserTest {
     }
 
     @Test
-    void jsonSaysEverything() {
+    void parsesAllJsonFields() {
         var line = json("""
-                {"key":"k","value":"v","headers":{"a":"1","b":null},"timestamp":"2026-01-31T12:00:00Z","partition":2}""");
+            {"key":"k","value":"v","headers":{"a":"1","b":null},"timestamp":"2026-01-31T12:00:00Z","partition":2}\
+            """);
 
         assertThat(string(line.key())).isEqualTo("k");
         assertThat(string(line.value())).isEqualTo("v");
@@ -67,29 +69,30 @@ class RecordParserTest {
     }
 
     @Test
-    void headersKeepTheirOrderAndRepetitions() {
+    void keepsOrderAndRepetitionOfHeaders() {
         var line = json("""
-                {"value":"v","headers":[{"key":"a","value":"1"},{"key":"a","valueBase64":"/w=="}]}""");
+            {"value":"v","headers":[{"key":"a","value":"1"},{"key":"a","valueBase64":"/w=="}]}\
+            """);
 
         assertThat(line.headers())
                 .containsExactly(new RecordHeader("a", bytes("1")), new RecordHeader("a", new byte[] {(byte) 0xff}));
     }
 
     @Test
-    void aValueThatIsNoStringIsSentAsItsJson() {
+    void sendsOtherJsonValuesAsText() {
         assertThat(string(json("{\"value\":{\"n\": 1.50,\"l\":[true,null]}}").value()))
                 .isEqualTo("{\"n\":1.50,\"l\":[true,null]}");
         assertThat(string(json("{\"value\":12}").value())).isEqualTo("12");
     }
 
     @Test
-    void noValueIsATombstone() {
+    void missingValueBecomesTombstone() {
         assertThat(json("{\"key\":\"k\"}").value()).isNull();
         assertThat(json("{\"key\":\"k\",\"value\":null}").value()).isNull();
     }
 
     @Test
-    void whatConsumePrintsBesidesIsIgnored() {
+    void ignoresTopicAndOffset() {
         assertThat(string(json("{\"topic\":\"other\",\"offset\":7,\"value\":\"v\"}")
                         .value()))
                 .isEqualTo("v");
@@ -113,12 +116,12 @@ class RecordParserTest {
                 "{\"headers\":[{\"value\":\"1\"}]}",
                 "{\"partition\":99999999999}"
             })
-    void whatIsNoRecordIsRefused(String line) {
+    void rejectsInvalidJsonRecords(String line) {
         assertThatThrownBy(() -> json(line)).isInstanceOf(RecordFormatException.class);
     }
 
     private static ProducerRecord<byte[], byte[]> json(String line) {
-        return text(new JsonRecordParser(PLAIN), line);
+        return text(new JsonRecordParser(NO_DEFAULTS), line);
     }
 
     private static ProducerRecord<byte[], byte[]> text(RecordParser parser, String line) {

@@ -15,7 +15,7 @@ class StartPointTest {
     private static final ZoneId ZONE = ZoneId.of("Europe/Berlin");
 
     @Test
-    void namesAndNumbers() {
+    void parsesNamesOffsetsAndCounts() {
         assertThat(parse("beginning")).isEqualTo(new StartPoint.Beginning());
         assertThat(parse("earliest")).isEqualTo(new StartPoint.Beginning());
         assertThat(parse("END")).isEqualTo(new StartPoint.End());
@@ -34,13 +34,13 @@ class StartPointTest {
         "2h, 2026-01-31T10:00:00Z",
         "7d, 2026-01-24T12:00:00Z"
     })
-    void times(String text, Instant expected) {
+    void parsesTimesAndAges(String text, Instant expected) {
         assertThat(parse(text)).isEqualTo(new StartPoint.Time(expected.toEpochMilli()));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "yesterday", "1.5", "--1", "5w", "2026-13-01", "@", "99999999999999999999"})
-    void anythingElseIsRefusedWithTheForms(String text) {
+    void rejectsOtherTextAndListsValidValues(String text) {
         assertThatThrownBy(() -> parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("beginning, end, an offset");

@@ -8,7 +8,7 @@ import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.RawConnection;
 import io.millrace.compat.Seed;
-import io.millrace.compat.ServedKeys;
+import io.millrace.compat.SupportedApiKeys;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
@@ -22,8 +22,15 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Named;
@@ -32,12 +39,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+/** Sends malformed frames, invalid requests and random bytes to a broker that other clients use at the same time. */
 final class BadInputIT {
-    /** Keys whose honest answer may be long in coming, or not come at all. Apache Kafka leaves more unanswered. */
-    private static final Set<ApiKeys> MAY_STAY_SILENT =
+    /** Keys that may be answered late or, like a produce request with acks=0, never. */
+    private static final Set<ApiKeys> MAY_STAY_UNANSWERED =
             EnumSet.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.JOIN_GROUP, ApiKeys.SYNC_GROUP);
 
-    private static final int PER_VERSION = Integer.getInteger("compat.badinput.each", 12);
+    private static final int REQUESTS_PER_VERSION = Integer.getInteger("compat.badinput.each", 12);
 
     @RegisterExtension
     static final BrokerUnderTest BROKER = BrokerUnderTest.with(Map.of("socket.request.max.bytes", "1048576"));
@@ -46,28 +54,28 @@ final class BadInputIT {
         return new JavaClients(BROKER.bootstrap());
     }
 
-    static Stream<Named<byte[]>> brokenFrames() {
+    static Stream<Named<byte[]>> malformedFrames() {
         return Stream.of(
                 Named.of("negative length", hex("ffffffff")),
-                Named.of("most negative length", hex("80000000")),
-                Named.of("length of nothing", hex("00000000")),
-                Named.of("length beyond the limit", hex("00100001 0003 0000 00000001")),
-                Named.of("greatest length", hex("7fffffff 0003 0000 00000001")),
+                Named.of("smallest length", hex("80000000")),
+                Named.of("length of zero", hex("00000000")),
+                Named.of("length above socket.request.max.bytes", hex("00100001 0003 0000 00000001")),
+                Named.of("largest length", hex("7fffffff 0003 0000 00000001")),
                 Named.of("one byte", hex("00000001 00")),
-                Named.of("half a header", hex("00000004 0003 0000")),
+                Named.of("incomplete header", hex("00000004 0003 0000")),
                 Named.of("client id longer than the frame", hex("0000000c 0003 0000 00000001 7fff 0000")),
-                Named.of("client id of negative length", hex("0000000c 0003 0000 00000001 8000 0000")),
-                Named.of("unknown key", hex("0000000c 270f 0000 00000001 ffff 0000")),
-                Named.of("negative key", hex("0000000c ffff 0000 00000001 ffff 0000")),
+                Named.of("client id with negative length", hex("0000000c 0003 0000 00000001 8000 0000")),
+                Named.of("unknown API key", hex("0000000c 270f 0000 00000001 ffff 0000")),
+                Named.of("negative API key", hex("0000000c ffff 0000 00000001 ffff 0000")),
                 Named.of("unknown version", hex("0000000c 0003 0063 00000001 ffff 0000")),
                 Named.of("negative version", hex("0000000c 0003 ffff 00000001 ffff 0000")),
-                Named.of("key of another listener", hex("0000000c 0004 0000 00000001 ffff 0000")),
-                Named.of("array of billions", hex("0000000e 0003 0001 00000001 ffff 7fffffff")),
-                Named.of("string beyond the frame", hex("00000010 0003 0001 00000001 ffff 00000001 7000")),
-                Named.of("endless varint", hex("00000010 0003 000c 00000001 ffff 00 ffffffffff")),
-                Named.of("tagged fields without end", hex("00000010 0003 000c 00000001 ffff ffffffff0f 00")),
-                Named.of("the web", "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8)),
-                Named.of("a TLS greeting", hex("16030100c8010000c40303" + "5a".repeat(190))));
+                Named.of("API key that Kafka 4 removed", hex("0000000c 0004 0000 00000001 ffff 0000")),
+                Named.of("array of 2 147 483 647 elements", hex("0000000e 0003 0001 00000001 ffff 7fffffff")),
+                Named.of("string longer than the frame", hex("00000010 0003 0001 00000001 ffff 00000001 7000")),
+                Named.of("varint without a last byte", hex("00000010 0003 000c 00000001 ffff 00 ffffffffff")),
+                Named.of("4 294 967 295 tagged fields", hex("00000010 0003 000c 00000001 ffff ffffffff0f 00")),
+                Named.of("HTTP request", "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8)),
+                Named.of("TLS ClientHello", hex("16030100c8010000c40303" + "5a".repeat(190))));
     }
 
     private static byte[] hex(String digits) {
@@ -75,28 +83,48 @@ final class BadInputIT {
     }
 
     @AfterEach
-    void othersAreServedAsBefore() throws Exception {
-        var topic = clients().topic("healthy", 1);
+    void assertBrokerServesOtherClients() throws Exception {
+        var topic = clients().createTopic("healthy", 1);
         try (var producer = clients().producer()) {
             producer.send(new ProducerRecord<>(topic, "k", "v")).get(30, SECONDS);
         }
-        assertThat(clients().everything(topic, 1)).hasSize(1);
+        assertThat(clients().readAll(topic, 1)).hasSize(1);
     }
 
     @ParameterizedTest
-    @MethodSource("brokenFrames")
-    void brokenFrameEndsItsConnection(byte[] frame) throws IOException {
-        try (var bystander = new RawConnection(BROKER.broker().port());
+    @MethodSource("malformedFrames")
+    void closesConnectionAfterMalformedFrame(byte[] frame) throws IOException {
+        try (var otherConnection = new RawConnection(BROKER.broker().port());
                 var connection = new RawConnection(BROKER.broker().port())) {
-            askForMetadata(bystander);
+            requestMetadata(otherConnection);
             connection.sendBytes(frame);
-            assertThat(endsWithin(connection)).as("closed").isTrue();
-            askForMetadata(bystander);
+            assertThat(isClosed(connection)).as("closed").isTrue();
+            requestMetadata(otherConnection);
         }
     }
 
-    /** Reads answers, should there be any, until the broker closes; false when it keeps the connection open. */
-    private static boolean endsWithin(RawConnection connection) throws IOException {
+    /** ANY selects ACLs, but an ACL cannot have it. */
+    @Test
+    void rejectsAclForAnyResourceType() throws IOException {
+        var acl = new CreateAclsRequestData.AclCreation()
+                .setResourceType(ResourceType.ANY.code())
+                .setResourceName("orders")
+                .setResourcePatternType(PatternType.LITERAL.code())
+                .setPrincipal("User:ann")
+                .setHost("*")
+                .setOperation(AclOperation.READ.code())
+                .setPermissionType(AclPermissionType.ALLOW.code());
+        try (var connection = new RawConnection(BROKER.broker().port())) {
+            var response = (CreateAclsResponseData) connection.send(
+                    ApiKeys.CREATE_ACLS, (short) 3, new CreateAclsRequestData().setCreations(List.of(acl)));
+            assertThat(response.results())
+                    .extracting(result -> Errors.forCode(result.errorCode()))
+                    .containsExactly(Errors.INVALID_REQUEST);
+        }
+    }
+
+    /** Skips responses until the broker closes the connection. Returns false if it is still open after the timeout. */
+    private static boolean isClosed(RawConnection connection) throws IOException {
         try {
             while (true) {
                 connection.receive();
@@ -108,24 +136,24 @@ final class BadInputIT {
         }
     }
 
-    private static void askForMetadata(RawConnection connection) throws IOException {
+    private static void requestMetadata(RawConnection connection) throws IOException {
         connection.send(ApiKeys.METADATA, (short) 12, new MetadataRequestData().setTopics(List.of()));
     }
 
     @Test
-    void frameThatNeverEndsIsDroppedWithItsConnection() throws IOException {
+    void servesOthersAfterClientsDisconnectInsideAFrame() throws IOException {
         for (int i = 0; i < 50; i++) {
             try (var connection = new RawConnection(BROKER.broker().port())) {
                 connection.sendBytes(hex("000f0000 0003 0000 00000001"));
             }
         }
         try (var connection = new RawConnection(BROKER.broker().port())) {
-            askForMetadata(connection);
+            requestMetadata(connection);
         }
     }
 
     @Test
-    void answersComeInOrderWhenRequestsComeAtOnce() throws IOException {
+    void answersPipelinedRequestsInOrder() throws IOException {
         try (var connection = new RawConnection(BROKER.broker().port())) {
             for (int i = 1; i <= 200; i++) {
                 var request = new MetadataRequestData().setTopics(List.of());
@@ -138,20 +166,20 @@ final class BadInputIT {
     }
 
     @Test
-    void requestsThatMeanNonsenseAreAnswered() throws IOException {
-        var generator = new RequestGenerator(Seed.printed("BadInputIT, nonsense"), names());
-        throwAtTheBroker(generator::wellFormed);
+    void answersDecodableRequestsWithInvalidValues() throws IOException {
+        var generator = new RequestGenerator(Seed.newRandom("BadInputIT, invalid values"), names());
+        sendAndCheckFootprint(generator::wellFormed);
     }
 
     @Test
-    void requestsThatDoNotDecodeAreAnsweredOrRefused() throws IOException {
-        var generator = new RequestGenerator(Seed.printed("BadInputIT, mutated"), names());
-        throwAtTheBroker(generator::mutated);
+    void answersOrDisconnectsAfterCorruptedRequests() throws IOException {
+        var generator = new RequestGenerator(Seed.newRandom("BadInputIT, corrupted requests"), names());
+        sendAndCheckFootprint(generator::corrupted);
     }
 
     @Test
-    void randomBytesAreRefused() throws IOException {
-        Random random = Seed.printed("BadInputIT, random");
+    void closesConnectionAfterRandomBytes() throws IOException {
+        Random random = Seed.newRandom("BadInputIT, random bytes");
         for (int i = 0; i < 200; i++) {
             var bytes = new byte[8 + random.nextInt(200)];
             random.nextBytes(bytes);
@@ -159,7 +187,7 @@ final class BadInputIT {
             try (var connection = new RawConnection(BROKER.broker().port())) {
                 connection.timeoutMs(2_000);
                 connection.sendBytes(bytes);
-                assertThat(endsWithin(connection))
+                assertThat(isClosed(connection))
                         .as("closed on %s", HexFormat.of().formatHex(bytes))
                         .isTrue();
             }
@@ -167,20 +195,22 @@ final class BadInputIT {
     }
 
     private static List<String> names() {
-        var names = List.of(clients().topic("fuzzed", 2), clients().topic("fuzzed", 1), "0", "retention.ms", "1000");
+        var names = List.of(
+                clients().createTopic("fuzzed", 2), clients().createTopic("fuzzed", 1), "0", "retention.ms", "1000");
         return Stream.concat(names.stream(), Stream.of("consumer", "range", "fuzzed-group"))
                 .toList();
     }
 
-    /** Makes a frame of a key and version. */
-    private interface Frames {
-        ByteBuffer of(ApiKeys key, short version);
+    /** Generates a request of an API key and version. */
+    private interface FrameGenerator {
+        ByteBuffer generate(ApiKeys key, short version);
     }
 
-    private static void throwAtTheBroker(Frames frames) throws IOException {
-        send(frames, 2);
+    /** Sends requests of every API key and version, and checks that the broker's threads and memory do not grow. */
+    private static void sendAndCheckFootprint(FrameGenerator generator) throws IOException {
+        send(generator, 2);
         var before = BROKER.broker().footprint();
-        send(frames, PER_VERSION);
+        send(generator, REQUESTS_PER_VERSION);
         Awaitility.await().untilAsserted(() -> {
             var after = BROKER.broker().footprint();
             assertThat(after.threads()).as("threads").isLessThanOrEqualTo(before.threads() + 8);
@@ -188,26 +218,26 @@ final class BadInputIT {
         });
     }
 
-    private static void send(Frames frames, int each) throws IOException {
-        for (var key : ServedKeys.ALL) {
+    private static void send(FrameGenerator generator, int each) throws IOException {
+        for (var key : SupportedApiKeys.ALL) {
             for (short version : key.allVersions()) {
                 for (int i = 0; i < each; i++) {
-                    sendOne(key, version, frames.of(key, version));
+                    sendOne(key, version, generator.generate(key, version));
                 }
             }
         }
     }
 
     private static void sendOne(ApiKeys key, short version, ByteBuffer frame) throws IOException {
-        boolean maySayNothing = MAY_STAY_SILENT.contains(key) || BrokerUnderTest.isApacheKafka();
+        boolean mayStayUnanswered = MAY_STAY_UNANSWERED.contains(key) || BrokerUnderTest.isApacheKafka();
         try (var connection = new RawConnection(BROKER.broker().port())) {
-            connection.timeoutMs(maySayNothing ? 50 : 10_000);
+            connection.timeoutMs(mayStayUnanswered ? 50 : 10_000);
             connection.sendFrame(frame);
             connection.receive();
         } catch (SocketTimeoutException e) {
-            assertThat(maySayNothing)
+            assertThat(mayStayUnanswered)
                     .as(
-                            "%s v%d neither answered nor closed: %s",
+                            "%s v%d got no response and the connection stayed open: %s",
                             key, version, HexFormat.of().formatHex(bytes(frame)))
                     .isTrue();
         } catch (EOFException | SocketException closed) {

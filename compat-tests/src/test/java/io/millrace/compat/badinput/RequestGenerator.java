@@ -22,8 +22,9 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that follow their schema and mean nonsense, and, made of these, requests that do not follow it. All from
- * one seed. Numbers that could make the broker do much honest work (partitions, waits) stay small or absurd.
+ * Generates random requests that follow their schema but contain invalid values, and corrupted copies that do not
+ * follow it. Numbers are either small or far outside their range, because a value in between, such as a million
+ * partitions, would be valid and keep the broker busy.
  */
 final class RequestGenerator {
     private static final long[] NUMBERS = {0, 1, -1, 2, 3, -2, Long.MAX_VALUE, Long.MIN_VALUE, 1L << 31, 1L << 15};
@@ -31,13 +32,13 @@ final class RequestGenerator {
     private final Random random;
     private final List<String> names;
 
-    /** The names of things that are there, so that some requests reach them. */
+    /** @param names of existing topics, groups and keys, so that some requests refer to them */
     RequestGenerator(Random random, List<String> names) {
         this.random = random;
         this.names = names;
     }
 
-    /** A frame, without its length, that decodes. */
+    /** Returns a request, without its length prefix, that the broker can decode. */
     ByteBuffer wellFormed(ApiKeys key, short version) {
         var schema = key.messageType.requestSchemas()[version];
         var body = (Struct) value(schema, 0);
@@ -48,15 +49,15 @@ final class RequestGenerator {
         return frame.flip();
     }
 
-    /** A frame of that key and version with bytes changed, left out, put in or declared that are not there. */
-    ByteBuffer mutated(ApiKeys key, short version) {
+    /** Returns a request that is changed, truncated, extended or contains a wrong length. */
+    ByteBuffer corrupted(ApiKeys key, short version) {
         var bytes = wellFormed(key, version);
         int headerSize = header(key, version).remaining();
         return switch (random.nextInt(4)) {
-            case 0 -> flipped(bytes, headerSize);
+            case 0 -> withChangedBytes(bytes, headerSize);
             case 1 -> bytes.limit(headerSize + random.nextInt(Math.max(1, bytes.limit() - headerSize)));
             case 2 -> extended(bytes);
-            default -> withLyingLength(bytes, headerSize);
+            default -> withWrongLength(bytes, headerSize);
         };
     }
 
@@ -73,7 +74,7 @@ final class RequestGenerator {
         return buffer.buffer().flip();
     }
 
-    private ByteBuffer flipped(ByteBuffer bytes, int from) {
+    private ByteBuffer withChangedBytes(ByteBuffer bytes, int from) {
         for (int i = 0, n = 1 + random.nextInt(4); i < n && bytes.limit() > from; i++) {
             bytes.put(from + random.nextInt(bytes.limit() - from), (byte) random.nextInt());
         }
@@ -89,18 +90,18 @@ final class RequestGenerator {
                 .flip();
     }
 
-    private ByteBuffer withLyingLength(ByteBuffer bytes, int from) {
+    private ByteBuffer withWrongLength(ByteBuffer bytes, int from) {
         int room = bytes.limit() - from;
         if (room >= 5) {
             int at = from + random.nextInt(room - 4);
-            byte[][] lies = {
+            byte[][] lengths = {
                 {0x7f, (byte) 0xff, (byte) 0xff, (byte) 0xff},
                 {(byte) 0x80, 0, 0, 0},
                 {(byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xff},
                 {(byte) 0xff, (byte) 0xff, (byte) 0xff, 0x07},
                 {0, 0x10, 0, 0},
             };
-            bytes.put(at, lies[random.nextInt(lies.length)]);
+            bytes.put(at, lengths[random.nextInt(lengths.length)]);
         }
         return bytes;
     }
@@ -127,7 +128,7 @@ final class RequestGenerator {
         return struct;
     }
 
-    /** A wait of minutes or a million partitions would be honoured, and would only test the test's patience. */
+    /** Limits times to 100 ms, because the broker honours long waits and the test would have to wait, too. */
     private static @Nullable Object bounded(String field, @Nullable Object value) {
         return value instanceof Integer number && field.endsWith("_ms") ? (Object) Math.min(number, 100) : value;
     }
@@ -155,7 +156,8 @@ final class RequestGenerator {
             case "STRING", "COMPACT_STRING", "NULLABLE_STRING", "COMPACT_NULLABLE_STRING" -> text();
             case "BYTES", "COMPACT_BYTES", "NULLABLE_BYTES", "COMPACT_NULLABLE_BYTES" -> bytes();
             case "RECORDS", "COMPACT_RECORDS", "NULLABLE_RECORDS", "COMPACT_NULLABLE_RECORDS" -> records();
-            default -> throw new IllegalStateException("a type this generator does not know: " + type);
+            default ->
+                throw new IllegalStateException("Cannot generate a value of type " + type + ". Add it to this method");
         };
     }
 
@@ -176,12 +178,12 @@ final class RequestGenerator {
         return ByteBuffer.wrap(bytes);
     }
 
-    /** A batch that is right, or has one to three bytes changed. */
+    /** Returns a valid batch, or one with up to three changed bytes. */
     private MemoryRecords records() {
         var codec = List.of("none", "gzip", "snappy", "lz4", "zstd").get(random.nextInt(5));
-        var good = MemoryRecords.withRecords(
+        var valid = MemoryRecords.withRecords(
                 Compression.of(codec).build(), new SimpleRecord(1000, "key".getBytes(UTF_8), "value".getBytes(UTF_8)));
-        var bytes = ByteBuffer.allocate(good.sizeInBytes()).put(good.buffer()).flip();
+        var bytes = ByteBuffer.allocate(valid.sizeInBytes()).put(valid.buffer()).flip();
         for (int i = random.nextInt(4); i > 0; i--) {
             bytes.put(random.nextInt(bytes.limit()), (byte) random.nextInt());
         }

@@ -1,6 +1,6 @@
 /**
- * What no client should send: broken frames, then requests whose fields are extreme, then requests with bytes changed.
- * The broker answers with an error or closes the connection, and goes on serving everybody else as before.
+ * Malformed frames, requests with invalid values and corrupted requests. The broker has to answer with an error or
+ * close the connection, and other clients must not notice.
  */
 @NullMarked
 package io.millrace.compat.badinput;

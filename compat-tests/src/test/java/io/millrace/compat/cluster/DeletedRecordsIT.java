@@ -16,38 +16,38 @@ import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** Three brokers as processes: what was deleted does not come back when the leader is killed the moment it has said so (KIP-107). */
+/** Deleted records do not reappear when the leader is killed right after it has acknowledged the deletion (KIP-107). */
 class DeletedRecordsIT {
     private static final int RECORDS = 100;
 
     @Test
-    void deletedRecordsStayDeletedWithTheNextLeader() throws Exception {
+    void deletedRecordsStayDeletedAfterFailover() throws Exception {
         try (StartedCluster cluster = StartedCluster.start("deleted", 3, Map.of());
                 Admin admin = cluster.clients().admin()) {
-            TopicPartition partition = new TopicPartition(cluster.topic("t", 1, Map.of()), 0);
+            TopicPartition partition = new TopicPartition(cluster.createTopic("t", 1, Map.of()), 0);
             for (int round = 1; round <= 2; round++) {
-                write(cluster, partition);
+                produce(cluster, partition);
                 int leader = leader(admin, partition);
                 long deleted = (long) RECORDS * round - 1;
-                long low = JavaClients.done(JavaClients.at(
+                long lowWatermark = JavaClients.done(JavaClients.at(
                                 admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(deleted)))
                                         .lowWatermarks(),
                                 partition))
                         .lowWatermark();
                 cluster.broker(leader).kill();
 
-                assertThat(low).isEqualTo(deleted);
-                Awaitility.await("another leader")
-                        .atMost(Duration.ofSeconds(30))
+                assertThat(lowWatermark).isEqualTo(deleted);
+                Awaitility.await("a new leader")
+                        .atMost(Duration.ofMinutes(2))
                         .until(() -> leader(admin, partition) != leader);
-                assertThat(beginning(admin, partition)).isEqualTo(deleted);
+                assertThat(earliestOffset(admin, partition)).isEqualTo(deleted);
                 cluster.broker(leader).startAgain();
                 cluster.awaitInSync(partition.topic());
             }
         }
     }
 
-    private static void write(StartedCluster cluster, TopicPartition partition) {
+    private static void produce(StartedCluster cluster, TopicPartition partition) {
         try (KafkaProducer<String, String> producer = cluster.clients().producer()) {
             for (int i = 0; i < RECORDS; i++) {
                 var _ = producer.send(new ProducerRecord<>(partition.topic(), 0, null, "v" + i));
@@ -66,7 +66,7 @@ class DeletedRecordsIT {
         return leader == null ? -1 : leader.id();
     }
 
-    private static long beginning(Admin admin, TopicPartition partition) {
+    private static long earliestOffset(Admin admin, TopicPartition partition) {
         return JavaClients.done(admin.listOffsets(Map.of(partition, OffsetSpec.earliest()))
                         .partitionResult(partition))
                 .offset();

@@ -22,51 +22,51 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** A broker is emptied, whether it runs or not, and stays empty until somebody wants to keep it. Millrace alone has this. */
+/** Drains a broker, first while it is stopped, then while it runs. It gets no replicas until the drain is cancelled. Millrace only. */
 class DrainIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final int ALONE = 12;
-    private static final int LEAVING = 2;
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int UNREPLICATED_PARTITIONS = 12;
+    private static final int DRAINED = 2;
 
-    /** A dead broker is missed after two seconds instead of nine. */
+    /** A dead broker is fenced after two seconds instead of nine. */
     private static final Map<String, String> SETTINGS =
             Map.of("broker.session.timeout.ms", "2000", "broker.heartbeat.interval.ms", "300");
 
     @Test
-    void whatCanLeaveABrokerDoesAndNothingNewComes() {
+    void drainMovesReplicasAndPreventsNewOnes() {
         try (StartedCluster cluster = StartedCluster.start("drain", 3, SETTINGS);
                 Admin admin = cluster.clients().admin()) {
-            create(admin, "alone", ALONE, List.of(LEAVING));
-            create(admin, "shared", 3, List.of(LEAVING, 0));
-            create(admin, "everywhere", 2, List.of(0, 1, LEAVING));
+            create(admin, "unreplicated", UNREPLICATED_PARTITIONS, List.of(DRAINED));
+            create(admin, "shared", 3, List.of(DRAINED, 0));
+            create(admin, "everywhere", 2, List.of(0, 1, DRAINED));
 
-            cluster.broker(LEAVING).kill();
-            Awaitility.await("another leads")
-                    .atMost(PATIENCE)
+            cluster.broker(DRAINED).kill();
+            Awaitility.await("broker 0 to lead all partitions")
+                    .atMost(TIMEOUT)
                     .until(() -> partitions(admin, "shared").stream()
                             .allMatch(partition -> partition.leader() != null
                                     && partition.leader().id() == 0));
             assertThat(millrace(cluster, "drain", "2", "--fewer-replicas")
                             .assertFailed()
                             .err())
-                    .contains(ALONE + " partition(s) (alone-0", "nobody leads them");
-            assertThat(brokersOf(admin, "shared")).containsExactlyInAnyOrder(0, 1);
+                    .contains("Without a leader: " + UNREPLICATED_PARTITIONS + " partitions (unreplicated-0");
+            assertThat(replicaBrokers(admin, "shared")).containsExactlyInAnyOrder(0, 1);
 
-            cluster.broker(LEAVING).startAgain();
+            cluster.broker(DRAINED).startAgain();
             assertThat(millrace(cluster, "drain", "2", "--fewer-replicas")
                             .assertSucceeded()
                             .out())
                     .contains("Broker 2 has no replicas");
             done(admin.createTopics(List.of(new NewTopic("new", Optional.of(20), Optional.of((short) 1))))
                     .all());
-            assertThat(brokersOf(admin, "new")).containsExactlyInAnyOrder(0, 1);
-            assertThat(brokersOf(admin, "everywhere")).containsExactlyInAnyOrder(0, 1);
+            assertThat(replicaBrokers(admin, "new")).containsExactlyInAnyOrder(0, 1);
+            assertThat(replicaBrokers(admin, "everywhere")).containsExactlyInAnyOrder(0, 1);
             assertThat(millrace(cluster, "status").assertSucceeded().out()).contains("cordoned");
 
             millrace(cluster, "drain", "2", "--cancel").assertSucceeded();
-            Awaitility.await("it gets back what it had of topics that are to have three replicas")
-                    .atMost(PATIENCE)
-                    .until(() -> brokersOf(admin, "everywhere").contains(LEAVING));
+            Awaitility.await("the broker to get replicas of topics with replication factor 3")
+                    .atMost(TIMEOUT)
+                    .until(() -> replicaBrokers(admin, "everywhere").contains(DRAINED));
         }
     }
 
@@ -84,7 +84,7 @@ class DrainIT {
                 .partitions();
     }
 
-    private static Set<Integer> brokersOf(Admin admin, String topic) {
+    private static Set<Integer> replicaBrokers(Admin admin, String topic) {
         return partitions(admin, topic).stream()
                 .flatMap(partition -> partition.replicas().stream())
                 .map(Node::id)

@@ -17,66 +17,68 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.junit.jupiter.api.Test;
 
-/** Three brokers as processes, of which each is killed or paused in turn while a client with default settings writes. */
+/** Kills or pauses each of three brokers in turn, while a client with default settings produces. */
 class FailoverIT {
     private static final int PARTITIONS = 3;
 
-    private final Queue<Written> acknowledged = new ConcurrentLinkedQueue<>();
+    private final Queue<StoredRecord> acknowledged = new ConcurrentLinkedQueue<>();
     private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
 
-    private record Written(int partition, long offset, String value) {}
+    private record StoredRecord(int partition, long offset, String value) {}
 
     @Test
-    void everyAcknowledgedRecordOutlivesItsLeader() throws Exception {
+    void acknowledgedRecordsSurviveLossOfTheirLeader() throws Exception {
         try (StartedCluster cluster = StartedCluster.start("failover", 3, Map.of())) {
-            String topic = cluster.topic("t", PARTITIONS, Map.of("min.insync.replicas", "2"));
+            String topic = cluster.createTopic("t", PARTITIONS, Map.of("min.insync.replicas", "2"));
             AtomicBoolean done = new AtomicBoolean();
-            Thread writer = Thread.ofPlatform().start(() -> write(cluster.clients(), topic, done));
+            Thread producer = Thread.ofPlatform().start(() -> produce(cluster.clients(), topic, done));
             for (StartedBroker broker : cluster.brokers()) {
                 int before = acknowledged.size();
-                awaitMore(before + 1_000);
+                awaitAcknowledged(before + 1_000);
                 if (broker.equals(cluster.broker(1))) {
-                    broker.pause(); // it goes on later, and takes itself for the leader
-                    awaitMore(acknowledged.size() + 1_000);
+                    broker.pause(); // when it resumes, it still considers itself the leader
+                    awaitAcknowledged(acknowledged.size() + 1_000);
                     broker.resume();
                 } else {
                     broker.kill();
-                    awaitMore(acknowledged.size() + 1_000);
+                    awaitAcknowledged(acknowledged.size() + 1_000);
                     broker.startAgain();
                 }
                 cluster.awaitInSync(topic);
             }
             done.set(true);
-            writer.join();
+            producer.join();
 
             assertThat(failures).isEmpty();
-            List<Written> found = cluster.clients().everything(topic, PARTITIONS).stream()
-                    .map(each -> new Written(each.partition(), each.offset(), each.value()))
+            List<StoredRecord> stored = cluster.clients().readAll(topic, PARTITIONS).stream()
+                    .map(each -> new StoredRecord(each.partition(), each.offset(), each.value()))
                     .toList();
-            Set<Written> lost = new HashSet<>(acknowledged);
-            found.forEach(lost::remove);
-            assertThat(lost).as("acknowledged and lost").isEmpty();
-            assertThat(found.stream().map(Written::value).distinct().count())
-                    .as("each written once")
-                    .isEqualTo(found.size());
+            Set<StoredRecord> lost = new HashSet<>(acknowledged);
+            stored.forEach(lost::remove);
+            assertThat(lost).as("acknowledged records that are missing").isEmpty();
+            assertThat(stored.stream().map(StoredRecord::value).distinct().count())
+                    .as("distinct values")
+                    .isEqualTo(stored.size());
         }
     }
 
-    private void awaitMore(int count) throws InterruptedException {
-        long giveUp = System.nanoTime() + 60_000_000_000L;
+    private void awaitAcknowledged(int count) throws InterruptedException {
+        long deadline = System.nanoTime() + 60_000_000_000L;
         while (acknowledged.size() < count) {
-            assertThat(System.nanoTime()).as("records are written on").isLessThan(giveUp);
+            assertThat(System.nanoTime())
+                    .as("time until %d records are acknowledged", count)
+                    .isLessThan(deadline);
             Thread.sleep(5);
         }
     }
 
-    private void write(JavaClients clients, String topic, AtomicBoolean done) {
+    private void produce(JavaClients clients, String topic, AtomicBoolean done) {
         try (KafkaProducer<String, String> producer = clients.producer()) {
             for (int i = 0; !done.get(); i++) {
                 String value = Integer.toString(i);
-                var _ = producer.send(new ProducerRecord<>(topic, i % PARTITIONS, null, value), (where, failure) -> {
+                var _ = producer.send(new ProducerRecord<>(topic, i % PARTITIONS, null, value), (metadata, failure) -> {
                     if (failure == null) {
-                        acknowledged.add(written(where, value));
+                        acknowledged.add(storedRecord(metadata, value));
                     } else {
                         failures.add(failure);
                     }
@@ -90,7 +92,7 @@ class FailoverIT {
         }
     }
 
-    private static Written written(RecordMetadata where, String value) {
-        return new Written(where.partition(), where.offset(), value);
+    private static StoredRecord storedRecord(RecordMetadata metadata, String value) {
+        return new StoredRecord(metadata.partition(), metadata.offset(), value);
     }
 }

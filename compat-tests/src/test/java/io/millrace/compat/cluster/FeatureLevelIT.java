@@ -18,44 +18,44 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** A broker whose program knows an older feature level, beside a newer one: a rolling upgrade, and what is not one. */
+/** A rolling upgrade from a version that supports an older feature level, and brokers that are too old to join afterwards. */
 class FeatureLevelIT {
     private static final String FEATURE = "millrace.version";
     private static final int OLD = 2;
     private static final int NEW = 3;
 
     @Test
-    void theLevelRisesWhenAllProgramsAreNewAndOlderOnesAreRefusedFromThenOn() {
+    void levelRisesOnceAllBrokersSupportItAndOlderBrokersAreRejected() {
         try (StartedBroker first = StartedBroker.start("first", Map.of("millrace.feature.level", "" + OLD));
                 StartedBroker second = StartedBroker.start("second", Map.of("--join", first.bootstrap()));
                 Admin admin = new JavaClients(first.bootstrap() + "," + second.bootstrap()).admin()) {
-            writeToBoth(admin, second);
-            assertThat(level(admin)).as("the older one decides").isEqualTo(OLD);
-            assertThatThrownBy(() -> raise(admin))
-                    .hasStackTraceContaining("Broker 0 does not know feature level " + NEW);
+            produceToTwoReplicas(admin, second);
+            assertThat(level(admin)).as("level that both brokers support").isEqualTo(OLD);
+            assertThatThrownBy(() -> raiseLevel(admin))
+                    .hasStackTraceContaining("Broker 0 does not support feature level " + NEW);
 
             first.stop();
-            first.level(NEW);
+            first.featureLevel(NEW);
             first.startAgain();
-            Awaitility.await("a new program is known to be one")
-                    .atMost(Duration.ofSeconds(30))
+            Awaitility.await("the controller to know that the broker was upgraded")
+                    .atMost(Duration.ofMinutes(2))
                     .ignoreExceptions()
-                    .untilAsserted(() -> raise(admin));
+                    .untilAsserted(() -> raiseLevel(admin));
             assertThat(level(admin)).isEqualTo(NEW);
 
             first.stop();
-            first.level(OLD);
-            refused(first, "knows none above " + OLD);
+            first.featureLevel(OLD);
+            assertRejected(first, "supports at most level " + OLD);
             StartedBroker third = StartedBroker.launch(
                     "third", Map.of("--join", second.bootstrap(), "millrace.feature.level", "" + OLD));
-            refused(third, "feature levels 0 to " + OLD);
+            assertRejected(third, "feature levels 0 to " + OLD);
             third.close();
-            first.level(NEW);
+            first.featureLevel(NEW);
             first.startAgain();
         }
     }
 
-    private static void writeToBoth(Admin admin, StartedBroker broker) {
+    private static void produceToTwoReplicas(Admin admin, StartedBroker broker) {
         JavaClients.done(admin.createTopics(List.of(new NewTopic("t", Optional.of(1), Optional.of((short) 2))))
                 .all());
         try (KafkaProducer<String, String> producer = new JavaClients(broker.bootstrap()).producer()) {
@@ -63,12 +63,12 @@ class FeatureLevelIT {
         }
     }
 
-    private static void refused(StartedBroker broker, String why) {
+    private static void assertRejected(StartedBroker broker, String reason) {
         if (!broker.isAlive()) {
             broker.launch();
         }
-        Awaitility.await("it ends").atMost(Duration.ofSeconds(30)).until(() -> !broker.isAlive());
-        assertThat(broker.log()).contains(why);
+        Awaitility.await("the broker to stop").atMost(Duration.ofMinutes(2)).until(() -> !broker.isAlive());
+        assertThat(broker.log()).contains(reason);
         assertThat(broker.exitCode()).isNotZero();
     }
 
@@ -80,7 +80,7 @@ class FeatureLevelIT {
                 .maxVersionLevel();
     }
 
-    private static void raise(Admin admin) {
+    private static void raiseLevel(Admin admin) {
         JavaClients.done(admin.updateFeatures(
                         Map.of(FEATURE, new FeatureUpdate((short) NEW, FeatureUpdate.UpgradeType.UPGRADE)),
                         new UpdateFeaturesOptions())

@@ -8,6 +8,7 @@ import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedBroker;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Three brokers, each in a rack of its own: replicas go where they are wanted, and consumers read from the nearest. */
+/** Three brokers in different racks. Reassignments move replicas, and consumers read from the replica in their rack (KIP-392). */
 class ReplicaPlacementIT {
     private static final String SELECTOR = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
     private static final int RECORDS = 5_000;
@@ -34,16 +35,12 @@ class ReplicaPlacementIT {
     @BeforeEach
     void start() {
         for (String rack : List.of("a", "b", "c")) {
-            Map<String, String> settings = Map.of("broker.rack", rack, "replica.selector.class", SELECTOR);
-            brokers.add(
-                    brokers.isEmpty()
-                            ? StartedBroker.start("rack-" + rack, settings)
-                            : StartedBroker.start(
-                                    "rack-" + rack,
-                                    Map.of(
-                                            "broker.rack", rack,
-                                            "replica.selector.class", SELECTOR,
-                                            "join", brokers.getFirst().bootstrap())));
+            Map<String, String> settings =
+                    new HashMap<>(Map.of("broker.rack", rack, "replica.selector.class", SELECTOR));
+            if (!brokers.isEmpty()) {
+                settings.put("join", brokers.getFirst().bootstrap());
+            }
+            brokers.add(StartedBroker.start("rack-" + rack, settings));
         }
         clients = new JavaClients(brokers.getFirst().bootstrap());
     }
@@ -54,15 +51,15 @@ class ReplicaPlacementIT {
     }
 
     @Test
-    void recordsGoWithAReassignmentAndTheOldReplicaIsDeleted() {
-        String topic = written("moves", List.of(0));
+    void reassignmentCopiesRecordsAndDeletesOldReplica() {
+        String topic = createTopicWithRecords("moves", List.of(0));
         TopicPartition partition = new TopicPartition(topic, 0);
         try (Admin admin = clients.admin()) {
             done(admin.alterPartitionReassignments(
                             Map.of(partition, Optional.of(new NewPartitionReassignment(List.of(1, 2)))))
                     .all());
-            await("the reassignment")
-                    .atMost(Duration.ofSeconds(30))
+            await("the reassignment to complete")
+                    .atMost(Duration.ofMinutes(2))
                     .until(() -> done(admin.listPartitionReassignments().reassignments())
                             .isEmpty());
             assertThat(JavaClients.at(done(admin.describeTopics(List.of(topic)).allTopicNames()), topic)
@@ -72,8 +69,8 @@ class ReplicaPlacementIT {
                     .extracting(Node::id)
                     .containsExactlyInAnyOrder(1, 2);
         }
-        assertThat(clients.everything(topic, 1)).hasSize(RECORDS);
-        await("the old replica's end")
+        assertThat(clients.readAll(topic, 1)).hasSize(RECORDS);
+        await("the old replica to be deleted")
                 .until(() -> !brokers.getFirst()
                         .home()
                         .resolve("data/topics/" + topic + "-0")
@@ -82,8 +79,8 @@ class ReplicaPlacementIT {
     }
 
     @Test
-    void aConsumerReadsFromTheReplicaInItsRack() {
-        String topic = written("near", List.of(0, 1, 2));
+    void consumerReadsFromReplicaInItsRack() {
+        String topic = createTopicWithRecords("near", List.of(0, 1, 2));
         TopicPartition partition = new TopicPartition(topic, 0);
         try (KafkaConsumer<String, String> consumer = clients.consumer(Map.of("client.rack", "c"))) {
             consumer.assign(List.of(partition));
@@ -97,8 +94,8 @@ class ReplicaPlacementIT {
         }
     }
 
-    /** A topic of one partition with these replicas, and some records. */
-    private String written(String stem, List<Integer> replicas) {
+    /** Creates a topic with one partition on these brokers, and produces records to it. */
+    private String createTopicWithRecords(String stem, List<Integer> replicas) {
         String topic = stem + "-" + System.nanoTime();
         try (Admin admin = clients.admin()) {
             done(admin.createTopics(List.of(new NewTopic(topic, Map.of(0, replicas))))

@@ -1,4 +1,7 @@
-/** Several brokers of the program, grown from one. */
+/**
+ * Clusters of several brokers: joining, failover, feature levels, reassignments and their throttles, draining, and
+ * recovery after the loss of disks or of the metadata quorum.
+ */
 @NullMarked
 package io.millrace.compat.cluster;
 

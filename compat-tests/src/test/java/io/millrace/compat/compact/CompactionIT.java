@@ -35,30 +35,32 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIf;
 
+/** Compaction of topics and of committed offsets. Millrace only, because it reads the broker's log and segment files. */
 @DisabledIf("io.millrace.compat.BrokerUnderTest#isApacheKafka")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class CompactionIT {
-    private static final Map<String, String> EAGER = Map.of(
+    private static final Map<String, String> FREQUENT_CLEANING = Map.of(
             "log.cleaner.backoff.ms", "100",
             "log.cleaner.min.cleanable.ratio", "0.01",
             "log.retention.check.interval.ms", "500",
             "group.initial.rebalance.delay.ms", "0",
             "offsets.topic.num.partitions", "1",
             "offsets.topic.segment.bytes", "1048576");
-    private static final Map<String, String> COMPACT = Map.of("cleanup.policy", "compact", "segment.bytes", "1048576");
+    private static final Map<String, String> COMPACTED_TOPIC =
+            Map.of("cleanup.policy", "compact", "segment.bytes", "1048576");
     private static final int KILLS = 4;
-    private static final String MEGABYTE = "x".repeat(100_000);
+    private static final String LARGE_VALUE = "x".repeat(100_000);
 
     private static ConditionFactory await(String what) {
         return Awaitility.await(what).atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(100));
     }
 
     @Test
-    void everyKeyKeepsItsLastValueThoughTheBrokerIsKilledWhileItCompacts() throws Exception {
-        var random = Seed.printed("CompactionIT");
-        var broker = StartedBroker.start("CompactionIT", EAGER);
+    void latestValueOfEachKeySurvivesKillsDuringCompaction() throws Exception {
+        var random = Seed.newRandom("CompactionIT");
+        var broker = StartedBroker.start("CompactionIT", FREQUENT_CLEANING);
         var clients = new JavaClients(broker.bootstrap());
-        var topic = clients.topic("compact", 1, COMPACT);
+        var topic = clients.createTopic("compact", 1, COMPACTED_TOPIC);
         try (var load = new KeyedLoad(clients, topic)) {
             load.start();
             for (int i = 0; i < KILLS; i++) {
@@ -67,29 +69,29 @@ final class CompactionIT {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(700)));
                 broker.kill();
                 broker.startAgain();
-                assertThat(broker.log()).doesNotContain("is removed");
+                assertThat(broker.log()).doesNotContain("deleting the segment");
             }
-            var last = load.finish();
-            var records = clients.everything(topic, 1);
-            assertThat(lastValues(records)).isEqualTo(last);
+            var latest = load.finish();
+            var records = clients.readAll(topic, 1);
+            assertThat(latestValues(records)).isEqualTo(latest);
             assertThat(records).extracting(ConsumerRecord::offset).isSorted();
-            assertThat(size(broker, topic)).isLessThan(load.bytes() / 2);
-            assertThat(kcatSees(broker, topic)).isEqualTo(last);
+            assertThat(topicSize(broker, topic)).isLessThan(load.bytes() / 2);
+            assertThat(latestValuesReadByKcat(broker, topic)).isEqualTo(latest);
         } finally {
-            broker.abandon();
+            broker.killIfAlive();
         }
         broker.assertNoUnexpectedFailure();
     }
 
-    private static Map<String, Long> lastValues(List<ConsumerRecord<String, String>> records) {
-        var last = new HashMap<String, Long>();
-        records.forEach(each -> last.put(each.key(), KeyedLoad.number(each.value())));
-        return last;
+    private static Map<String, Long> latestValues(List<ConsumerRecord<String, String>> records) {
+        var latest = new HashMap<String, Long>();
+        records.forEach(each -> latest.put(each.key(), KeyedLoad.parseNumber(each.value())));
+        return latest;
     }
 
-    private static Map<String, Long> kcatSees(StartedBroker broker, String topic) {
+    private static Map<String, Long> latestValuesReadByKcat(StartedBroker broker, String topic) {
         Prerequisite.command("kcat");
-        var last = new HashMap<String, Long>();
+        var latest = new HashMap<String, Long>();
         ForkedCommand.of(List.of(
                         "kcat",
                         "-b",
@@ -107,41 +109,42 @@ final class CompactionIT {
                 .run()
                 .assertSucceeded()
                 .lines()
-                .forEach(line -> last.put(
-                        line.substring(0, line.indexOf('=')), KeyedLoad.number(line.substring(line.indexOf('=') + 1))));
-        return last;
+                .forEach(line -> latest.put(
+                        line.substring(0, line.indexOf('=')),
+                        KeyedLoad.parseNumber(line.substring(line.indexOf('=') + 1))));
+        return latest;
     }
 
-    /** Bytes of records that a topic has on disk. */
-    private static long size(StartedBroker broker, String topic) {
-        return files(broker.home().resolve("data/topics/" + topic + "-0"));
+    /** The size of the topic's segment files. */
+    private static long topicSize(StartedBroker broker, String topic) {
+        return segmentSize(broker.home().resolve("data/topics/" + topic + "-0"));
     }
 
-    private static long files(Path log) {
+    private static long segmentSize(Path log) {
         try (var all = Files.list(log)) {
             return all.filter(file -> file.toString().endsWith(".log"))
-                    .mapToLong(CompactionIT::length)
+                    .mapToLong(CompactionIT::sizeIfPresent)
                     .sum();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static long length(Path file) {
+    private static long sizeIfPresent(Path file) {
         try {
             return Files.size(file);
         } catch (NoSuchFileException e) {
-            return 0; // just replaced
+            return 0; // the cleaner has just replaced the segment
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     @Test
-    void committedOffsetsAreCompactedAndSurviveAKill() {
-        var broker = StartedBroker.start("CompactionIT", EAGER);
+    void compactedOffsetsSurviveKill() {
+        var broker = StartedBroker.start("CompactionIT", FREQUENT_CLEANING);
         var clients = new JavaClients(broker.bootstrap());
-        var topic = clients.topic("offsets", 1);
+        var topic = clients.createTopic("offsets", 1);
         var group = BrokerUnderTest.unique("compacted");
         var partition = new TopicPartition(topic, 0);
         long commits = 30_000;
@@ -166,43 +169,44 @@ final class CompactionIT {
                 assertThat(found.get(partition)).isEqualTo(new OffsetAndMetadata(commits));
             }
         } finally {
-            broker.abandon();
+            broker.killIfAlive();
         }
         broker.assertNoUnexpectedFailure();
     }
 
     @Test
-    void policiesAndTheCleanersKeysTakeEffectWithoutARestart() {
-        var settings = new HashMap<>(EAGER);
+    void cleanupPolicyAndCleanerConfigChangeWithoutRestart() {
+        var settings = new HashMap<>(FREQUENT_CLEANING);
         settings.put("log.cleaner.backoff.ms", "3600000");
         try (var broker = StartedBroker.start("CompactionIT", settings)) {
             var clients = new JavaClients(broker.bootstrap());
-            var topic = clients.topic("policies", 1, Map.of("cleanup.policy", "delete", "segment.bytes", "1048576"));
-            fill(clients, topic, 40);
+            var topic =
+                    clients.createTopic("policies", 1, Map.of("cleanup.policy", "delete", "segment.bytes", "1048576"));
+            produce(clients, topic, 40);
             alterBroker(clients, "log.cleaner.backoff.ms", "100");
             alterBroker(clients, "log.cleaner.threads", "2");
             alterBroker(clients, "log.cleaner.io.max.bytes.per.second", "1.0E8");
             alterTopic(clients, topic, "cleanup.policy", "compact");
-            await("the topic to shrink").until(() -> size(broker, topic) < 2_000_000);
+            await("the topic to shrink").until(() -> topicSize(broker, topic) < 2_000_000);
             assertThat(broker.log()).contains("threads=2, maxBytesPerSecond=1.0E8");
             assertThatThrownBy(() -> alterBroker(clients, "log.cleaner.enable", "false"))
                     .isInstanceOf(InvalidRequestException.class);
 
             alterTopic(clients, topic, "retention.ms", "1000");
             alterTopic(clients, topic, "cleanup.policy", "compact,delete");
-            await("old segments to go").until(() -> begins(clients, topic) > 0);
+            await("old segments to be deleted").until(() -> earliestOffset(clients, topic) > 0);
         }
     }
 
-    private static void fill(JavaClients clients, String topic, int records) {
+    private static void produce(JavaClients clients, String topic, int records) {
         try (var producer = clients.producer()) {
             for (int i = 0; i < records; i++) {
-                var _ = producer.send(new ProducerRecord<>(topic, "filler", MEGABYTE));
+                var _ = producer.send(new ProducerRecord<>(topic, "filler", LARGE_VALUE));
             }
         }
     }
 
-    private static long begins(JavaClients clients, String topic) {
+    private static long earliestOffset(JavaClients clients, String topic) {
         var partition = new TopicPartition(topic, 0);
         try (var consumer = clients.consumer()) {
             return consumer.beginningOffsets(List.of(partition)).getOrDefault(partition, -1L);
@@ -225,27 +229,29 @@ final class CompactionIT {
     }
 
     @Test
-    void tombstonesGoWhenTheirTimeHasCome() {
-        try (var broker = StartedBroker.start("CompactionIT", EAGER)) {
+    void removesTombstonesAfterDeleteRetention() {
+        try (var broker = StartedBroker.start("CompactionIT", FREQUENT_CLEANING)) {
             var clients = new JavaClients(broker.bootstrap());
-            var config = new HashMap<>(COMPACT);
+            var config = new HashMap<>(COMPACTED_TOPIC);
             config.put("delete.retention.ms", "1000");
-            var topic = clients.topic("tombstones", 1, config);
+            var topic = clients.createTopic("tombstones", 1, config);
             try (var producer = clients.producer()) {
                 for (int i = 0; i < 50; i++) {
-                    var _ = producer.send(new ProducerRecord<>(topic, "gone " + i, "value"));
-                    var _ = producer.send(new ProducerRecord<>(topic, "gone " + i, null));
+                    var _ = producer.send(new ProducerRecord<>(topic, "deleted " + i, "value"));
+                    var _ = producer.send(new ProducerRecord<>(topic, "deleted " + i, null));
                 }
-                var _ = producer.send(new ProducerRecord<>(topic, "stays", "value"));
+                var _ = producer.send(new ProducerRecord<>(topic, "kept", "value"));
             }
-            await("the tombstones to go").pollInterval(Duration.ofSeconds(1)).until(() -> {
-                fill(clients, topic, 12); // something new to compact
-                return clients.everything(topic, 1).stream()
-                        .noneMatch(each -> each.key().startsWith("gone"));
-            });
-            assertThat(clients.everything(topic, 1))
+            await("the tombstones to be removed")
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> {
+                        produce(clients, topic, 12); // gives the cleaner new records to compact
+                        return clients.readAll(topic, 1).stream()
+                                .noneMatch(each -> each.key().startsWith("deleted"));
+                    });
+            assertThat(clients.readAll(topic, 1))
                     .extracting(ConsumerRecord::key)
-                    .contains("stays");
+                    .contains("kept");
         }
     }
 }

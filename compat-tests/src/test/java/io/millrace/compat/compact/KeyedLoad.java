@@ -11,7 +11,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Writes ever newer values of a few keys, on a thread of its own, and remembers what was acknowledged. */
+/** Produces increasing values for a fixed set of keys, and tracks the latest acknowledged value of each. Has its own thread. */
 final class KeyedLoad implements AutoCloseable {
     private static final int KEYS = 150;
     private static final String PADDING = "x".repeat(1_500);
@@ -21,8 +21,8 @@ final class KeyedLoad implements AutoCloseable {
     private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
-    private final Thread thread = Thread.ofPlatform().name("keyed-load").unstarted(this::write);
-    private volatile boolean ends;
+    private final Thread thread = Thread.ofPlatform().name("keyed-load").unstarted(this::produce);
+    private volatile boolean stopped;
 
     KeyedLoad(JavaClients clients, String topic) {
         this.clients = clients;
@@ -33,13 +33,13 @@ final class KeyedLoad implements AutoCloseable {
         thread.start();
     }
 
-    private void write() {
+    private void produce() {
         try (var producer = clients.producer(Map.of(ProducerConfig.LINGER_MS_CONFIG, 5))) {
-            for (long n = 0; !ends; n++) {
-                long value = n;
-                var key = "key " + n % KEYS;
-                var sent = new ProducerRecord<>(topic, key, value + " " + PADDING);
-                var _ = producer.send(sent, (done, e) -> acknowledged(key, value, e));
+            for (long next = 0; !stopped; next++) {
+                long value = next;
+                var key = "key " + value % KEYS;
+                var record = new ProducerRecord<>(topic, key, value + " " + PADDING);
+                var _ = producer.send(record, (_, e) -> acknowledged(key, value, e));
             }
         }
     }
@@ -53,26 +53,26 @@ final class KeyedLoad implements AutoCloseable {
         }
     }
 
-    /** Bytes acknowledged so far. */
+    /** The size of the acknowledged values. */
     long bytes() {
         return bytes.get();
     }
 
-    /** Ends, when all that was sent has been answered. Returns the last value of each key. */
+    /** Stops producing, waits for all acknowledgements, and returns the latest value of each key. */
     Map<String, Long> finish() throws InterruptedException {
-        ends = true;
+        stopped = true;
         thread.join();
         assertThat(failure.get()).isNull();
         assertThat(acknowledged).hasSize(KEYS);
         return Map.copyOf(acknowledged);
     }
 
-    static long number(String value) {
+    static long parseNumber(String value) {
         return Long.parseLong(value.substring(0, value.indexOf(' ')));
     }
 
     @Override
     public void close() {
-        ends = true;
+        stopped = true;
     }
 }

@@ -1,4 +1,4 @@
-/** Log compaction as clients, operators and kills see it. */
+/** Log compaction: cleanup policies, tombstones, configuration, and kills while the cleaner works. */
 @NullMarked
 package io.millrace.compat.compact;
 

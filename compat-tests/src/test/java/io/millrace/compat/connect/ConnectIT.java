@@ -19,18 +19,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+/** Copies lines from a file to a topic, and from there to another file. */
 final class ConnectIT {
-    private static final int LINES = 1_000;
+    private static final int CHUNK_LINES = 1_000;
 
     @RegisterExtension
     static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
 
-    /** The source has to be exactly-once, as its transactions hold lines and offsets; a sink repeats what it had not committed. */
+    /** The source is exactly-once, because lines and source offsets are in one transaction. The sink may repeat lines that it has not committed. */
     @Test
     @Timeout(value = 6, unit = TimeUnit.MINUTES)
-    void linesOfFileGoThroughTopicOnceThoughWorkerAndBrokerDie() throws IOException {
+    void eachLineIsInTopicOnceDespiteKillsOfWorkerAndBroker() throws IOException {
         var clients = new JavaClients(BROKER.bootstrap());
-        var topic = clients.topic("lines", 1);
+        var topic = clients.createTopic("lines", 1);
         var source = BROKER.broker().home().resolve("source.txt");
         var sink = BROKER.broker().home().resolve("sink.txt");
         append(source, 0);
@@ -39,7 +40,7 @@ final class ConnectIT {
             worker.configure("sink", sink(sink, topic));
             awaitLines(sink, 1);
             append(source, 1);
-            worker.killAndStartAgain();
+            worker.killAndRestart();
             append(source, 2);
             awaitLines(sink, 3);
             BROKER.broker().kill();
@@ -49,8 +50,8 @@ final class ConnectIT {
             worker.awaitRunning("source");
             worker.awaitRunning("sink");
         }
-        assertThat(clients.committed(topic, 1))
-                .extracting(r -> number(r.value()))
+        assertThat(clients.readCommitted(topic, 1))
+                .extracting(r -> parseNumber(r.value()))
                 .isEqualTo(numbers(0, 4));
     }
 
@@ -73,35 +74,37 @@ final class ConnectIT {
                 topic);
     }
 
-    private static List<Integer> numbers(int fromPiece, int toPiece) {
-        return IntStream.range(fromPiece * LINES, toPiece * LINES).boxed().toList();
+    private static List<Integer> numbers(int fromChunk, int toChunk) {
+        return IntStream.range(fromChunk * CHUNK_LINES, toChunk * CHUNK_LINES)
+                .boxed()
+                .toList();
     }
 
     /**
-     * Lines so long that the connector's buffer never holds two of them: those that it has read and not sent wait there until
-     * the file grows.
+     * Appends lines that are so long that the connector's buffer never holds two. Lines that it has read and not sent would stay in
+     * the buffer until the file grows.
      */
-    private static void append(Path file, int piece) throws IOException {
+    private static void append(Path file, int chunk) throws IOException {
         var rest = " " + "x".repeat(600);
-        Files.write(file, numbers(piece, piece + 1).stream().map(i -> i + rest).toList(), CREATE, APPEND);
+        Files.write(file, numbers(chunk, chunk + 1).stream().map(i -> i + rest).toList(), CREATE, APPEND);
     }
 
-    private static int number(String line) {
+    private static int parseNumber(String line) {
         return Integer.parseInt(line.substring(0, line.indexOf(' ')));
     }
 
-    /** Waits for the lines of so many pieces, which may be there twice, but in their order. */
-    private static void awaitLines(Path file, int pieces) throws IOException {
+    /** Waits until the file has all lines of the first {@code chunks} chunks, in order. Lines may be repeated. */
+    private static void awaitLines(Path file, int chunks) throws IOException {
         Awaitility.await("lines in " + file)
                 .atMost(Duration.ofMinutes(2))
                 .ignoreExceptions()
-                .untilAsserted(() -> assertThat(found(file)).hasSize(pieces * LINES));
-        assertThat(found(file)).isEqualTo(numbers(0, pieces));
+                .untilAsserted(() -> assertThat(distinctLines(file)).hasSize(chunks * CHUNK_LINES));
+        assertThat(distinctLines(file)).isEqualTo(numbers(0, chunks));
     }
 
-    private static List<Integer> found(Path file) throws IOException {
+    private static List<Integer> distinctLines(Path file) throws IOException {
         return Files.readAllLines(file).stream()
-                .map(ConnectIT::number)
+                .map(ConnectIT::parseNumber)
                 .distinct()
                 .toList();
     }

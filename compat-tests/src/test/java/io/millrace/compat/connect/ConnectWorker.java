@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
-/** A worker of Kafka Connect in distributed mode, with exactly-once sources, asked through its REST interface. */
+/** A Kafka Connect worker in distributed mode with exactly-once sources. Tests control it through its REST API. */
 final class ConnectWorker implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -35,10 +36,10 @@ final class ConnectWorker implements AutoCloseable {
                 broker.home().resolve("connect.log"),
                 Checkout.classpath("kafka-connect"),
                 "org.apache.kafka.connect.cli.ConnectDistributed",
-                List.of(settings(broker).toString()));
+                List.of(writeSettings(broker).toString()));
     }
 
-    private Path settings(StartedBroker broker) {
+    private Path writeSettings(StartedBroker broker) {
         var settings = new TreeMap<>(Map.of(
                 "bootstrap.servers", broker.bootstrap(),
                 "listeners", "http://127.0.0.1:" + port,
@@ -49,7 +50,7 @@ final class ConnectWorker implements AutoCloseable {
                 "consumer.isolation.level", "read_committed",
                 "offset.flush.interval.ms", "1000",
                 "group.id", "connect"));
-        // So that a killed worker is missed soon, and what it ran goes on at once.
+        // After a kill, the group soon removes the old worker, and its tasks restart without delay.
         settings.putAll(Map.of(
                 "session.timeout.ms", "6000",
                 "heartbeat.interval.ms", "1000",
@@ -72,21 +73,21 @@ final class ConnectWorker implements AutoCloseable {
         }
     }
 
-    /** Creates the connector, or changes it, as soon as the worker can. */
+    /** Creates or updates a connector. Retries until the worker accepts the request. */
     void configure(String connector, Map<String, String> config) {
         var request = request("/connectors/" + connector + "/config")
                 .header("Content-Type", "application/json")
                 .PUT(HttpRequest.BodyPublishers.ofString(json(config)))
                 .build();
         await("connector " + connector).untilAsserted(() -> {
-            var answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-            assertThat(answer.statusCode())
-                    .as(() -> answer.body() + "\n" + program.log())
+            var response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            assertThat(response.statusCode())
+                    .as(() -> response.body() + "\n" + program.log())
                     .isIn(200, 201);
         });
     }
 
-    /** Waits until the connector and its only task run. */
+    /** Waits until the connector and its only task are running. */
     void awaitRunning(String connector) {
         var request = request("/connectors/" + connector + "/status").build();
         await("connector " + connector + " to run").untilAsserted(() -> {
@@ -106,7 +107,7 @@ final class ConnectWorker implements AutoCloseable {
                 .timeout(Duration.ofSeconds(30));
     }
 
-    private org.awaitility.core.ConditionFactory await(String what) {
+    private ConditionFactory await(String what) {
         return Awaitility.await(what)
                 .atMost(Duration.ofMinutes(2))
                 .pollInterval(Duration.ofMillis(200))
@@ -122,8 +123,8 @@ final class ConnectWorker implements AutoCloseable {
         }
     }
 
-    /** kill -9, and another life. */
-    void killAndStartAgain() {
+    /** Kills the worker with SIGKILL, and starts it again. */
+    void killAndRestart() {
         program.kill();
         program.start();
     }

@@ -1,4 +1,4 @@
-/** Kafka Connect as a cluster of workers runs it, with the connectors for files. */
+/** Kafka Connect in distributed mode, with its file connectors. */
 @NullMarked
 package io.millrace.compat.connect;
 

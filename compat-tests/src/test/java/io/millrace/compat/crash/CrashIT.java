@@ -13,46 +13,51 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/**
+ * Kills a single broker repeatedly under load. {@code -Dcompat.crash.rounds} sets the number of kills, and
+ * {@code -Dcompat.crash.seconds} limits the time.
+ */
 final class CrashIT {
     private static final int PARTITIONS = 4;
     private static final int ROUNDS =
             Integer.getInteger("compat.crash.rounds", BrokerUnderTest.isApacheKafka() ? 10 : 100);
-    private static final long BUDGET_NANOS = TimeUnit.SECONDS.toNanos(Integer.getInteger("compat.crash.seconds", 600));
+    private static final long DURATION_MAX_NANOS =
+            TimeUnit.SECONDS.toNanos(Integer.getInteger("compat.crash.seconds", 600));
 
-    private final Random random = Seed.printed("CrashIT");
+    private final Random random = Seed.newRandom("CrashIT");
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void everyAcknowledgedRecordIsThereOnceInOrderAfterEachKill() {
+    void acknowledgedRecordsAreStoredOnceAndInOrderAfterEachKill() {
         var broker = StartedBroker.start("CrashIT", Map.of("group.initial.rebalance.delay.ms", "0"));
         var clients = new JavaClients(broker.bootstrap());
-        var topic = clients.topic("crash", PARTITIONS, Map.of("segment.bytes", "1048576"));
+        var topic = clients.createTopic("crash", PARTITIONS, Map.of("segment.bytes", "1048576"));
         var group = BrokerUnderTest.unique("crash");
-        var audit = new Audit(clients, topic, PARTITIONS);
-        long end = System.nanoTime() + BUDGET_NANOS;
+        var verifier = new LogVerifier(clients, topic, PARTITIONS);
+        long end = System.nanoTime() + DURATION_MAX_NANOS;
         int rounds = 0;
-        try (var load = new Load(clients, topic, PARTITIONS, group)) {
+        try (var load = new ClientLoad(clients, topic, PARTITIONS, group)) {
             load.start(random);
             for (; rounds < ROUNDS && System.nanoTime() < end; rounds++) {
-                killOnce(broker);
+                killAtRandomMoment(broker);
                 broker.startAgain();
-                audit.readOn(load.acknowledged());
-                Commits.assertStand(clients, topic, group, load.committed());
+                verifier.verifyNewRecords(load.acknowledged());
+                CommittedOffsets.assertNotLost(clients, topic, group, load.committed());
                 assertThat(load.failures()).isEmpty();
             }
             load.finish();
-            audit.readOn(load.acknowledged());
-            audit.assertNothingChanged();
+            verifier.verifyNewRecords(load.acknowledged());
+            verifier.assertUnchanged();
             assertThat(load.failures()).isEmpty();
         } finally {
-            broker.abandon();
+            broker.killIfAlive();
         }
-        System.out.println("CrashIT: " + rounds + " kills, " + audit.recordsSeen() + " records, all accounted for");
+        System.out.println("CrashIT: " + rounds + " kills, " + verifier.recordsSeen() + " records, none lost");
         broker.close();
     }
 
-    /** At a random moment under load; now and then once more while the broker is still coming up. */
-    private void killOnce(StartedBroker broker) {
+    /** Kills the broker at a random moment, and sometimes again while it is starting. */
+    private void killAtRandomMoment(StartedBroker broker) {
         pause(random.nextInt(600));
         broker.kill();
         if (random.nextInt(5) == 0) {

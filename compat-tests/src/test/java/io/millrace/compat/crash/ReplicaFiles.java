@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.compat.StartedBroker;
 import io.millrace.compat.StartedCluster;
 
-/** The logs of stopped brokers, byte for byte: a replica holds what the leader wrote, offsets and epochs too. */
+/** Compares the segment files of stopped brokers. Replicas are equal byte for byte, including offsets and leader epochs. */
 final class ReplicaFiles {
     private ReplicaFiles() {}
 
-    /** All brokers hold the same records of a topic that has a replica on each, and was never cleaned or cut in front. */
+    /** Checks a topic that has a replica on each broker. Retention and compaction must not have changed it. */
     static void assertEqual(StartedCluster cluster, String topic, int partitions) {
         var first = checksums(cluster.broker(0), topic, partitions);
         assertThat(first.lines()).as(first).hasSize(partitions).noneMatch(line -> line.contains(" 0 "));
@@ -20,10 +20,10 @@ final class ReplicaFiles {
         }
     }
 
-    /** Only a broker's own host sees its disk. */
+    /** Runs on the broker's host, because only that has its disk mounted. */
     private static String checksums(StartedBroker broker, String topic, int partitions) {
-        var each = "for i in $(seq 0 $2); do echo $(cat data/topics/$1-$i/*.log | cksum) $1-$i; done";
-        return broker.run("sh", "-c", each, "sh", topic, Integer.toString(partitions - 1))
+        var script = "for i in $(seq 0 $2); do echo $(cat data/topics/$1-$i/*.log | cksum) $1-$i; done";
+        return broker.run("sh", "-c", script, "sh", topic, Integer.toString(partitions - 1))
                 .assertSucceeded()
                 .out();
     }

@@ -15,43 +15,43 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A disk that does not fail, and takes nothing for minutes: with Kafka, whoever needs its broker waits as long. */
+/** A disk that does not fail, but completes no writes for minutes. With Apache Kafka, clients of its broker wait as long. */
 class StalledDiskIT {
     private static final int PARTITIONS = 6;
     private static final Map<String, String> SETTINGS =
             Map.of("broker.session.timeout.ms", "3000", "broker.heartbeat.interval.ms", "500");
 
-    /** The controller's, so that first of all somebody else has to lead the metadata. */
+    /** Stalls the disk of the active controller, so that another broker has to become controller first. */
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void clientsGoOnWithTheOtherBrokers() throws Exception {
-        Disk.prerequisite();
-        var hosts = Collections.nCopies(3, Disk.on(Host.LOCAL));
+    void clientsContinueWithOtherBrokers() throws Exception {
+        BrokerDisk.prerequisite();
+        var hosts = Collections.nCopies(3, BrokerDisk.hostWithDisk(Host.LOCAL));
         var cluster = StartedCluster.start("StalledDiskIT", hosts, SETTINGS);
         try (var producer = cluster.clients().producer();
                 var admin = cluster.clients().admin()) {
-            var topic = cluster.topic("stalled", PARTITIONS, Map.of("min.insync.replicas", "2"));
-            writeEverywhere(producer, topic);
+            var topic = cluster.createTopic("stalled", PARTITIONS, Map.of("min.insync.replicas", "2"));
+            produceToAllPartitions(producer, topic);
             int controller = JavaClients.done(admin.describeMetadataQuorum().quorumInfo())
                     .leaderId();
-            var stall = new Disk(cluster.broker(controller)).beginStall();
+            var stall = new BrokerDisk(cluster.broker(controller)).beginStall();
             try {
-                writeEverywhere(producer, topic);
+                produceToAllPartitions(producer, topic);
                 assertThat(stall.isAlive()).as("the disk still stalls").isTrue();
             } finally {
                 stall.destroy();
                 stall.waitFor();
             }
             cluster.awaitAllInSync();
-            assertThat(cluster.clients().everything(topic, PARTITIONS)).hasSize(2 * PARTITIONS);
+            assertThat(cluster.clients().readAll(topic, PARTITIONS)).hasSize(2 * PARTITIONS);
             cluster.brokers().reversed().forEach(broker -> broker.stop());
-            cluster.brokers().forEach(broker -> broker.remove());
+            cluster.brokers().forEach(broker -> broker.deleteFiles());
         } finally {
-            cluster.abandon();
+            cluster.killIfAlive();
         }
     }
 
-    private static void writeEverywhere(KafkaProducer<String, String> producer, String topic)
+    private static void produceToAllPartitions(KafkaProducer<String, String> producer, String topic)
             throws ExecutionException, InterruptedException, TimeoutException {
         for (int partition = 0; partition < PARTITIONS; partition++) {
             producer.send(new ProducerRecord<>(topic, partition, null, "v")).get(4, TimeUnit.MINUTES);

@@ -1,6 +1,7 @@
 /**
- * kill -9 under load. A {@link io.millrace.compat.crash.Load} produces and commits and remembers what was acknowledged;
- * after each restart an {@link io.millrace.compat.crash.Audit} reads what is there and compares.
+ * Kills and other faults under load. A {@link io.millrace.compat.crash.ClientLoad} produces records, commits offsets and tracks
+ * what was acknowledged. After each fault, a {@link io.millrace.compat.crash.LogVerifier} reads the topic and checks that nothing
+ * acknowledged is missing.
  */
 @NullMarked
 package io.millrace.compat.crash;

@@ -8,8 +8,9 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.Seed;
 import io.millrace.compat.StartedCluster;
-import io.millrace.compat.exactlyonce.Programs.Clients;
+import io.millrace.compat.exactlyonce.ClientProcesses.ClientType;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -19,90 +20,92 @@ import org.apache.kafka.clients.admin.TransactionState;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * {@code -Dcompat.exactlyonce.seconds=1800 -Djunit.jupiter.execution.timeout.mode=disabled} makes each of the campaigns half an
- * hour.
+ * Transactional applications have one result for each input, whatever faults hit them and the brokers. {@code
+ * -Dcompat.exactlyonce.seconds=1800 -Djunit.jupiter.execution.timeout.mode=disabled} runs each campaign for half an hour.
  */
+@ResourceLock(StartedCluster.UNDER_LOAD)
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 final class ExactlyOnceIT {
     private static final List<TransactionState> ENDED =
             List.of(TransactionState.EMPTY, TransactionState.COMPLETE_COMMIT, TransactionState.COMPLETE_ABORT);
 
     @Test
-    void eachInputHasOneResultThoughWorkersAndTheBrokerDie() {
-        with(1, cluster -> move(cluster, Clients.CLASSIC, Clients.CONSUMER, Clients.OLD));
+    void eachInputHasOneResultDespiteKillsOfClientsAndBroker() {
+        runWithCluster(1, cluster -> testCopies(cluster, ClientType.CLASSIC, ClientType.CONSUMER, ClientType.OLD));
     }
 
     @Test
-    void eachInputHasOneResultThoughLeadersAndCoordinatorsMove() {
-        assumeFalse(BrokerUnderTest.isApacheKafka(), "a cluster of Apache Kafka is not among the programs");
-        with(3, cluster -> move(cluster, Clients.CONSUMER, Clients.CONSUMER, Clients.OLD));
+    void eachInputHasOneResultDespiteFailoverInCluster() {
+        assumeFalse(BrokerUnderTest.isApacheKafka(), "these tests cannot start a cluster of Apache Kafka");
+        runWithCluster(3, cluster -> testCopies(cluster, ClientType.CONSUMER, ClientType.CONSUMER, ClientType.OLD));
     }
 
-    @Test
-    void streamsApplicationCountsEachWordOnceThoughItAndTheBrokerDie() {
-        with(1, cluster -> {
-            try (var ledger = new Ledger(cluster, new Counted());
-                    var programs = Programs.streams(2, ledger, BrokerUnderTest.unique("counting"))) {
-                new Campaign(cluster, programs, ledger, Seed.printed("ExactlyOnceIT")).run();
-                ledger.assertNothingChanged();
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "streams"})
+    void streamsApplicationCountsEachWordOnceDespiteKills(String protocol) {
+        runWithCluster(1, cluster -> {
+            try (var verifier = new ExactlyOnceVerifier(cluster, new WordCountResults());
+                    var clients = ClientProcesses.streams(2, verifier, BrokerUnderTest.unique("counting"), protocol)) {
+                new FaultCampaign(cluster, clients, verifier, Seed.newRandom("ExactlyOnceIT")).run();
+                verifier.assertUnchanged();
             }
         });
     }
 
-    private static void with(int brokers, Consumer<StartedCluster> work) {
-        var session = Integer.toString(Programs.SESSION_MS);
-        var settings = Map.of(
-                "group.initial.rebalance.delay.ms",
-                "0",
-                "group.min.session.timeout.ms",
-                session,
-                "group.consumer.min.session.timeout.ms",
-                session,
-                "group.consumer.session.timeout.ms",
-                session,
-                "group.consumer.min.heartbeat.interval.ms",
-                "500",
-                "group.consumer.heartbeat.interval.ms",
-                "500");
+    private static void runWithCluster(int brokers, Consumer<StartedCluster> test) {
+        var session = Integer.toString(ClientProcesses.SESSION_MS);
+        var settings = new HashMap<>(Map.of(
+                "group.initial.rebalance.delay.ms", "0",
+                "group.streams.initial.rebalance.delay.ms", "0",
+                "group.min.session.timeout.ms", session));
+        for (var type : List.of("consumer", "streams")) {
+            settings.put("group." + type + ".min.session.timeout.ms", session);
+            settings.put("group." + type + ".session.timeout.ms", session);
+            settings.put("group." + type + ".min.heartbeat.interval.ms", "500");
+            settings.put("group." + type + ".heartbeat.interval.ms", "500");
+        }
         var cluster = StartedCluster.start("ExactlyOnceIT", brokers, settings);
         try {
-            work.accept(cluster);
+            test.accept(cluster);
         } catch (RuntimeException | Error e) {
-            cluster.abandon();
+            cluster.killIfAlive();
             throw e;
         }
         cluster.close();
     }
 
-    private static void move(StartedCluster cluster, Clients... clients) {
-        var group = BrokerUnderTest.unique("moving");
-        try (var ledger = new Ledger(cluster, new Moved());
-                var programs = Programs.workers(ledger, group, clients)) {
-            new Campaign(cluster, programs, ledger, Seed.printed("ExactlyOnceIT")).run();
-            assertSettled(cluster, ledger, group);
-            ledger.assertNothingChanged();
+    private static void testCopies(StartedCluster cluster, ClientType... types) {
+        var group = BrokerUnderTest.unique("copiers");
+        try (var verifier = new ExactlyOnceVerifier(cluster, new CopyResults());
+                var clients = ClientProcesses.copiers(verifier, group, types)) {
+            new FaultCampaign(cluster, clients, verifier, Seed.newRandom("ExactlyOnceIT")).run();
+            assertAllCommitted(cluster, verifier, group);
+            verifier.assertUnchanged();
             var aborted = new AtomicLong();
-            ledger.reread("read_uncommitted", r -> aborted.addAndGet(r.value().equals(Moved.DOOMED) ? 1 : 0));
+            verifier.reread("read_uncommitted", r -> aborted.addAndGet(r.value().equals(CopyResults.ABORTED) ? 1 : 0));
             assertThat(aborted.get()).as("aborted records in the log").isPositive();
         }
     }
 
-    /** No transaction stays open, and the group has committed all of the input. */
-    private static void assertSettled(StartedCluster cluster, Ledger ledger, String group) {
+    /** Checks that all transactions have ended, and that the group has committed all inputs. */
+    private static void assertAllCommitted(StartedCluster cluster, ExactlyOnceVerifier verifier, String group) {
         try (var admin = cluster.clients().admin()) {
-            Awaitility.await("the end of all transactions")
+            Awaitility.await("all transactions to end")
                     .atMost(Duration.ofMinutes(1))
                     .untilAsserted(
                             () -> assertThat(done(admin.listTransactions().all()))
                                     .allMatch(each -> ENDED.contains(each.state())));
             var offsets = done(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
-            assertThat(ledger.inputs().stream()
+            assertThat(verifier.inputs().stream()
                             .mapToLong(partition -> at(offsets, partition).offset())
                             .sum())
                     .as("committed offsets")
-                    .isEqualTo(ledger.sent());
+                    .isEqualTo(verifier.sent());
         }
     }
 }

@@ -1,7 +1,7 @@
 /**
- * Exactly once, counted. Programs that consume, transform and produce in transactions ({@link
- * io.millrace.compat.exactlyonce.Worker}, and a Kafka Streams application) run in processes of their own; they and the
- * brokers are killed at random; a reader of committed records then finds each input's result once, in its order.
+ * Exactly-once processing under faults. {@link io.millrace.compat.exactlyonce.TransactionalCopier} and a Kafka Streams application
+ * consume, process and produce in transactions. Faults hit them and the brokers at random. A {@code read_committed} consumer checks
+ * that each input has one result, in order.
  */
 @NullMarked
 package io.millrace.compat.exactlyonce;

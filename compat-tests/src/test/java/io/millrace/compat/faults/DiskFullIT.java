@@ -4,7 +4,10 @@ import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.compat.BrokerUnderTest;
+import io.millrace.compat.ForkedCommand;
+import io.millrace.compat.Host;
 import io.millrace.compat.JavaClients;
+import io.millrace.compat.Prerequisite;
 import io.millrace.compat.StartedBroker;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,67 +26,98 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A volume that fills up under load, down to its reserve and to its last byte, and has space again. */
+/** A volume that becomes full under load, up to its reserve or completely. The broker resumes when there is space again. */
 @Timeout(120)
 class DiskFullIT {
     private static final int PARTITIONS = 4;
     private static final Duration LIMIT = Duration.ofSeconds(40);
 
     @Test
-    void aVolumeAtItsReserveRefusesProducersServesTheRestAndResumesByItself() throws IOException {
+    void atReserveRejectsOnlyAppendsAndResumesWhenThereIsSpace() throws IOException {
         try (var volume = volume();
-                var broker = start(volume, 8 << 20)) {
+                var broker = start(Host.LOCAL, volume, 8 << 20)) {
             var clients = new JavaClients(broker.bootstrap());
-            var ballast = clients.topic("ballast", 1);
-            var kept = clients.topic("kept", PARTITIONS);
+            var filler = clients.createTopic("filler", 1);
+            var kept = clients.createTopic("kept", PARTITIONS);
             var group = BrokerUnderTest.unique("readers");
-            writeBallast(clients, ballast);
-            try (var writer = new Writer(clients, kept, PARTITIONS, 120_000);
+            writeFiller(clients, filler);
+            try (var writer = new RecordWriter(clients, kept, PARTITIONS, 120_000);
                     var admin = clients.admin()) {
                 await("the volume to be full", () -> broker.log().contains("nearly full"));
-                assertServesTheRest(clients, kept, group);
-                int full = settled(writer);
-                deleteAll(admin, ballast);
-                await("to go on by itself", () -> writer.acknowledged() > full + 50);
+                assertOtherRequestsSucceed(clients, kept, group);
+                int acknowledgedWhenFull = awaitNoMoreAcknowledgements(writer);
+                deleteAllRecords(admin, filler);
+                await("appends to resume", () -> writer.acknowledged() > acknowledgedWhenFull + 50);
                 assertThat(writer.failures()).as("failed sends").isZero();
                 writer.finish();
                 writer.assertNothingLost();
             }
-            assertThat(volume.usableBytes()).as("the reserve").isGreaterThan(6 << 20);
+            assertThat(volume.usableBytes())
+                    .as("usable bytes, which include the reserve")
+                    .isGreaterThan(6 << 20);
         }
     }
 
     @Test
-    void withoutReserveTheLastByteMayGoAndNothingAcknowledgedWithIt() throws IOException {
+    void acknowledgedRecordsSurviveCompletelyFullVolume() throws IOException {
         try (var volume = volume();
-                var broker = start(volume, 0)) {
-            var clients = new JavaClients(broker.bootstrap());
-            var topic = clients.topic("kept", PARTITIONS);
-            Path neighbour = volume.path().resolve("neighbour");
-            try (var writer = new Writer(clients, topic, PARTITIONS, 120_000)) {
-                await("acknowledgements", () -> writer.acknowledged() > 200);
-                fillToTheLastByte(neighbour);
-                await("the last byte to be taken", () -> broker.log().contains("full, appends are refused until"));
-                int full = settled(writer);
-                Files.delete(neighbour);
-                await("to go on by itself", () -> writer.acknowledged() > full + 50);
-                assertThat(writer.failures()).as("failed sends").isZero();
-                broker.kill();
-                broker.startAgain();
-                await("to go on after a kill", () -> writer.acknowledged() > full + 100);
-                writer.finish();
-                writer.assertNothingLost();
+                var broker = start(Host.LOCAL, volume, 0)) {
+            assertSurvivesFullVolume(volume, broker);
+        }
+    }
+
+    /** The operating system reports the full volume in German. */
+    @Test
+    void recognizesFullVolumeInAnotherLocale() throws IOException {
+        Prerequisite.command("localedef");
+        try (var volume = volume()) {
+            var locales = Files.createDirectories(volume.path().resolve("locales"));
+            ForkedCommand.of(
+                            "localedef",
+                            "-i",
+                            "de_DE",
+                            "-f",
+                            "UTF-8",
+                            locales.resolve("de_DE.UTF-8").toString())
+                    .run()
+                    .assertSucceeded();
+            var german = new Host(
+                    Host.LOCAL.address(),
+                    List.of("env", "LOCPATH=" + locales, "LANG=de_DE.UTF-8", "LC_ALL=de_DE.UTF-8"));
+            try (var broker = start(german, volume, 0)) {
+                assertSurvivesFullVolume(volume, broker);
             }
         }
     }
 
-    private static Volume volume() {
-        Volume.prerequisite();
-        return Volume.inMemory(48);
+    private static void assertSurvivesFullVolume(MountedVolume volume, StartedBroker broker) throws IOException {
+        var clients = new JavaClients(broker.bootstrap());
+        var topic = clients.createTopic("kept", PARTITIONS);
+        Path otherFile = volume.path().resolve("other");
+        try (var writer = new RecordWriter(clients, topic, PARTITIONS, 120_000)) {
+            await("acknowledgements", () -> writer.acknowledged() > 200);
+            fillVolume(otherFile);
+            await("the volume to be full", () -> broker.log().contains("is full. Appends are rejected until"));
+            int acknowledgedWhenFull = awaitNoMoreAcknowledgements(writer);
+            Files.delete(otherFile);
+            await("appends to resume", () -> writer.acknowledged() > acknowledgedWhenFull + 50);
+            assertThat(writer.failures()).as("failed sends").isZero();
+            broker.kill();
+            broker.startAgain();
+            await("appends to resume after a kill", () -> writer.acknowledged() > acknowledgedWhenFull + 100);
+            writer.finish();
+            writer.assertNothingLost();
+        }
     }
 
-    private static StartedBroker start(Volume volume, int reserveBytes) {
+    private static MountedVolume volume() {
+        MountedVolume.prerequisite();
+        return MountedVolume.inMemory(48);
+    }
+
+    private static StartedBroker start(Host host, MountedVolume volume, int reserveBytes) {
         return StartedBroker.start(
+                host,
                 "DiskFullIT",
                 Map.of(
                         "log.dirs",
@@ -96,46 +130,46 @@ class DiskFullIT {
                         "0"));
     }
 
-    private static void writeBallast(JavaClients clients, String topic) {
-        try (var writer = new Writer(clients, topic, 1, 120_000)) {
-            await("ballast", () -> writer.acknowledged() > 4_000);
+    private static void writeFiller(JavaClients clients, String topic) {
+        try (var writer = new RecordWriter(clients, topic, 1, 120_000)) {
+            await("filler", () -> writer.acknowledged() > 4_000);
         }
     }
 
-    /** Reads, a group's commits and administration go on. */
-    private static void assertServesTheRest(JavaClients clients, String topic, String group) {
+    /** Checks that consumers can read and commit, and that topics can be created. */
+    private static void assertOtherRequestsSucceed(JavaClients clients, String topic, String group) {
         try (var consumer = clients.consumer(new HashMap<>(Map.of(ConsumerConfig.GROUP_ID_CONFIG, group)))) {
             consumer.subscribe(List.of(topic));
-            boolean some = false;
-            for (int i = 0; i < 100 && !some; i++) {
-                some = !consumer.poll(Duration.ofMillis(200)).isEmpty();
+            boolean received = false;
+            for (int i = 0; i < 100 && !received; i++) {
+                received = !consumer.poll(Duration.ofMillis(200)).isEmpty();
             }
-            assertThat(some).as("records are read").isTrue();
+            assertThat(received).as("records are read").isTrue();
             consumer.commitSync();
         }
-        clients.topic("while-full", 1);
+        clients.createTopic("while-full", 1);
     }
 
-    /** How many were acknowledged, once nothing is any more. */
-    private static int settled(Writer writer) {
-        int[] seen = {-1};
-        Awaitility.await("acknowledgements to end")
+    /** Waits until no more records are acknowledged, and returns their number. */
+    private static int awaitNoMoreAcknowledgements(RecordWriter writer) {
+        int[] last = {-1};
+        Awaitility.await("acknowledgements to stop")
                 .atMost(LIMIT)
                 .pollInterval(Duration.ofMillis(1_500))
                 .until(() -> {
-                    int before = seen[0];
-                    seen[0] = writer.acknowledged();
-                    return before == seen[0];
+                    int before = last[0];
+                    last[0] = writer.acknowledged();
+                    return before == last[0];
                 });
-        return seen[0];
+        return last[0];
     }
 
-    private static void deleteAll(Admin admin, String topic) {
+    private static void deleteAllRecords(Admin admin, String topic) {
         done(admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(-1)))
                 .all());
     }
 
-    private static void fillToTheLastByte(Path file) throws IOException {
+    private static void fillVolume(Path file) throws IOException {
         byte[] block = new byte[64 << 10];
         try (OutputStream out = Files.newOutputStream(file)) {
             while (true) {

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedBroker;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.LogDirDescription;
@@ -25,17 +29,19 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** One of two data directories lies on a disk that fails, in the kernel, when it is written to or read. */
+/** A log directory on a disk whose reads or writes fail in the kernel. */
 @Timeout(120)
 class FailingDiskIT {
+    private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(5);
+
     private static final int PARTITIONS = 6;
     private static final Duration LIMIT = Duration.ofSeconds(40);
 
     @Test
-    void aFailingDiskTakesItsDirectoryOfflineAndTheOtherServesOn() throws Exception {
-        Volume.prerequisite();
-        try (var good = Volume.inMemory(300);
-                var bad = Volume.thin(256, 20)) {
+    void failedDiskTakesOnlyItsLogDirectoryOffline() throws Exception {
+        MountedVolume.prerequisite();
+        try (var good = MountedVolume.inMemory(300);
+                var bad = MountedVolume.thin(256, 20)) {
             String goodData = good.path().resolve("data").toString();
             String badData = bad.path().resolve("data").toString();
             var broker = StartedBroker.start(
@@ -43,14 +49,14 @@ class FailingDiskIT {
                     Map.of("log.dirs", goodData + "," + badData, "group.initial.rebalance.delay.ms", "0"));
             try {
                 var clients = new JavaClients(broker.bootstrap());
-                var topic = clients.topic("both", PARTITIONS);
-                try (var writer = new Writer(clients, topic, PARTITIONS, 8_000);
+                var topic = clients.createTopic("both", PARTITIONS);
+                try (var writer = new RecordWriter(clients, topic, PARTITIONS, 8_000);
                         var admin = clients.admin()) {
-                    await("records everywhere", () -> writer.acknowledged() > 50 * PARTITIONS);
+                    await("records in all partitions", () -> writer.acknowledged() > 50 * PARTITIONS);
                     Set<Integer> lost = partitionsIn(admin, badData, topic);
                     assertThat(lost).isNotEmpty().hasSizeLessThan(PARTITIONS);
                     await("the disk to fail", () -> describe(admin, badData).error() instanceof KafkaStorageException);
-                    assertOthersServeOn(clients, admin, topic, lost, writer);
+                    assertOtherPartitionsWork(clients, admin, topic, lost, writer);
                     writer.finish();
                     broker.kill();
                     bad.growDisk(400);
@@ -58,30 +64,31 @@ class FailingDiskIT {
                     writer.assertNothingLost();
                 }
             } finally {
-                broker.abandon();
+                broker.killIfAlive();
             }
         }
     }
 
     @Test
-    void whatTheDiskDoesNotGiveBackIsNeverTakenForRecords() {
-        Volume.prerequisite();
-        try (var good = Volume.inMemory(100);
-                var bad = Volume.thin(256, 100)) {
+    void unreadableDataIsNeverReturnedAsRecords() throws IOException {
+        MountedVolume.prerequisite();
+        try (var good = MountedVolume.inMemory(100);
+                var bad = MountedVolume.thin(256, 100)) {
             Path badData = bad.path().resolve("data");
             var broker = StartedBroker.start(
                     "FailingDiskIT", Map.of("log.dirs", good.path().resolve("data") + "," + badData));
             try {
                 var clients = new JavaClients(broker.bootstrap());
-                var topic = clients.topic("read", 2);
-                try (var writer = new Writer(clients, topic, 2, 20_000);
+                var topic = clients.createTopic("read", 2);
+                try (var writer = new RecordWriter(clients, topic, 2, 20_000);
                         var admin = clients.admin()) {
                     await("records", () -> writer.acknowledged() > 3_000);
                     writer.finish();
                     int lost = partitionsIn(admin, badData.toString(), topic)
                             .iterator()
                             .next();
-                    bad.loseEndOf(badData.resolve("topics/" + topic + "-" + lost + "/00000000000000000000.log"));
+                    awaitCheckpoint(badData.resolve("checkpoint"));
+                    bad.loseSecondHalfOf(badData.resolve("topics/" + topic + "-" + lost + "/00000000000000000000.log"));
 
                     List<String> read =
                             readUntilOffline(clients, admin, badData.toString(), new TopicPartition(topic, lost));
@@ -92,23 +99,39 @@ class FailingDiskIT {
                             .containsExactlyElementsOf(writer.acknowledgedIn(1 - lost));
                 }
             } finally {
-                broker.abandon();
+                broker.killIfAlive();
             }
         }
     }
 
-    /** One batch, of which the disk still has the beginning: its header is read, and sending the rest fails in the kernel. */
+    /**
+     * Waits for a checkpoint, so that the broker writes nothing in the next seconds. Writes would enlarge the disk again,
+     * and then lost blocks read as zeros. Without changes there is no checkpoint, and no write either.
+     */
+    private static void awaitCheckpoint(Path checkpoint) throws IOException {
+        FileTime previous = modified(checkpoint);
+        long deadline = System.nanoTime() + CHECKPOINT_INTERVAL.plusSeconds(1).toNanos();
+        while (modified(checkpoint).equals(previous) && System.nanoTime() < deadline) {
+            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+        }
+    }
+
+    private static FileTime modified(Path file) throws IOException {
+        return Files.exists(file) ? Files.getLastModifiedTime(file) : FileTime.fromMillis(0);
+    }
+
+    /** The disk has lost the second half of the only batch. The broker can read the header, and sendfile fails later. */
     @Test
-    void aDiskThatFailsWhileItsBytesAreSentGoesOfflineToo() throws Exception {
-        Volume.prerequisite();
-        try (var good = Volume.inMemory(100);
-                var bad = Volume.thin(256, 100)) {
+    void logDirectoryGoesOfflineWhenSendfileFails() throws Exception {
+        MountedVolume.prerequisite();
+        try (var good = MountedVolume.inMemory(100);
+                var bad = MountedVolume.thin(256, 100)) {
             Path badData = bad.path().resolve("data");
             var broker = StartedBroker.start(
                     "FailingDiskIT", Map.of("log.dirs", good.path().resolve("data") + "," + badData));
             try {
                 var clients = new JavaClients(broker.bootstrap());
-                var topic = clients.topic("sent", 2, Map.of("max.message.bytes", "9000000"));
+                var topic = clients.createTopic("sent", 2, Map.of("max.message.bytes", "9000000"));
                 try (var producer = clients.producer(Map.of("max.request.size", 9_000_000));
                         var admin = clients.admin()) {
                     for (int partition = 0; partition < 2; partition++) {
@@ -118,7 +141,7 @@ class FailingDiskIT {
                     int lost = partitionsIn(admin, badData.toString(), topic)
                             .iterator()
                             .next();
-                    bad.loseEndOf(badData.resolve("topics/" + topic + "-" + lost + "/00000000000000000000.log"));
+                    bad.loseSecondHalfOf(badData.resolve("topics/" + topic + "-" + lost + "/00000000000000000000.log"));
 
                     assertThat(readUntilOffline(clients, admin, badData.toString(), new TopicPartition(topic, lost)))
                             .isEmpty();
@@ -127,28 +150,28 @@ class FailingDiskIT {
                     assertThat(broker.log()).contains(badData.toString());
                 }
             } finally {
-                broker.abandon();
+                broker.killIfAlive();
             }
         }
     }
 
     @Test
-    void withoutADiskThatWorksTheBrokerEndsAndSaysWhy() {
-        Volume.prerequisite();
-        try (var bad = Volume.thin(256, 20)) {
+    void brokerStopsWithReasonWhenAllDisksHaveFailed() {
+        MountedVolume.prerequisite();
+        try (var bad = MountedVolume.thin(256, 20)) {
             var broker = StartedBroker.start(
                     "FailingDiskIT",
                     Map.of("log.dirs", bad.path().resolve("data").toString()));
             try {
                 var clients = new JavaClients(broker.bootstrap());
-                var topic = clients.topic("only", 1);
-                try (var _ = new Writer(clients, topic, 1, 2_000)) {
-                    await("the broker to end", () -> !broker.isAlive());
+                var topic = clients.createTopic("only", 1);
+                try (var _ = new RecordWriter(clients, topic, 1, 2_000)) {
+                    await("the broker to stop", () -> !broker.isAlive());
                 }
                 assertThat(broker.log()).contains("The broker has stopped: the data directory " + bad.path());
                 assertThat(broker.exitCode()).isEqualTo(1);
             } finally {
-                broker.abandon();
+                broker.killIfAlive();
             }
         }
     }
@@ -176,13 +199,13 @@ class FailingDiskIT {
         }
     }
 
-    private static void assertOthersServeOn(
-            JavaClients clients, Admin admin, String topic, Set<Integer> lost, Writer writer) throws Exception {
+    private static void assertOtherPartitionsWork(
+            JavaClients clients, Admin admin, String topic, Set<Integer> lost, RecordWriter writer) throws Exception {
         for (int partition = 0; partition < PARTITIONS; partition++) {
             int index = partition;
             if (!lost.contains(partition)) {
                 int before = writer.acknowledged(partition);
-                await("partition " + partition + " to serve on", () -> writer.acknowledged(index) > before);
+                await("partition " + partition + " to accept records", () -> writer.acknowledged(index) > before);
             }
         }
         JavaClients.at(done(admin.describeTopics(List.of(topic)).allTopicNames()), topic)
@@ -190,19 +213,19 @@ class FailingDiskIT {
                 .forEach(each -> assertThat(each.leader() == null)
                         .as("partition %d has no leader", each.partition())
                         .isEqualTo(lost.contains(each.partition())));
-        var fresh = clients.topic("made-afterwards", 4);
+        var newTopic = clients.createTopic("created-afterwards", 4);
         try (var producer = clients.producer()) {
             for (int partition = 0; partition < 4; partition++) {
-                assertThat(producer.send(new ProducerRecord<>(fresh, partition, null, "v"))
+                assertThat(producer.send(new ProducerRecord<>(newTopic, partition, null, "v"))
                                 .get(20, TimeUnit.SECONDS)
                                 .offset())
                         .isZero();
             }
         }
-        int any = lost.iterator().next();
+        int offline = lost.iterator().next();
         try (var producer = clients.producer(
                 Map.of("delivery.timeout.ms", 3_000, "request.timeout.ms", 2_000, "max.block.ms", 3_000))) {
-            assertThat(producer.send(new ProducerRecord<>(topic, any, null, "v")))
+            assertThat(producer.send(new ProducerRecord<>(topic, offline, null, "v")))
                     .as("an append to the failed disk")
                     .failsWithin(20, TimeUnit.SECONDS)
                     .withThrowableOfType(ExecutionException.class);

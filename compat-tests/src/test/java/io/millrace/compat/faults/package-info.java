@@ -1,4 +1,7 @@
-/** Real volumes that are full or fail, under the started program. They are mounted by root; without it the suites are left out. */
+/**
+ * Full and failing disks, and exhausted file descriptors, under a running broker. Most tests mount file systems, which needs root.
+ * Without root they are skipped.
+ */
 @NullMarked
 package io.millrace.compat.faults;
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.JavaClients;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Configuration of topics and brokers through the admin client. */
 final class ConfigAdminIT {
     @RegisterExtension
     static final BrokerUnderTest BROKER =
@@ -74,8 +76,8 @@ final class ConfigAdminIT {
         "delete.retention.ms, 86400000",
         "max.message.bytes, 2000000",
     })
-    void topicTakesItsDefaultsFromTheBroker(String key, String value) {
-        var resource = topic(clients().topic("defaults", 1));
+    void topicInheritsDefaultsOfBroker(String key, String value) {
+        var resource = topic(clients().createTopic("defaults", 1));
         try (var admin = clients().admin()) {
             var entry = describe(admin, resource).get(key);
             assertThat(entry.value()).isEqualTo(value);
@@ -86,8 +88,8 @@ final class ConfigAdminIT {
     }
 
     @Test
-    void valuesAreSetAndRemovedIncrementally() {
-        var resource = topic(clients().topic("incremental", 1, Map.of("segment.bytes", "2000000")));
+    void setsAndDeletesSingleValues() {
+        var resource = topic(clients().createTopic("incremental", 1, Map.of("segment.bytes", "2000000")));
         try (var admin = clients().admin()) {
             alter(admin, resource, op(OpType.SET, "retention.ms", "1000"), op(OpType.SET, "max.message.bytes", "5000"));
             awaitValue(admin, resource, "retention.ms", "1000");
@@ -105,8 +107,8 @@ final class ConfigAdminIT {
     }
 
     @Test
-    void listsAreAppendedToAndSubtractedFrom() {
-        var resource = topic(clients().topic("lists", 1));
+    void appendsToAndSubtractsFromLists() {
+        var resource = topic(clients().createTopic("lists", 1));
         try (var admin = clients().admin()) {
             alter(admin, resource, op(OpType.APPEND, "cleanup.policy", "compact"));
             awaitValue(admin, resource, "cleanup.policy", "delete,compact");
@@ -116,8 +118,8 @@ final class ConfigAdminIT {
     }
 
     @Test
-    void impossibleChangesAreRefusedAndChangeNothing() {
-        var resource = topic(clients().topic("refused", 1));
+    void rejectsInvalidChangesWithoutApplyingThem() {
+        var resource = topic(clients().createTopic("rejected", 1));
         try (var admin = clients().admin()) {
             assertAlterFails(admin, resource, op(OpType.SET, "retention.ms", "x"), InvalidConfigurationException.class);
             assertAlterFails(admin, resource, op(OpType.SET, "no.such", "1"), InvalidConfigurationException.class);
@@ -139,11 +141,10 @@ final class ConfigAdminIT {
     }
 
     @Test
-    void validationOnlyChangesNothing() {
-        var resource = topic(clients().topic("validated", 1));
+    void validateOnlyChangesNothing() {
+        var resource = topic(clients().createTopic("validated", 1));
         try (var admin = clients().admin()) {
-            var change = Map.of(
-                    resource, (java.util.Collection<AlterConfigOp>) List.of(op(OpType.SET, "retention.ms", "1000")));
+            var change = Map.of(resource, (Collection<AlterConfigOp>) List.of(op(OpType.SET, "retention.ms", "1000")));
             done(admin.incrementalAlterConfigs(change, new AlterConfigsOptions().validateOnly(true))
                     .all());
             assertThat(describe(admin, resource).get("retention.ms").value()).isEqualTo("604800000");
@@ -151,7 +152,7 @@ final class ConfigAdminIT {
     }
 
     @Test
-    void unknownTopicHasNoConfig() {
+    void rejectsUnknownTopic() {
         try (var admin = clients().admin()) {
             assertThatThrownBy(() -> describe(admin, topic("no-such-topic")))
                     .isInstanceOf(UnknownTopicOrPartitionException.class);
@@ -159,7 +160,7 @@ final class ConfigAdminIT {
     }
 
     @Test
-    void brokerShowsWhatItWasStartedWith() {
+    void describesStaticConfigOfBroker() {
         var resource = new ConfigResource(ConfigResource.Type.BROKER, "0");
         try (var admin = clients().admin()) {
             var entry = describe(admin, resource).get("message.max.bytes");
@@ -170,8 +171,8 @@ final class ConfigAdminIT {
     }
 
     @Test
-    void resourcesWithConfigsAreListed() {
-        var name = clients().topic("listed", 1, Map.of("retention.ms", "1000"));
+    void listsResourcesWithConfigs() {
+        var name = clients().createTopic("listed", 1, Map.of("retention.ms", "1000"));
         try (var admin = clients().admin()) {
             var topics =
                     done(admin.listConfigResources(Set.of(ConfigResource.Type.TOPIC), new ListConfigResourcesOptions())
@@ -185,7 +186,7 @@ final class ConfigAdminIT {
     }
 
     @Test
-    void quotasAreEmptyAndFeaturesAreKnown() {
+    void describesQuotasAndFeatures() {
         try (var admin = clients().admin()) {
             assertThat(done(admin.describeClientQuotas(ClientQuotaFilter.all()).entities()))
                     .isEmpty();

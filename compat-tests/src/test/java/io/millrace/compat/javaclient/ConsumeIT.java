@@ -17,11 +17,13 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidTopicException;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Positions, offset lookups and fetches of the Java consumer. */
 final class ConsumeIT {
     @RegisterExtension
     static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
@@ -30,9 +32,9 @@ final class ConsumeIT {
         return new JavaClients(BROKER.bootstrap());
     }
 
-    /** A topic of one partition with this many records, a second apart from the epoch on. */
-    private static TopicPartition filled(int count) throws Exception {
-        var topic = clients().topic("consume", 1);
+    /** Creates a topic with one partition and this many records. Their timestamps start at 0 and are one second apart. */
+    private static TopicPartition createTopicWithRecords(int count) throws Exception {
+        var topic = clients().createTopic("consume", 1);
         try (var producer = clients().producer(Map.of("batch.size", 1000))) {
             for (int i = 0; i < count; i++) {
                 var send = producer.send(new ProducerRecord<>(topic, 0, 1_000L * i, "k" + i, "v" + i));
@@ -45,8 +47,8 @@ final class ConsumeIT {
     }
 
     @Test
-    void earliestStartsAtTheFirstRecord() throws Exception {
-        var partition = filled(100);
+    void earliestStartsAtFirstRecord() throws Exception {
+        var partition = createTopicWithRecords(100);
         try (var consumer = clients().consumer()) {
             consumer.assign(List.of(partition));
             assertThat(poll(consumer, 100)).extracting(r -> r.offset()).first().isEqualTo(0L);
@@ -54,8 +56,8 @@ final class ConsumeIT {
     }
 
     @Test
-    void latestStartsBehindTheLastRecord() throws Exception {
-        var partition = filled(10);
+    void latestStartsAfterLastRecord() throws Exception {
+        var partition = createTopicWithRecords(10);
         try (var consumer = clients().consumer(Map.of("auto.offset.reset", "latest"));
                 var producer = clients().producer()) {
             consumer.assign(List.of(partition));
@@ -67,8 +69,8 @@ final class ConsumeIT {
     }
 
     @Test
-    void resetByDurationStartsAtTheFirstRecordInIt() throws Exception {
-        var topic = clients().topic("by-duration", 1);
+    void byDurationStartsAtFirstRecordWithinDuration() throws Exception {
+        var topic = clients().createTopic("by-duration", 1);
         long now = System.currentTimeMillis();
         try (var producer = clients().producer();
                 var consumer = clients().consumer(Map.of("auto.offset.reset", "by_duration:PT1H"))) {
@@ -81,8 +83,8 @@ final class ConsumeIT {
     }
 
     @Test
-    void seekGoesToAnyOffsetAndBothEnds() throws Exception {
-        var partition = filled(100);
+    void seeksToAnyOffsetAndBothEnds() throws Exception {
+        var partition = createTopicWithRecords(100);
         try (var consumer = clients().consumer(Map.of("max.poll.records", 1))) {
             consumer.assign(List.of(partition));
             for (long offset : new long[] {57, 0, 99, 3}) {
@@ -97,8 +99,8 @@ final class ConsumeIT {
     }
 
     @Test
-    void offsetsForTimesFindsTheFirstRecordAtOrAfter() throws Exception {
-        var partition = filled(100);
+    void offsetsForTimesFindsFirstRecordAtOrAfterTimestamp() throws Exception {
+        var partition = createTopicWithRecords(100);
         try (var consumer = clients().consumer()) {
             assertThat(offsetAt(consumer, partition, 0)).isZero();
             assertThat(offsetAt(consumer, partition, 50_000)).isEqualTo(50);
@@ -119,8 +121,8 @@ final class ConsumeIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"read_committed", "read_uncommitted"})
-    void bothIsolationLevelsReadPlainRecords(String isolation) throws Exception {
-        var partition = filled(50);
+    void bothIsolationLevelsReadNonTransactionalRecords(String isolation) throws Exception {
+        var partition = createTopicWithRecords(50);
         try (var consumer = clients().consumer(Map.of("isolation.level", isolation))) {
             consumer.assign(List.of(partition));
             poll(consumer, 50);
@@ -129,8 +131,8 @@ final class ConsumeIT {
     }
 
     @Test
-    void offsetOutOfRangeIsReportedWhenThereIsNoReset() throws Exception {
-        var partition = filled(10);
+    void reportsOffsetOutOfRangeWithoutResetPolicy() throws Exception {
+        var partition = createTopicWithRecords(10);
         try (var consumer = clients().consumer(Map.of("auto.offset.reset", "none"))) {
             consumer.assign(List.of(partition));
             consumer.seek(partition, 11);
@@ -142,8 +144,8 @@ final class ConsumeIT {
     }
 
     @Test
-    void noOffsetIsReportedWhenThereIsNoReset() throws Exception {
-        var partition = filled(1);
+    void reportsMissingOffsetWithoutResetPolicy() throws Exception {
+        var partition = createTopicWithRecords(1);
         var config = Map.<String, Object>of("auto.offset.reset", "none", "group.id", BrokerUnderTest.unique("none"));
         try (var consumer = clients().consumer(config)) {
             consumer.assign(List.of(partition));
@@ -152,7 +154,7 @@ final class ConsumeIT {
     }
 
     @Test
-    void invalidTopicNameIsRefused() {
+    void rejectsInvalidTopicName() {
         try (var consumer = clients().consumer(Map.of("group.id", BrokerUnderTest.unique("invalid")))) {
             consumer.subscribe(List.of("not a topic!"));
             assertThatThrownBy(() -> poll(consumer, 1)).isInstanceOf(InvalidTopicException.class);
@@ -160,11 +162,11 @@ final class ConsumeIT {
     }
 
     @Test
-    void unknownTopicIsCreatedByASubscriptionThatAllowsIt() {
+    void createsUnknownTopicOnlyIfConsumerAllowsIt() {
         var topic = BrokerUnderTest.unique("subscribed");
         try (var consumer = clients().consumer()) {
             assertThat(consumer.partitionsFor(topic)).isNotNull();
-            org.awaitility.Awaitility.await()
+            Awaitility.await()
                     .untilAsserted(
                             () -> assertThat(consumer.partitionsFor(topic)).hasSize(1));
         }
@@ -176,8 +178,8 @@ final class ConsumeIT {
     }
 
     @Test
-    void longPollReturnsAsSoonAsARecordArrives() throws Exception {
-        var topic = clients().topic("long-poll", 1);
+    void longPollReturnsWhenRecordArrives() throws Exception {
+        var topic = clients().createTopic("long-poll", 1);
         var config = Map.<String, Object>of("fetch.max.wait.ms", 10_000);
         try (var consumer = clients().consumer(config);
                 var producer = clients().producer()) {
@@ -191,8 +193,8 @@ final class ConsumeIT {
     }
 
     @Test
-    void minimumBytesHoldAFetchUntilTheWaitIsOver() throws Exception {
-        var partition = filled(1);
+    void fetchBelowMinimumBytesWaitsForMaximumTime() throws Exception {
+        var partition = createTopicWithRecords(1);
         var config = Map.<String, Object>of("fetch.min.bytes", 100_000, "fetch.max.wait.ms", 1_500);
         try (var consumer = clients().consumer(config)) {
             consumer.assign(List.of(partition));
@@ -204,8 +206,8 @@ final class ConsumeIT {
     }
 
     @Test
-    void batchLargerThanTheFetchSizesStillArrives() throws Exception {
-        var topic = clients().topic("oversized", 2);
+    void returnsBatchLargerThanFetchLimits() throws Exception {
+        var topic = clients().createTopic("oversized", 2);
         var config = Map.<String, Object>of(
                 "max.partition.fetch.bytes",
                 1_000,
@@ -225,8 +227,8 @@ final class ConsumeIT {
     }
 
     @Test
-    void oneConsumerReadsManyPartitionsThroughItsFetchSession() throws Exception {
-        var topic = clients().topic("session", 40);
+    void readsManyPartitionsInOneFetchSession() throws Exception {
+        var topic = clients().createTopic("session", 40);
         var config = Map.<String, Object>of("group.id", BrokerUnderTest.unique("session"));
         try (var producer = clients().producer();
                 var consumer = clients().consumer(config)) {

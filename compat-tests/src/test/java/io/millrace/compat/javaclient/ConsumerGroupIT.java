@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Groups whose partitions the broker assigns (KIP-848), and groups that go over from one protocol to the other. */
+/** Consumer groups with the protocol of KIP-848, and migration between both protocols. */
 final class ConsumerGroupIT {
     private static final int PARTITIONS = 6;
 
@@ -63,12 +64,12 @@ final class ConsumerGroupIT {
     }
 
     private static String topic() {
-        var topic = clients().topic("consumer-group", PARTITIONS);
-        fill(topic, 60);
+        var topic = clients().createTopic("consumer-group", PARTITIONS);
+        produce(topic, 60);
         return topic;
     }
 
-    private static void fill(String topic, int records) {
+    private static void produce(String topic, int records) {
         try (var producer = clients().producer()) {
             for (int i = 0; i < records; i++) {
                 var _ = producer.send(new ProducerRecord<>(topic, i % PARTITIONS, "k" + i, "v" + i));
@@ -78,11 +79,11 @@ final class ConsumerGroupIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"uniform", "range"})
-    void partitionsAreShiftedAsMembersJoinAndLeave(String assignor) {
+    void reassignsPartitionsWhenMembersJoinLeaveAndDie(String assignor) {
         var topic = topic();
         var config = member(BrokerUnderTest.unique(assignor));
         config.put("group.remote.assignor", assignor);
-        try (var members = new GroupOfConsumers(clients(), config, topic)) {
+        try (var members = new GroupMembers(clients(), config, topic)) {
             members.join();
             members.awaitAssignment(PARTITIONS);
             members.join();
@@ -91,19 +92,19 @@ final class ConsumerGroupIT {
             members.awaitAssignment(2, 2, 2);
             members.leave(0);
             members.awaitAssignment(3, 3);
-            members.fallSilent(0);
+            members.stopWithoutLeaving(0);
             members.awaitAssignment(PARTITIONS);
             assertThat(members.recordsSeen()).hasSize(60);
         }
     }
 
     @Test
-    void staticMemberKeepsItsPartitionsOverARestart() {
+    void staticMemberKeepsPartitionsAfterRestart() {
         var topic = topic();
         var group = BrokerUnderTest.unique("static");
         var one = member(group);
         one.put("group.instance.id", "one");
-        try (var members = new GroupOfConsumers(clients(), member(group), topic)) {
+        try (var members = new GroupMembers(clients(), member(group), topic)) {
             members.join();
             members.join(one);
             members.awaitAssignment(3, 3);
@@ -120,24 +121,26 @@ final class ConsumerGroupIT {
             members.join(one);
             members.awaitAssignment(3, 3);
             assertThat(members.assignment(1)).isEqualTo(before);
-            assertThat(members.rebalances(0)).as("the other did not notice").isEqualTo(rebalances);
+            assertThat(members.rebalances(0))
+                    .as("rebalances of the other member")
+                    .isEqualTo(rebalances);
         }
     }
 
     @Test
-    void patternsFindTopicsThatAppear() {
+    void patternSubscriptionsFindNewTopics() {
         var stem = BrokerUnderTest.unique("pattern");
-        clients().topic(stem + "-a", 1);
+        clients().createTopic(stem + "-a", 1);
         var byBroker = member(BrokerUnderTest.unique("by-broker"));
         var byClient = member(BrokerUnderTest.unique("by-client"));
         byClient.put("metadata.max.age.ms", 300);
         try (var first = clients().consumer(byBroker);
                 var second = clients().consumer(byClient)) {
             first.subscribe(new SubscriptionPattern(stem + "-.*"));
-            second.subscribe(java.util.regex.Pattern.compile(stem + "-.*"));
+            second.subscribe(Pattern.compile(stem + "-.*"));
             pollUntilAssigned(first, 1);
             pollUntilAssigned(second, 1);
-            clients().topic(stem + "-b", 2);
+            clients().createTopic(stem + "-b", 2);
             pollUntilAssigned(first, 3);
             pollUntilAssigned(second, 3);
         }
@@ -152,13 +155,13 @@ final class ConsumerGroupIT {
     }
 
     @Test
-    void membersGoOnWhenTheBrokerWasKilled() {
+    void membersContinueAfterBrokerKill() {
         var topic = topic();
         var group = BrokerUnderTest.unique("killed");
         var config = member(group);
         config.put("enable.auto.commit", true);
         config.put("auto.commit.interval.ms", 100);
-        try (var members = new GroupOfConsumers(clients(), config, topic)) {
+        try (var members = new GroupMembers(clients(), config, topic)) {
             members.join();
             members.join();
             members.awaitAssignment(3, 3);
@@ -166,7 +169,7 @@ final class ConsumerGroupIT {
             BROKER.broker().startAgain();
             members.join();
             members.awaitAssignment(2, 2, 2);
-            fill(topic, 120);
+            produce(topic, 120);
             members.awaitRecords(120);
         }
         try (var admin = clients().admin()) {
@@ -176,10 +179,10 @@ final class ConsumerGroupIT {
     }
 
     @Test
-    void aLiveGroupGoesOverToTheNewProtocolAndBack() {
+    void activeGroupMigratesToNewProtocolAndBack() {
         var topic = topic();
         var group = BrokerUnderTest.unique("migrates");
-        try (var members = new GroupOfConsumers(clients(), classicMember(group), topic);
+        try (var members = new GroupMembers(clients(), classicMember(group), topic);
                 var admin = clients().admin()) {
             members.join();
             members.join();
@@ -208,12 +211,12 @@ final class ConsumerGroupIT {
     }
 
     @Test
-    void groupsAreAdministered() {
+    void describesGroupRemovesMemberAndDeletesGroup() {
         var topic = topic();
         var group = BrokerUnderTest.unique("administered");
         var config = member(group);
         config.put("group.instance.id", "one");
-        try (var members = new GroupOfConsumers(clients(), config, topic);
+        try (var members = new GroupMembers(clients(), config, topic);
                 var admin = clients().admin()) {
             members.join();
             members.awaitAssignment(PARTITIONS);
@@ -247,7 +250,7 @@ final class ConsumerGroupIT {
     }
 
     @Test
-    void aGroupHasItsOwnConfiguration() {
+    void changesConfigurationOfGroup() {
         var group = new ConfigResource(ConfigResource.Type.GROUP, BrokerUnderTest.unique("configured"));
         try (var admin = clients().admin()) {
             done(admin.incrementalAlterConfigs(Map.of(group, List.of(set("consumer.heartbeat.interval.ms", "500"))))

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What clients were told is done is still done after a clean restart and after kill -9. */
+/** Acknowledged changes survive a clean restart and kill -9, and clients continue afterwards. */
 final class DurabilityIT {
     @RegisterExtension
     static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
@@ -38,21 +38,21 @@ final class DurabilityIT {
         return new JavaClients(BROKER.bootstrap());
     }
 
-    static Stream<Named<Consumer<StartedBroker>>> endings() {
+    static Stream<Named<Consumer<StartedBroker>>> shutdowns() {
         return Stream.of(
                 Named.of("SIGTERM", (Consumer<StartedBroker>) StartedBroker::stop),
                 Named.of("SIGKILL", (Consumer<StartedBroker>) StartedBroker::kill));
     }
 
-    private static void restart(Consumer<StartedBroker> ending) {
-        ending.accept(BROKER.broker());
+    private static void restart(Consumer<StartedBroker> shutdown) {
+        shutdown.accept(BROKER.broker());
         BROKER.broker().startAgain();
     }
 
     @ParameterizedTest
-    @MethodSource("endings")
-    void recordsAndCommits(Consumer<StartedBroker> ending) throws Exception {
-        var topic = clients().topic("durable", 3);
+    @MethodSource("shutdowns")
+    void recordsAndCommittedOffsetsSurvive(Consumer<StartedBroker> shutdown) throws Exception {
+        var topic = clients().createTopic("durable", 3);
         var group = BrokerUnderTest.unique("durable");
         try (var producer = clients().producer()) {
             for (int i = 0; i < 90; i++) {
@@ -66,17 +66,17 @@ final class DurabilityIT {
         try (var consumer = clients().consumer(Map.of("group.id", group))) {
             consumer.commitSync(commits);
         }
-        restart(ending);
-        assertThat(clients().everything(topic, 3)).hasSize(90);
+        restart(shutdown);
+        assertThat(clients().readAll(topic, 3)).hasSize(90);
         try (var consumer = clients().consumer(Map.of("group.id", group))) {
             assertThat(consumer.committed(commits.keySet())).isEqualTo(commits);
         }
     }
 
     @ParameterizedTest
-    @MethodSource("endings")
-    void anOpenTransactionGoesOn(Consumer<StartedBroker> ending) throws Exception {
-        var topic = clients().topic("open", 1);
+    @MethodSource("shutdowns")
+    void openTransactionContinues(Consumer<StartedBroker> shutdown) throws Exception {
+        var topic = clients().createTopic("open", 1);
         var partition = new TopicPartition(topic, 0);
         var config =
                 Map.<String, Object>of("group.id", BrokerUnderTest.unique("open"), "isolation.level", "read_committed");
@@ -86,7 +86,7 @@ final class DurabilityIT {
             producer.beginTransaction();
             producer.send(new ProducerRecord<>(topic, "before")).get(30, SECONDS);
             producer.sendOffsetsToTransaction(Map.of(partition, new OffsetAndMetadata(5)), consumer.groupMetadata());
-            restart(ending);
+            restart(shutdown);
             producer.send(new ProducerRecord<>(topic, "after")).get(30, SECONDS);
             producer.commitTransaction();
 
@@ -99,17 +99,17 @@ final class DurabilityIT {
     }
 
     @ParameterizedTest
-    @MethodSource("endings")
-    void liveMembersGoOn(Consumer<StartedBroker> ending) throws Exception {
-        var topic = clients().topic("live", 2);
-        var config = Map.<String, Object>of("group.id", BrokerUnderTest.unique("live"), "session.timeout.ms", 10_000);
+    @MethodSource("shutdowns")
+    void activeGroupMemberContinues(Consumer<StartedBroker> shutdown) throws Exception {
+        var topic = clients().createTopic("active", 2);
+        var config = Map.<String, Object>of("group.id", BrokerUnderTest.unique("active"), "session.timeout.ms", 10_000);
         try (var producer = clients().producer();
                 var consumer = clients().consumer(config)) {
             consumer.subscribe(List.of(topic));
             producer.send(new ProducerRecord<>(topic, 0, "k", "before")).get(30, SECONDS);
             JavaClients.poll(consumer, 1);
             consumer.commitSync();
-            restart(ending);
+            restart(shutdown);
             producer.send(new ProducerRecord<>(topic, 1, "k", "after")).get(30, SECONDS);
             assertThat(JavaClients.poll(consumer, 1)).extracting(r -> r.value()).containsExactly("after");
             consumer.commitSync(Duration.ofSeconds(30));
@@ -117,10 +117,10 @@ final class DurabilityIT {
     }
 
     @ParameterizedTest
-    @MethodSource("endings")
-    void topicsConfigsPartitionsAndDeletions(Consumer<StartedBroker> ending) throws Exception {
-        var kept = clients().topic("kept", 1, Map.of("retention.ms", "12345678"));
-        var gone = clients().topic("gone", 1);
+    @MethodSource("shutdowns")
+    void topicsConfigsPartitionsAndDeletionsSurvive(Consumer<StartedBroker> shutdown) throws Exception {
+        var kept = clients().createTopic("kept", 1, Map.of("retention.ms", "12345678"));
+        var deleted = clients().createTopic("deleted", 1);
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, kept);
         try (var admin = clients().admin();
                 var producer = clients().producer()) {
@@ -134,11 +134,11 @@ final class DurabilityIT {
             var first = new TopicPartition(kept, 0);
             done(admin.deleteRecords(Map.of(first, RecordsToDelete.beforeOffset(4)))
                     .all());
-            done(admin.deleteTopics(List.of(gone)).all());
+            done(admin.deleteTopics(List.of(deleted)).all());
         }
-        restart(ending);
+        restart(shutdown);
         try (var admin = clients().admin()) {
-            assertThat(done(admin.listTopics().names())).contains(kept).doesNotContain(gone);
+            assertThat(done(admin.listTopics().names())).contains(kept).doesNotContain(deleted);
             assertThat(at(done(admin.describeTopics(List.of(kept)).allTopicNames()), kept)
                             .partitions())
                     .hasSize(4);
@@ -146,15 +146,15 @@ final class DurabilityIT {
             assertThat(config.get("retention.ms").value()).isEqualTo("12345678");
             assertThat(config.get("max.message.bytes").value()).isEqualTo("77777");
         }
-        assertThat(clients().everything(kept, 1))
+        assertThat(clients().readAll(kept, 1))
                 .extracting(r -> r.offset())
                 .startsWith(4L)
                 .hasSize(6);
     }
 
     @Test
-    void producerWithRetriesLosesNothingOverAKill() throws Exception {
-        var topic = clients().topic("retries", 1);
+    void producerWithRetriesLosesNothingWhenBrokerIsKilled() throws Exception {
+        var topic = clients().createTopic("retries", 1);
         try (var producer = clients().producer(Map.of("linger.ms", 0))) {
             for (int i = 0; i < 200; i++) {
                 var _ = producer.send(new ProducerRecord<>(topic, 0, "k", "" + i));
@@ -166,7 +166,7 @@ final class DurabilityIT {
             BROKER.broker().startAgain();
             producer.send(new ProducerRecord<>(topic, 0, "k", "400")).get(60, SECONDS);
         }
-        var values = clients().everything(topic, 1).stream()
+        var values = clients().readAll(topic, 1).stream()
                 .map(r -> Integer.parseInt(r.value()))
                 .toList();
         assertThat(values).hasSize(401).isSorted().doesNotHaveDuplicates();

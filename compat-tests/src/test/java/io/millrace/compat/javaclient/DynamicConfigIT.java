@@ -9,6 +9,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.JavaClients;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Configuration that is changed while the broker runs holds from the next append, segment or retention pass on. */
+/** Configuration that is changed at runtime applies from the next append, segment or retention check. */
 final class DynamicConfigIT {
     @RegisterExtension
     static final BrokerUnderTest BROKER = BrokerUnderTest.with(Map.of("log.retention.check.interval.ms", "200"));
@@ -41,17 +45,17 @@ final class DynamicConfigIT {
         return new JavaClients(BROKER.bootstrap());
     }
 
-    /** On a topic itself, on this broker, on all brokers. */
-    private static ConfigResource resource(String where, String topic) {
-        return switch (where) {
+    /** The scope of a change: one topic, this broker, or the default of all brokers. */
+    private static ConfigResource resource(String scope, String topic) {
+        return switch (scope) {
             case "topic" -> new ConfigResource(ConfigResource.Type.TOPIC, topic);
             case "broker" -> new ConfigResource(ConfigResource.Type.BROKER, "0");
             default -> new ConfigResource(ConfigResource.Type.BROKER, "");
         };
     }
 
-    private static String key(String where, String topicKey, String brokerKey) {
-        return where.equals("topic") ? topicKey : brokerKey;
+    private static String key(String scope, String topicKey, String brokerKey) {
+        return scope.equals("topic") ? topicKey : brokerKey;
     }
 
     private static void set(ConfigResource resource, String key, String value) {
@@ -85,7 +89,7 @@ final class DynamicConfigIT {
         }
     }
 
-    private static long start(String topic) {
+    private static long logStartOffset(String topic) {
         try (var admin = clients().admin()) {
             var partition = new TopicPartition(topic, 0);
             return at(
@@ -96,86 +100,110 @@ final class DynamicConfigIT {
         }
     }
 
+    @Test
+    void limitsConnectionsPerAddress() {
+        var all = resource("all", "");
+        set(all, "max.connections.per.ip.overrides", "127.0.0.2:1");
+        Awaitility.await("the second connection to be closed").until(DynamicConfigIT::isSecondConnectionClosed);
+        unset(all, "max.connections.per.ip.overrides");
+        Awaitility.await("the second connection to be accepted").until(() -> !isSecondConnectionClosed());
+    }
+
+    /** Whether the broker closes the second of two connections from 127.0.0.2. */
+    private static boolean isSecondConnectionClosed() throws IOException {
+        var from = InetAddress.ofLiteral("127.0.0.2");
+        int port = BROKER.broker().port();
+        try (var _ = new Socket("127.0.0.1", port, from, 0);
+                var second = new Socket("127.0.0.1", port, from, 0)) {
+            second.setSoTimeout(500);
+            return second.getInputStream().read() < 0;
+        } catch (SocketTimeoutException e) {
+            return false;
+        } catch (SocketException e) {
+            return true;
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"topic", "broker", "all"})
-    void largestBatch(String where) throws Exception {
-        var topic = clients().topic("largest", 1);
+    void limitsBatchSize(String scope) throws Exception {
+        var topic = clients().createTopic("largest", 1);
         send(topic, null, "x".repeat(5_000));
-        var key = key(where, "max.message.bytes", "message.max.bytes");
-        set(resource(where, topic), key, "4000");
+        var key = key(scope, "max.message.bytes", "message.max.bytes");
+        set(resource(scope, topic), key, "4000");
         assertThatThrownBy(() -> send(topic, null, "x".repeat(5_000))).isInstanceOf(RecordTooLargeException.class);
-        unset(resource(where, topic), key);
+        unset(resource(scope, topic), key);
         send(topic, null, "x".repeat(5_000));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"topic", "broker", "all"})
-    void whoseTime(String where) throws Exception {
-        var topic = clients().topic("time", 1);
+    void changesTimestampType(String scope) throws Exception {
+        var topic = clients().createTopic("time", 1);
         assertThat(send(topic, 1_000L, "v").timestamp()).isEqualTo(1_000);
-        var key = key(where, "message.timestamp.type", "log.message.timestamp.type");
-        set(resource(where, topic), key, "LogAppendTime");
+        var key = key(scope, "message.timestamp.type", "log.message.timestamp.type");
+        set(resource(scope, topic), key, "LogAppendTime");
         assertThat(send(topic, 1_000L, "v").timestamp()).isGreaterThan(1_000_000_000_000L);
-        unset(resource(where, topic), key);
+        unset(resource(scope, topic), key);
         assertThat(send(topic, 1_000L, "v").timestamp()).isEqualTo(1_000);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"topic", "broker", "all"})
-    void howFarAProducersClockMayBeOff(String where) throws Exception {
-        var topic = clients().topic("skew", 1);
+    void limitsDifferenceOfTimestamps(String scope) throws Exception {
+        var topic = clients().createTopic("skew", 1);
         long now = System.currentTimeMillis();
         assertThatThrownBy(() -> send(topic, now + 7_200_000, "v")).isInstanceOf(InvalidTimestampException.class);
-        var after = key(where, "message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms");
-        set(resource(where, topic), after, "9223372036854775807");
+        var after = key(scope, "message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms");
+        set(resource(scope, topic), after, "9223372036854775807");
         send(topic, now + 7_200_000, "v");
-        unset(resource(where, topic), after);
+        unset(resource(scope, topic), after);
         assertThatThrownBy(() -> send(topic, now + 7_200_000, "v")).isInstanceOf(InvalidTimestampException.class);
-        var before = key(where, "message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms");
+        var before = key(scope, "message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms");
         send(topic, now - 7_200_000, "v");
-        set(resource(where, topic), before, "3600000");
+        set(resource(scope, topic), before, "3600000");
         assertThatThrownBy(() -> send(topic, now - 7_200_000, "v")).isInstanceOf(InvalidTimestampException.class);
-        unset(resource(where, topic), before);
+        unset(resource(scope, topic), before);
         send(topic, now - 7_200_000, "v");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"topic", "broker", "all"})
-    void sizeOfSegments(String where) throws Exception {
-        var topic = clients().topic("size", 1);
+    void changesSegmentSize(String scope) throws Exception {
+        var topic = clients().createTopic("size", 1);
         for (int i = 0; i < 3; i++) {
             send(topic, null, "x".repeat(600_000));
         }
         assertThat(segments(topic)).hasSize(1);
-        var key = key(where, "segment.bytes", "log.segment.bytes");
-        set(resource(where, topic), key, "1048576");
+        var key = key(scope, "segment.bytes", "log.segment.bytes");
+        set(resource(scope, topic), key, "1048576");
         for (int i = 0; i < 3; i++) {
             send(topic, null, "x".repeat(600_000));
         }
         assertThat(segments(topic)).hasSize(4);
-        unset(resource(where, topic), key);
+        unset(resource(scope, topic), key);
         send(topic, null, "x".repeat(600_000));
         assertThat(segments(topic)).hasSize(4);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"topic", "broker", "all"})
-    void ageOfSegments(String where) throws Exception {
-        var topic = clients().topic("age", 1);
+    void changesSegmentAge(String scope) throws Exception {
+        var topic = clients().createTopic("age", 1);
         long now = System.currentTimeMillis();
         send(topic, now - 100_000, "v");
         send(topic, now, "v");
         assertThat(segments(topic)).hasSize(1);
-        var key = key(where, "segment.ms", "log.roll.ms");
-        set(resource(where, topic), key, "50000");
+        var key = key(scope, "segment.ms", "log.roll.ms");
+        set(resource(scope, topic), key, "50000");
         send(topic, now, "v");
         assertThat(segments(topic)).hasSize(2);
-        unset(resource(where, topic), key);
+        unset(resource(scope, topic), key);
     }
 
     @Test
-    void sizeOfIndexes() throws Exception {
-        var topic = clients().topic("index", 1, Map.of("index.interval.bytes", "0"));
+    void changesIndexSize() throws Exception {
+        var topic = clients().createTopic("index", 1, Map.of("index.interval.bytes", "0"));
         for (int i = 0; i < 5; i++) {
             send(topic, null, "v");
         }
@@ -187,51 +215,52 @@ final class DynamicConfigIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"topic", "broker", "all"})
-    void retentionByAge(String where) throws Exception {
-        var topic = clients().topic("old", 1);
+    void deletesOldSegments(String scope) throws Exception {
+        var topic = clients().createTopic("old", 1);
         send(topic, System.currentTimeMillis() - 100_000, "v");
-        var key = key(where, "retention.ms", "log.retention.ms");
-        set(resource(where, topic), key, "50000");
-        Awaitility.await().until(() -> start(topic) == 1);
-        unset(resource(where, topic), key);
+        var key = key(scope, "retention.ms", "log.retention.ms");
+        set(resource(scope, topic), key, "50000");
+        Awaitility.await().until(() -> logStartOffset(topic) == 1);
+        unset(resource(scope, topic), key);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"topic", "broker", "all"})
-    void retentionBySize(String where) throws Exception {
-        var topic = clients().topic("large", 1, Map.of("segment.bytes", "1048576"));
+    void deletesSegmentsAboveTopicSize(String scope) throws Exception {
+        var topic = clients().createTopic("large", 1, Map.of("segment.bytes", "1048576"));
         for (int i = 0; i < 4; i++) {
             send(topic, null, "x".repeat(600_000));
         }
-        assertThat(start(topic)).isZero();
-        var key = key(where, "retention.bytes", "log.retention.bytes");
-        set(resource(where, topic), key, "1300000");
-        Awaitility.await().until(() -> start(topic) == 1);
-        unset(resource(where, topic), key);
+        assertThat(logStartOffset(topic)).isZero();
+        var key = key(scope, "retention.bytes", "log.retention.bytes");
+        set(resource(scope, topic), key, "1300000");
+        Awaitility.await().until(() -> logStartOffset(topic) == 1);
+        unset(resource(scope, topic), key);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"topic", "broker", "all"})
-    void compression(String where) throws Exception {
-        var topic = clients().topic("small", 1);
+    void changesCompressionType(String scope) throws Exception {
+        var topic = clients().createTopic("small", 1);
         send(topic, null, "x".repeat(50_000));
         assertThat(Files.size(segments(topic).getFirst())).isGreaterThan(50_000);
-        set(resource(where, topic), "compression.type", "gzip");
+        set(resource(scope, topic), "compression.type", "gzip");
         long before = Files.size(segments(topic).getFirst());
         send(topic, null, "x".repeat(50_000));
         long gzip = Files.size(segments(topic).getFirst()) - before;
         assertThat(gzip).isLessThan(5_000);
-        set(resource(where, topic), "compression.type", "zstd");
+        set(resource(scope, topic), "compression.type", "zstd");
         send(topic, null, "x".repeat(50_000));
-        unset(resource(where, topic), "compression.type");
-        assertThat(clients().everything(topic, 1))
+        unset(resource(scope, topic), "compression.type");
+        assertThat(clients().readAll(topic, 1))
                 .hasSize(3)
                 .allMatch(r -> r.value().length() == 50_000);
     }
 
     @Test
-    void levelOfCompression() throws Exception {
-        var topic = clients().topic("level", 1, Map.of("compression.type", "gzip", "compression.gzip.level", "1"));
+    void changesCompressionLevel() throws Exception {
+        var topic =
+                clients().createTopic("level", 1, Map.of("compression.type", "gzip", "compression.gzip.level", "1"));
         var words = new StringBuilder();
         var random = new Random(1);
         while (words.length() < 200_000) {
@@ -246,16 +275,16 @@ final class DynamicConfigIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"topic", "broker", "all"})
-    void durabilityIsChangedUnderLoad(String where) throws Exception {
+    void changesDurability(String scope) throws Exception {
         if (BrokerUnderTest.isApacheKafka()) {
-            return; // a key of our own
+            return; // Apache Kafka does not have this key
         }
-        var topic = clients().topic("durable", 1);
+        var topic = clients().createTopic("durable", 1);
         for (int i = 0; i < 4; i++) {
-            set(resource(where, topic), "durability", i % 2 == 0 ? "memory" : "disk");
+            set(resource(scope, topic), "durability", i % 2 == 0 ? "memory" : "disk");
             send(topic, null, "v" + i);
         }
-        unset(resource(where, topic), "durability");
-        assertThat(clients().everything(topic, 1)).hasSize(4);
+        unset(resource(scope, topic), "durability");
+        assertThat(clients().readAll(topic, 1)).hasSize(4);
     }
 }

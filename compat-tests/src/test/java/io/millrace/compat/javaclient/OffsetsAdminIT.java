@@ -8,14 +8,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.JavaClients;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
+import org.apache.kafka.clients.admin.MemberToRemove;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -30,7 +33,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What the admin client asks and changes of offsets and groups. */
+/** Offsets and consumer groups in the admin client. */
 final class OffsetsAdminIT {
     @RegisterExtension
     static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
@@ -40,8 +43,8 @@ final class OffsetsAdminIT {
     }
 
     @Test
-    void offsetsAreListedByEverySpecification() throws Exception {
-        var partition = new TopicPartition(clients().topic("specs", 1), 0);
+    void listsOffsetsByEverySpec() throws Exception {
+        var partition = new TopicPartition(clients().createTopic("specs", 1), 0);
         try (var admin = clients().admin();
                 var producer = clients().producer()) {
             long[] times = {1000, 5000, 3000, 2000};
@@ -71,8 +74,8 @@ final class OffsetsAdminIT {
     }
 
     @Test
-    void groupOffsetsAreListedAlteredAndDeleted() {
-        var topic = clients().topic("altered", 2);
+    void listsAltersAndDeletesGroupOffsets() {
+        var topic = clients().createTopic("altered", 2);
         var first = new TopicPartition(topic, 0);
         var second = new TopicPartition(topic, 1);
         var group = BrokerUnderTest.unique("altered");
@@ -99,8 +102,8 @@ final class OffsetsAdminIT {
     }
 
     @Test
-    void groupsAreListedDescribedAndDeleted() {
-        var topic = clients().topic("described", 2);
+    void listsDescribesAndDeletesGroups() {
+        var topic = clients().createTopic("described", 2);
         var group = BrokerUnderTest.unique("described");
         var config = Map.<String, Object>of("group.id", group, "client.id", "describer");
         try (var admin = clients().admin()) {
@@ -138,16 +141,15 @@ final class OffsetsAdminIT {
     }
 
     @Test
-    void memberIsRemovedByTheAdministrator() {
-        var topic = clients().topic("removed", 1);
+    void removesStaticMemberFromGroup() {
+        var topic = clients().createTopic("removed", 1);
         var group = BrokerUnderTest.unique("removed");
         var config = Map.<String, Object>of("group.id", group, "group.instance.id", "static-1");
         try (var admin = clients().admin();
                 var consumer = clients().consumer(config)) {
             join(consumer, topic);
-            var members = List.of(new org.apache.kafka.clients.admin.MemberToRemove("static-1"));
-            done(admin.removeMembersFromConsumerGroup(
-                            group, new org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions(members))
+            var members = List.of(new MemberToRemove("static-1"));
+            done(admin.removeMembersFromConsumerGroup(group, new RemoveMembersFromConsumerGroupOptions(members))
                     .all());
             assertListed(admin, group, GroupState.EMPTY);
         }
@@ -163,7 +165,7 @@ final class OffsetsAdminIT {
     private static void join(KafkaConsumer<String, String> consumer, String topic) {
         consumer.subscribe(List.of(topic));
         Awaitility.await().until(() -> {
-            consumer.poll(java.time.Duration.ofMillis(100));
+            consumer.poll(Duration.ofMillis(100));
             return !consumer.assignment().isEmpty();
         });
     }

@@ -24,14 +24,17 @@ import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.TimestampType;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
+/** Records, acknowledgements and limits of the Java producer. */
 final class ProduceIT {
     @RegisterExtension
     static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
@@ -47,8 +50,8 @@ final class ProduceIT {
 
     @ParameterizedTest
     @MethodSource("compressionsAndAcks")
-    void everyRecordArrivesInOrder(String compression, String acks) throws Exception {
-        var topic = clients().topic("produce-" + compression + "-" + acks, 2);
+    void storesAllRecordsInOrder(String compression, String acks) throws Exception {
+        var topic = clients().createTopic("produce-" + compression + "-" + acks, 2);
         var config = new HashMap<String, Object>();
         config.put("compression.type", compression);
         config.put("acks", acks);
@@ -63,10 +66,10 @@ final class ProduceIT {
                 send.get(30, SECONDS);
             }
         }
-        org.awaitility.Awaitility.await()
-                .untilAsserted(() -> assertThat(clients().everything(topic, 2)).hasSize(400));
+        Awaitility.await()
+                .untilAsserted(() -> assertThat(clients().readAll(topic, 2)).hasSize(400));
         var next = new int[] {0, 1};
-        for (var record : clients().everything(topic, 2)) {
+        for (var record : clients().readAll(topic, 2)) {
             int i = next[record.partition()];
             assertThat(record.key()).isEqualTo("key-" + i);
             assertThat(record.value()).isEqualTo(value(i));
@@ -80,8 +83,8 @@ final class ProduceIT {
     }
 
     @Test
-    void acknowledgementCarriesOffsetAndTimestamp() throws Exception {
-        var topic = clients().topic("metadata", 1);
+    void acknowledgementHasOffsetAndTimestamp() throws Exception {
+        var topic = clients().createTopic("metadata", 1);
         try (var producer = clients().producer()) {
             for (int i = 0; i < 3; i++) {
                 var metadata = send(producer, new ProducerRecord<>(topic, 0, 1_000L + i, "k", "v"));
@@ -93,10 +96,10 @@ final class ProduceIT {
     }
 
     @Test
-    void headersNullKeysAndTombstonesSurvive() throws Exception {
-        var topic = clients().topic("headers", 1);
+    void preservesHeadersNullKeysAndTombstones() throws Exception {
+        var topic = clients().createTopic("headers", 1);
         try (var producer = clients().producer()) {
-            var headers = new ArrayList<org.apache.kafka.common.header.Header>();
+            var headers = new ArrayList<Header>();
             headers.add(new RecordHeader("trace", "één".getBytes(UTF_8)));
             headers.add(new RecordHeader("trace", new byte[] {0, (byte) 0xff}));
             headers.add(new RecordHeader("nothing", (byte[]) null));
@@ -105,7 +108,7 @@ final class ProduceIT {
             send(producer, new ProducerRecord<String, String>(topic, 0, 6L, "gone", null, List.of()));
             send(producer, new ProducerRecord<>(topic, 0, 7L, "", ""));
         }
-        var records = clients().everything(topic, 1);
+        var records = clients().readAll(topic, 1);
         assertThat(records.get(0).key()).isNull();
         var headers = records.get(0).headers().toArray();
         assertThat(headers).extracting(h -> h.key()).containsExactly("trace", "trace", "nothing", "");
@@ -119,26 +122,26 @@ final class ProduceIT {
     }
 
     @Test
-    void createTimeIsTheProducersAndAppendTimeTheBrokers() throws Exception {
-        var create = clients().topic("create-time", 1, Map.of("message.timestamp.type", "CreateTime"));
-        var append = clients().topic("append-time", 1, Map.of("message.timestamp.type", "LogAppendTime"));
+    void storesCreateTimeOfProducerOrAppendTimeOfBroker() throws Exception {
+        var create = clients().createTopic("create-time", 1, Map.of("message.timestamp.type", "CreateTime"));
+        var append = clients().createTopic("append-time", 1, Map.of("message.timestamp.type", "LogAppendTime"));
         long before = System.currentTimeMillis();
         try (var producer = clients().producer(Map.of("compression.type", "lz4"))) {
             send(producer, new ProducerRecord<>(create, 0, 42L, "k", "v"));
             var appended = send(producer, new ProducerRecord<>(append, 0, 42L, "k", "v"));
             assertThat(appended.timestamp()).isBetween(before, System.currentTimeMillis());
         }
-        var created = clients().everything(create, 1).getFirst();
+        var created = clients().readAll(create, 1).getFirst();
         assertThat(created.timestamp()).isEqualTo(42L);
         assertThat(created.timestampType()).isEqualTo(TimestampType.CREATE_TIME);
-        var appended = clients().everything(append, 1).getFirst();
+        var appended = clients().readAll(append, 1).getFirst();
         assertThat(appended.timestamp()).isBetween(before, System.currentTimeMillis());
         assertThat(appended.timestampType()).isEqualTo(TimestampType.LOG_APPEND_TIME);
     }
 
     @Test
-    void largeRecordsPassUpToTheTopicsLimit() throws Exception {
-        var topic = clients().topic("large", 1, Map.of("max.message.bytes", "3000000"));
+    void acceptsRecordsUpToLimitOfTopic() throws Exception {
+        var topic = clients().createTopic("large", 1, Map.of("max.message.bytes", "3000000"));
         var limits = Map.<String, Object>of("max.request.size", 8_000_000, "buffer.memory", 40_000_000L);
         try (var producer = clients().producer(limits)) {
             send(producer, new ProducerRecord<>(topic, "k", "x".repeat(2_900_000)));
@@ -146,14 +149,14 @@ final class ProduceIT {
                     producer, new ProducerRecord<>(topic, "k", "x".repeat(3_100_000)), RecordTooLargeException.class);
             send(producer, new ProducerRecord<>(topic, "k", "after the refusal"));
         }
-        assertThat(clients().everything(topic, 1))
+        assertThat(clients().readAll(topic, 1))
                 .extracting(r -> r.value().length())
                 .containsExactly(2_900_000, 17);
     }
 
     @Test
-    void recordBeyondTheBrokersDefaultLimitIsRefused() {
-        var topic = clients().topic("too-large", 1);
+    void rejectsRecordAboveDefaultLimit() {
+        var topic = clients().createTopic("too-large", 1);
         try (var producer = clients().producer(Map.of("max.request.size", 8_000_000))) {
             assertFails(
                     producer, new ProducerRecord<>(topic, "k", "x".repeat(2_000_000)), RecordTooLargeException.class);
@@ -161,8 +164,8 @@ final class ProduceIT {
     }
 
     @Test
-    void timestampOutsideTheTopicsWindowIsRefused() {
-        var topic = clients().topic("window", 1, Map.of("message.timestamp.before.max.ms", "60000"));
+    void rejectsTimestampOutsideRangeOfTopic() {
+        var topic = clients().createTopic("window", 1, Map.of("message.timestamp.before.max.ms", "60000"));
         try (var producer = clients().producer()) {
             long old = System.currentTimeMillis() - 3_600_000;
             assertFails(producer, new ProducerRecord<>(topic, 0, old, "k", "v"), InvalidTimestampException.class);
@@ -170,22 +173,22 @@ final class ProduceIT {
     }
 
     @Test
-    void invalidTopicNameIsRefused() {
+    void rejectsInvalidTopicName() {
         try (var producer = clients().producer()) {
             assertFails(producer, new ProducerRecord<>("not a topic!", "k", "v"), InvalidTopicException.class);
         }
     }
 
     @Test
-    void partitionThatDoesNotExistTimesOutInTheClient() {
-        var topic = clients().topic("partitions", 1);
+    void producerTimesOutForUnknownPartition() {
+        var topic = clients().createTopic("partitions", 1);
         try (var producer = clients().producer(Map.of("max.block.ms", 1_500))) {
             assertFails(producer, new ProducerRecord<>(topic, 7, "k", "v"), TimeoutException.class);
         }
     }
 
     @Test
-    void topicIsCreatedByItsFirstRecord() throws Exception {
+    void firstRecordCreatesTopic() throws Exception {
         var topic = BrokerUnderTest.unique("auto-created");
         try (var producer = clients().producer();
                 var admin = clients().admin()) {
@@ -193,12 +196,12 @@ final class ProduceIT {
             var description = done(admin.describeTopics(List.of(topic)).allTopicNames());
             assertThat(at(description, topic).partitions()).hasSize(1);
         }
-        assertThat(clients().everything(topic, 1)).hasSize(1);
+        assertThat(clients().readAll(topic, 1)).hasSize(1);
     }
 
     @Test
-    void manyIdempotentProducersInterleave() throws Exception {
-        var topic = clients().topic("idempotent", 3);
+    void preservesOrderOfEachIdempotentProducer() throws Exception {
+        var topic = clients().createTopic("idempotent", 3);
         var producers = new ArrayList<KafkaProducer<String, String>>();
         for (int p = 0; p < 5; p++) {
             producers.add(clients().producer(Map.of("linger.ms", 0, "batch.size", 200)));
@@ -213,13 +216,13 @@ final class ProduceIT {
         }
         producers.forEach(KafkaProducer::close);
         var last = new HashMap<String, Integer>();
-        for (var record : clients().everything(topic, 3)) {
+        for (var record : clients().readAll(topic, 3)) {
             var stream = record.key() + new TopicPartition(topic, record.partition());
             int value = Integer.parseInt(record.value());
             assertThat(last.getOrDefault(stream, -1)).isLessThan(value);
             last.put(stream, value);
         }
-        assertThat(clients().everything(topic, 3)).hasSize(600);
+        assertThat(clients().readAll(topic, 3)).hasSize(600);
     }
 
     private static RecordMetadata send(KafkaProducer<String, String> producer, ProducerRecord<String, String> record)

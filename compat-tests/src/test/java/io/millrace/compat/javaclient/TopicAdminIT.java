@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.JavaClients;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
+/** Topics, partitions and log directories in the admin client. */
 final class TopicAdminIT {
     @RegisterExtension
     static final BrokerUnderTest BROKER = BrokerUnderTest.with(Map.of("num.partitions", "3"));
@@ -51,8 +53,8 @@ final class TopicAdminIT {
     }
 
     @Test
-    void creationAnswersWhatWasMade() {
-        var name = BrokerUnderTest.unique("made");
+    void creationReturnsDetailsOfTopic() {
+        var name = BrokerUnderTest.unique("created");
         try (var admin = clients().admin()) {
             var topic = new NewTopic(name, 4, (short) 1).configs(Map.of("cleanup.policy", "compact"));
             var result = admin.createTopics(List.of(topic));
@@ -75,7 +77,7 @@ final class TopicAdminIT {
     }
 
     @Test
-    void creationTakesTheBrokersDefaultsAndGivenAssignments() {
+    void createsTopicsWithDefaultsAndWithReplicaAssignment() {
         var byDefault = BrokerUnderTest.unique("by-default");
         var assigned = BrokerUnderTest.unique("assigned");
         try (var admin = clients().admin()) {
@@ -89,7 +91,7 @@ final class TopicAdminIT {
     }
 
     @Test
-    void validationOnlyCreatesNothing() {
+    void validateOnlyCreatesNothing() {
         var name = BrokerUnderTest.unique("validated");
         try (var admin = clients().admin()) {
             var result = admin.createTopics(
@@ -99,20 +101,21 @@ final class TopicAdminIT {
         }
     }
 
-    static Stream<Arguments> impossibleTopics() {
+    static Stream<Arguments> invalidTopics() {
         return Stream.of(
                 Arguments.of("name with a space", topic("a b", 1, 1), InvalidTopicException.class),
                 Arguments.of("empty name", topic("", 1, 1), InvalidTopicException.class),
-                Arguments.of("dots", topic("..", 1, 1), InvalidTopicException.class),
+                Arguments.of("two dots", topic("..", 1, 1), InvalidTopicException.class),
                 Arguments.of("long name", topic("x".repeat(250), 1, 1), InvalidTopicException.class),
                 Arguments.of("no partitions", topic("t0", 0, 1), InvalidPartitionsException.class),
-                Arguments.of("replicas", topic("t1", 1, 3), InvalidReplicationFactorException.class),
+                Arguments.of("more replicas than brokers", topic("t1", 1, 3), InvalidReplicationFactorException.class),
                 Arguments.of("no replicas", topic("t2", 1, 0), InvalidReplicationFactorException.class),
-                Arguments.of("config value", config("retention.ms", "soon"), InvalidConfigurationException.class),
-                Arguments.of("config name", config("no.such.key", "1"), InvalidConfigurationException.class),
+                Arguments.of(
+                        "invalid config value", config("retention.ms", "soon"), InvalidConfigurationException.class),
+                Arguments.of("unknown config key", config("no.such.key", "1"), InvalidConfigurationException.class),
                 Arguments.of("unknown broker", assigned(0, 7), InvalidReplicaAssignmentException.class),
-                Arguments.of("twice a broker", assigned(0, 0, 0), InvalidReplicaAssignmentException.class),
-                Arguments.of("starts at one", assigned(1, 0), InvalidReplicaAssignmentException.class));
+                Arguments.of("duplicate broker", assigned(0, 0, 0), InvalidReplicaAssignmentException.class),
+                Arguments.of("partitions start at 1", assigned(1, 0), InvalidReplicaAssignmentException.class));
     }
 
     private static NewTopic topic(String name, int partitions, int replicas) {
@@ -124,21 +127,21 @@ final class TopicAdminIT {
     }
 
     private static NewTopic assigned(int partition, Integer... brokers) {
-        return new NewTopic("assigned-wrong", Map.of(partition, List.of(brokers)));
+        return new NewTopic("invalid-assignment", Map.of(partition, List.of(brokers)));
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("impossibleTopics")
-    void impossibleTopicIsRefused(String why, NewTopic topic, Class<? extends Throwable> failure) {
+    @MethodSource("invalidTopics")
+    void rejectsInvalidTopic(String reason, NewTopic topic, Class<? extends Throwable> failure) {
         try (var admin = clients().admin()) {
             assertFails(admin.createTopics(List.of(topic)).all(), failure);
-            assertThat(done(admin.listTopics().names())).as(why).doesNotContain(topic.name());
+            assertThat(done(admin.listTopics().names())).as(reason).doesNotContain(topic.name());
         }
     }
 
     @Test
-    void secondCreationIsRefusedAndNamesThatCollideToo() {
-        var name = clients().topic("twice.and_again", 1);
+    void rejectsExistingAndCollidingNames() {
+        var name = clients().createTopic("twice.and_again", 1);
         try (var admin = clients().admin()) {
             assertFails(admin.createTopics(List.of(topic(name, 1, 1))).all(), TopicExistsException.class);
             var colliding = topic(name.replace('.', '_'), 1, 1);
@@ -147,7 +150,7 @@ final class TopicAdminIT {
     }
 
     @Test
-    void oneBadTopicDoesNotHoldBackTheOthers() {
+    void createsOtherTopicsIfOneIsInvalid() {
         var good = BrokerUnderTest.unique("good");
         try (var admin = clients().admin()) {
             var results = admin.createTopics(List.of(topic(good, 1, 1), topic("bad name", 1, 1)))
@@ -158,9 +161,9 @@ final class TopicAdminIT {
     }
 
     @Test
-    void deletionByNameAndById() {
-        var byName = clients().topic("delete-name", 2);
-        var byId = clients().topic("delete-id", 2);
+    void deletesTopicsByNameAndById() {
+        var byName = clients().createTopic("delete-name", 2);
+        var byId = clients().createTopic("delete-id", 2);
         try (var admin = clients().admin()) {
             var id = at(done(admin.describeTopics(List.of(byId)).allTopicNames()), byId)
                     .topicId();
@@ -180,11 +183,11 @@ final class TopicAdminIT {
     }
 
     @Test
-    void nameCanBeUsedAgainAfterDeletion() throws Exception {
-        var name = clients().topic("again", 1);
+    void nameCanBeReusedAfterDeletion() throws Exception {
+        var name = clients().createTopic("again", 1);
         try (var producer = clients().producer();
                 var admin = clients().admin()) {
-            producer.send(new ProducerRecord<>(name, 0, "k", "first life")).get(30, SECONDS);
+            producer.send(new ProducerRecord<>(name, 0, "k", "old topic")).get(30, SECONDS);
             done(admin.deleteTopics(List.of(name)).all());
             Awaitility.await().ignoreExceptions().until(() -> {
                 done(admin.createTopics(List.of(topic(name, 1, 1))).all());
@@ -193,40 +196,40 @@ final class TopicAdminIT {
             awaitLeaders(admin, name, 1);
         }
         try (var producer = clients().producer()) {
-            assertThat(producer.send(new ProducerRecord<>(name, 0, "k", "second life"))
+            assertThat(producer.send(new ProducerRecord<>(name, 0, "k", "new topic"))
                             .get(30, SECONDS)
                             .offset())
                     .isZero();
         }
-        assertThat(clients().everything(name, 1)).extracting(r -> r.value()).containsExactly("second life");
+        assertThat(clients().readAll(name, 1)).extracting(r -> r.value()).containsExactly("new topic");
     }
 
     @Test
-    void partitionsGrowButDoNotShrink() throws Exception {
-        var name = clients().topic("grows", 2);
+    void partitionCountCanOnlyIncrease() throws Exception {
+        var name = clients().createTopic("grows", 2);
         try (var admin = clients().admin();
                 var producer = clients().producer()) {
             done(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(5)))
                     .all());
             awaitLeaders(admin, name, 5);
             producer.send(new ProducerRecord<>(name, 4, "k", "v")).get(30, SECONDS);
-            assertGrowthFails(admin, name, NewPartitions.increaseTo(5), InvalidPartitionsException.class);
-            assertGrowthFails(admin, name, NewPartitions.increaseTo(1), InvalidPartitionsException.class);
+            assertCreatePartitionsFails(admin, name, NewPartitions.increaseTo(5), InvalidPartitionsException.class);
+            assertCreatePartitionsFails(admin, name, NewPartitions.increaseTo(1), InvalidPartitionsException.class);
             var unknownBroker = NewPartitions.increaseTo(6, List.of(List.of(9)));
-            assertGrowthFails(admin, name, unknownBroker, InvalidReplicaAssignmentException.class);
-            assertGrowthFails(
+            assertCreatePartitionsFails(admin, name, unknownBroker, InvalidReplicaAssignmentException.class);
+            assertCreatePartitionsFails(
                     admin, "no-such-topic", NewPartitions.increaseTo(2), UnknownTopicOrPartitionException.class);
         }
     }
 
-    private static void assertGrowthFails(
-            Admin admin, String topic, NewPartitions growth, Class<? extends Throwable> failure) {
-        assertFails(admin.createPartitions(Map.of(topic, growth)).all(), failure);
+    private static void assertCreatePartitionsFails(
+            Admin admin, String topic, NewPartitions partitions, Class<? extends Throwable> failure) {
+        assertFails(admin.createPartitions(Map.of(topic, partitions)).all(), failure);
     }
 
     @Test
-    void recordsAreDeletedUpToAnOffset() throws Exception {
-        var name = clients().topic("delete-records", 1);
+    void deletesRecordsBeforeOffset() throws Exception {
+        var name = clients().createTopic("delete-records", 1);
         var partition = new TopicPartition(name, 0);
         try (var admin = clients().admin();
                 var producer = clients().producer()) {
@@ -236,21 +239,19 @@ final class TopicAdminIT {
             var deleted = admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(6)));
             assertThat(done(at(deleted.lowWatermarks(), partition)).lowWatermark())
                     .isEqualTo(6);
-            assertThat(clients().everything(name, 1))
-                    .extracting(r -> r.offset())
-                    .containsExactly(6L, 7L, 8L, 9L);
+            assertThat(clients().readAll(name, 1)).extracting(r -> r.offset()).containsExactly(6L, 7L, 8L, 9L);
             assertFails(
                     admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(11)))
                             .all(),
                     OffsetOutOfRangeException.class);
             done(admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(-1)))
                     .all());
-            assertThat(clients().everything(name, 1)).isEmpty();
+            assertThat(clients().readAll(name, 1)).isEmpty();
         }
     }
 
     @Test
-    void clusterIsDescribed() {
+    void describesCluster() {
         try (var admin = clients().admin()) {
             var cluster = admin.describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true));
             assertThat(done(cluster.nodes())).singleElement().satisfies(node -> {
@@ -264,8 +265,8 @@ final class TopicAdminIT {
     }
 
     @Test
-    void logDirectoriesAreDescribed() throws Exception {
-        var name = clients().topic("log-dirs", 2);
+    void describesLogDirectories() throws Exception {
+        var name = clients().createTopic("log-dirs", 2);
         try (var admin = clients().admin();
                 var producer = clients().producer()) {
             producer.send(new ProducerRecord<>(name, 1, "k", "x".repeat(1000))).get(30, SECONDS);
@@ -281,14 +282,14 @@ final class TopicAdminIT {
     }
 
     @Test
-    void internalTopicsAreListedOnRequestOnly() throws Exception {
+    void listsInternalTopicsOnlyOnRequest() throws Exception {
         var group = BrokerUnderTest.unique("internal");
-        var topic = clients().topic("internal", 1);
+        var topic = clients().createTopic("internal", 1);
         try (var admin = clients().admin();
                 var consumer = clients().consumer(Map.of("group.id", group))) {
             consumer.subscribe(List.of(topic));
             Awaitility.await().until(() -> {
-                consumer.poll(java.time.Duration.ofMillis(100));
+                consumer.poll(Duration.ofMillis(100));
                 return !consumer.assignment().isEmpty();
             });
             assertThat(done(admin.listTopics().names())).doesNotContain("__consumer_offsets");

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
@@ -30,7 +30,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Transactions of the Java producer: what a reader of committed records sees, whatever happens to producer and broker. */
+/** Transactions of the Java producer, as {@code read_committed} consumers see them, also after failures of producer and broker. */
 final class TransactionIT {
     private static final int PARTITIONS = 3;
 
@@ -53,14 +53,14 @@ final class TransactionIT {
         return producer;
     }
 
-    /** One record for each partition, each on the broker when this returns. */
+    /** Produces one record to each partition, and waits for the acknowledgements. */
     private static void send(KafkaProducer<String, String> producer, String topic, String value) throws Exception {
         for (int partition = 0; partition < PARTITIONS; partition++) {
             producer.send(new ProducerRecord<>(topic, partition, "k", value)).get(30, SECONDS);
         }
     }
 
-    /** Values of all committed records, as soon as nothing is undecided. */
+    /** Waits until no transaction is open, and returns the values of all committed records. */
     private static List<String> committed(String topic) {
         var all = IntStream.range(0, PARTITIONS)
                 .mapToObj(partition -> new TopicPartition(topic, partition))
@@ -68,7 +68,7 @@ final class TransactionIT {
         try (var reader = clients().consumer(Map.of("isolation.level", "read_committed"));
                 var other = clients().consumer()) {
             reader.assign(all);
-            Awaitility.await("decisions in all partitions")
+            Awaitility.await("all transactions to end")
                     .atMost(JavaClients.LIMIT)
                     .until(() -> reader.endOffsets(all).equals(other.endOffsets(all)));
             var ends = reader.endOffsets(all);
@@ -91,8 +91,8 @@ final class TransactionIT {
     }
 
     @Test
-    void committedRecordsAreReadAndAbortedOnesAreNot() throws Exception {
-        var topic = clients().topic("transactions", PARTITIONS);
+    void returnsCommittedRecordsOnly() throws Exception {
+        var topic = clients().createTopic("transactions", PARTITIONS);
         try (var producer = producer()) {
             for (int i = 0; i < 20; i++) {
                 producer.beginTransaction();
@@ -112,8 +112,8 @@ final class TransactionIT {
     }
 
     @Test
-    void whoComesLaterFencesWhoWasThere() throws Exception {
-        var topic = clients().topic("transactions", PARTITIONS);
+    void newProducerFencesOldOne() throws Exception {
+        var topic = clients().createTopic("transactions", PARTITIONS);
         try (var first = producer()) {
             first.beginTransaction();
             send(first, topic, "of the first");
@@ -130,8 +130,8 @@ final class TransactionIT {
     }
 
     @Test
-    void aTransactionThatIsOpenForTooLongIsAborted() throws Exception {
-        var topic = clients().topic("transactions", PARTITIONS);
+    void abortsTransactionAfterTimeout() throws Exception {
+        var topic = clients().createTopic("transactions", PARTITIONS);
         try (var producer = producer(1_000);
                 var admin = clients().admin()) {
             producer.beginTransaction();
@@ -151,8 +151,8 @@ final class TransactionIT {
     }
 
     @Test
-    void offsetsAreCommittedWithTheRecords() throws Exception {
-        var topic = clients().topic("transactions", PARTITIONS);
+    void commitsOffsetsWithRecords() throws Exception {
+        var topic = clients().createTopic("transactions", PARTITIONS);
         var partition = new TopicPartition(topic, 0);
         try (var producer = producer();
                 var reader = clients().consumer(Map.of("group.id", BrokerUnderTest.unique("group")))) {
@@ -168,24 +168,23 @@ final class TransactionIT {
                 }
             }
 
-            assertThat(at(reader.committed(java.util.Set.of(partition)), partition)
-                            .offset())
+            assertThat(at(reader.committed(Set.of(partition)), partition).offset())
                     .isEqualTo(3);
         }
         assertThat(committed(topic)).hasSize(3 * PARTITIONS);
     }
 
     @Test
-    void aTransactionSurvivesTheBrokersDeath() throws Exception {
-        var topic = clients().topic("transactions", PARTITIONS);
+    void transactionSurvivesBrokerKill() throws Exception {
+        var topic = clients().createTopic("transactions", PARTITIONS);
         try (var producer = producer()) {
             producer.beginTransaction();
             send(producer, topic, "before");
-            restart(broker -> broker.broker().kill());
+            killAndRestartBroker();
             send(producer, topic, "after");
             producer.commitTransaction();
-            // What was decided is carried out by the next run.
-            restart(broker -> broker.broker().kill());
+            // After this restart, the broker completes the committed transaction.
+            killAndRestartBroker();
             producer.beginTransaction();
             send(producer, topic, "never");
         }
@@ -197,14 +196,14 @@ final class TransactionIT {
         assertThat(committed(topic)).containsOnly("before", "after").hasSize(2 * PARTITIONS);
     }
 
-    private static void restart(Consumer<BrokerUnderTest> ending) {
-        ending.accept(BROKER);
+    private static void killAndRestartBroker() {
+        BROKER.broker().kill();
         BROKER.broker().startAgain();
     }
 
     @Test
-    void operatorsSeeTransactionsAndFenceProducers() throws Exception {
-        var topic = clients().topic("transactions", PARTITIONS);
+    void administratorListsTransactionsAndFencesProducer() throws Exception {
+        var topic = clients().createTopic("transactions", PARTITIONS);
         try (var producer = producer();
                 var admin = clients().admin()) {
             producer.beginTransaction();
@@ -224,22 +223,22 @@ final class TransactionIT {
     }
 
     @Test
-    void anOperatorAbortsATransactionInOnePartition() throws Exception {
-        var topic = clients().topic("transactions", PARTITIONS);
+    void administratorAbortsTransactionInOnePartition() throws Exception {
+        var topic = clients().createTopic("transactions", PARTITIONS);
         var partition = new TopicPartition(topic, 0);
         try (var producer = producer();
                 var admin = clients().admin()) {
             producer.beginTransaction();
             send(producer, topic, "aborted in one");
-            var writing = at(done(admin.describeProducers(List.of(partition)).all()), partition)
+            var active = at(done(admin.describeProducers(List.of(partition)).all()), partition)
                     .activeProducers()
                     .getFirst();
 
             done(admin.abortTransaction(new AbortTransactionSpec(
                             partition,
-                            writing.producerId(),
-                            (short) writing.producerEpoch(),
-                            writing.coordinatorEpoch().orElse(0)))
+                            active.producerId(),
+                            (short) active.producerEpoch(),
+                            active.coordinatorEpoch().orElse(0)))
                     .all());
 
             assertThat(at(done(admin.describeProducers(List.of(partition)).all()), partition)

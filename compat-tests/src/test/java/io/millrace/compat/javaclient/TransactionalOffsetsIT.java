@@ -24,15 +24,15 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What is read, what is written for it, and how far was read: all of it in one transaction, or none. */
+/** Consumed offsets and produced records are committed in one transaction. */
 final class TransactionalOffsetsIT {
     @RegisterExtension
     static final BrokerUnderTest BROKER =
             BrokerUnderTest.with(Map.of("group.initial.rebalance.delay.ms", "0", "offsets.topic.num.partitions", "4"));
 
     private final JavaClients clients = new JavaClients(BROKER.bootstrap());
-    private final String input = clients.topic("input", 1);
-    private final String output = clients.topic("output", 1);
+    private final String input = clients.createTopic("input", 1);
+    private final String output = clients.createTopic("output", 1);
     private final String group = BrokerUnderTest.unique("group");
 
     private KafkaProducer<String, String> producer() {
@@ -57,7 +57,7 @@ final class TransactionalOffsetsIT {
         return offset == null ? -1 : offset.offset();
     }
 
-    private void fill(int records) {
+    private void produceInputs(int records) {
         try (var producer = clients.producer()) {
             for (int i = 0; i < records; i++) {
                 var _ = producer.send(new ProducerRecord<>(input, "k", "v" + i));
@@ -72,8 +72,8 @@ final class TransactionalOffsetsIT {
     }
 
     @Test
-    void whatWasAbortedIsReadAgainAndSeenOnce() {
-        fill(10);
+    void inputOfAbortedTransactionCanBeProcessedAgain() {
+        produceInputs(10);
         try (var consumer = consumer();
                 var producer = producer()) {
             consumer.subscribe(List.of(input));
@@ -100,9 +100,9 @@ final class TransactionalOffsetsIT {
         }
     }
 
-    /** Consumers ask for stable offsets, tools for what there is. */
+    /** Consumers request stable offsets (KIP-447). The admin client does not, and gets the last committed one. */
     @Test
-    void aConsumerWaitsForAnOffsetToBeDecided() {
+    void consumerWaitsUntilPendingOffsetIsCommitted() {
         try (var producer = producer();
                 var consumer = consumer();
                 var admin = clients.admin()) {
@@ -122,8 +122,8 @@ final class TransactionalOffsetsIT {
     }
 
     @Test
-    void whoIsNoLongerAMemberCommitsNothing() {
-        fill(1);
+    void rejectsOffsetsOfFormerMember() {
+        produceInputs(1);
         try (var consumer = consumer();
                 var producer = producer()) {
             consumer.subscribe(List.of(input));
@@ -141,19 +141,19 @@ final class TransactionalOffsetsIT {
     }
 
     @Test
-    void offsetsOfSeveralGroupsAndPartitionsAreOfOneTransaction() {
+    void commitsOffsetsOfSeveralGroupsInOneTransaction() {
         var other = BrokerUnderTest.unique("other");
         try (var producer = producer();
-                var mine = consumer();
-                var theirs = clients.consumer(Map.of("group.id", other, "isolation.level", "read_committed"))) {
+                var first = consumer();
+                var second = clients.consumer(Map.of("group.id", other, "isolation.level", "read_committed"))) {
             producer.beginTransaction();
-            producer.sendOffsetsToTransaction(offset(3), mine.groupMetadata());
-            producer.sendOffsetsToTransaction(offset(4), theirs.groupMetadata());
+            producer.sendOffsetsToTransaction(offset(3), first.groupMetadata());
+            producer.sendOffsetsToTransaction(offset(4), second.groupMetadata());
             var _ = producer.send(new ProducerRecord<>(output, "k", "v"));
             producer.commitTransaction();
 
-            assertThat(committed(mine)).isEqualTo(3);
-            assertThat(at(theirs.committed(Set.of(new TopicPartition(input, 0))), new TopicPartition(input, 0))
+            assertThat(committed(first)).isEqualTo(3);
+            assertThat(at(second.committed(Set.of(new TopicPartition(input, 0))), new TopicPartition(input, 0))
                             .offset())
                     .isEqualTo(4);
         }

@@ -1,4 +1,4 @@
-/** The current Java client: producing, consuming, groups and administration, each suite a class. */
+/** The current Java client: producer, consumer, both group protocols, transactions and the admin client. */
 @NullMarked
 package io.millrace.compat.javaclient;
 

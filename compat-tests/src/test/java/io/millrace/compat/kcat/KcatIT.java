@@ -18,12 +18,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Produces, consumes and queries metadata with kcat. */
 final class KcatIT {
     @RegisterExtension
     static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
 
     @BeforeAll
-    static void kcatIsThere() {
+    static void requireKcat() {
         Prerequisite.command("kcat");
     }
 
@@ -56,8 +57,8 @@ final class KcatIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
-    void linesArriveWithEveryCompression(String codec) {
-        var topic = clients().topic("kcat-" + codec, 1);
+    void consumesWhatEveryCodecProduced(String codec) {
+        var topic = clients().createTopic("kcat-" + codec, 1);
         produce(topic, lines(500), "-z", codec);
         assertThat(consume(topic, "-o", "beginning"))
                 .isEqualTo(lines(500).lines().toList());
@@ -65,8 +66,8 @@ final class KcatIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "1", "-1"})
-    void linesArriveWithEveryAcknowledgement(String acks) {
-        var topic = clients().topic("kcat-acks", 1);
+    void consumesWhatWasProducedWithEveryAcksValue(String acks) {
+        var topic = clients().createTopic("kcat-acks", 1);
         produce(topic, lines(50), "-X", "acks=" + acks);
         Awaitility.await()
                 .untilAsserted(
@@ -74,15 +75,15 @@ final class KcatIT {
     }
 
     @Test
-    void idempotentProducerWorks() {
-        var topic = clients().topic("kcat-idempotent", 3);
+    void producesIdempotently() {
+        var topic = clients().createTopic("kcat-idempotent", 3);
         produce(topic, lines(300), "-X", "enable.idempotence=true");
         assertThat(consume(topic, "-o", "beginning")).hasSize(300);
     }
 
     @Test
-    void keysHeadersTombstonesAndPartitionsSurvive() {
-        var topic = clients().topic("kcat-keys", 2);
+    void preservesKeysHeadersTombstonesAndPartitions() {
+        var topic = clients().createTopic("kcat-keys", 2);
         produce(topic, "k1:v1\nk2:\n", "-p", "1", "-K:", "-Z", "-H", "trace=42", "-H", "bare");
         var format = "%p %o %k %S %s %h\\n";
         assertThat(consume(topic, "-o", "beginning", "-f", format))
@@ -90,8 +91,8 @@ final class KcatIT {
     }
 
     @Test
-    void consumptionStartsWhereItIsTold() throws Exception {
-        var topic = clients().topic("kcat-offsets", 1);
+    void consumesFromOffsetsAndTimestamps() throws Exception {
+        var topic = clients().createTopic("kcat-offsets", 1);
         try (var producer = clients().producer()) {
             for (int i = 0; i < 10; i++) {
                 producer.send(new ProducerRecord<>(topic, 0, 1_000_000L + 1000L * i, "k", "v" + i))
@@ -108,8 +109,8 @@ final class KcatIT {
     }
 
     @Test
-    void offsetsAreQueriedByTime() throws Exception {
-        var topic = clients().topic("kcat-query", 1);
+    void queriesOffsetsByTimestamp() throws Exception {
+        var topic = clients().createTopic("kcat-query", 1);
         try (var producer = clients().producer()) {
             for (int i = 0; i < 5; i++) {
                 producer.send(new ProducerRecord<>(topic, 0, 1_000_000L + 1000L * i, "k", "v" + i))
@@ -126,8 +127,8 @@ final class KcatIT {
     }
 
     @Test
-    void metadataIsListed() {
-        var topic = clients().topic("kcat-list", 4);
+    void listsMetadata() {
+        var topic = clients().createTopic("kcat-list", 4);
         var listing = kcat("-L", "-J").run().assertSucceeded().out();
         assertThat(listing).contains("\"topic\":\"" + topic + "\"").contains("\"name\":\"" + BROKER.bootstrap() + "\"");
         assertThat(kcat("-L", "-t", topic).run().assertSucceeded().out()).contains("with 4 partitions");
@@ -135,14 +136,16 @@ final class KcatIT {
     }
 
     @Test
-    void twoMembersShareAGroupAndTheirCommitsStay() {
-        var topic = clients().topic("kcat-group", 4);
+    void groupContinuesAtOffsetsThatTwoMembersCommitted() {
+        var topic = clients().createTopic("kcat-group", 4);
         var group = BrokerUnderTest.unique("kcat-group");
         produce(topic, lines(400));
         var one = member(group, topic);
         var two = member(group, topic);
         try {
-            Awaitility.await().atMost(Duration.ofSeconds(40)).until(() -> seen(one) + seen(two) >= 400);
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(40))
+                    .until(() -> consumedLines(one) + consumedLines(two) >= 400);
         } finally {
             one.process().destroy();
             two.process().destroy();
@@ -164,7 +167,7 @@ final class KcatIT {
                 .start();
     }
 
-    private static long seen(ForkedCommand.Running member) {
+    private static long consumedLines(ForkedCommand.Running member) {
         return member.outSoFar().lines().count();
     }
 
@@ -176,15 +179,15 @@ final class KcatIT {
     }
 
     @Test
-    void unknownTopicIsMadeByProducing() {
+    void producingCreatesUnknownTopic() {
         var topic = BrokerUnderTest.unique("kcat-auto");
         produce(topic, "first");
         assertThat(consume(topic, "-o", "beginning")).containsExactly("first");
     }
 
     @Test
-    void consumerInTransactionalIsolationReadsPlainRecords() {
-        var topic = clients().topic("kcat-committed", 1);
+    void readCommittedConsumerReadsNonTransactionalRecords() {
+        var topic = clients().createTopic("kcat-committed", 1);
         produce(topic, lines(20));
         assertThat(consume(topic, "-o", "beginning", "-X", "isolation.level=read_committed"))
                 .hasSize(20);

@@ -1,4 +1,4 @@
-/** kcat, the command line client on librdkafka. */
+/** Tests with kcat, the command line client of librdkafka. */
 @NullMarked
 package io.millrace.compat.kcat;
 

@@ -1,10 +1,10 @@
 package io.millrace.compat.languages;
 
-/** confluent-kafka, Python on librdkafka. */
+/** confluent-kafka, a Python client based on librdkafka. */
 final class ConfluentPythonIT extends TransactionalSuite {
     @Override
     void requireLibrary() {
-        Python.has("python3-confluent-kafka", "confluent_kafka");
+        Python.requireModules("python3-confluent-kafka", "confluent_kafka");
     }
 
     @Override

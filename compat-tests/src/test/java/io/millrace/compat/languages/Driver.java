@@ -15,16 +15,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
-/** A client's driver: the command that takes a bootstrap address as its last argument. */
+/** Runs operations with a client library in its own language. The command takes the bootstrap address as its last argument. */
 record Driver(List<String> command, Path directory, String bootstrap) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** What a driver is asked to do: a name under "op", and arguments. */
+    /** An operation of a driver: its name under "op", and its arguments. */
     record Operation(Map<String, Object> fields) {}
 
-    /** One operation: its name, then names and values of its arguments in turn. */
+    /** @param arguments names and values in turn */
     static Operation op(String name, Object... arguments) {
         var fields = new LinkedHashMap<String, Object>(Map.of("op", name));
         for (int i = 0; i < arguments.length; i += 2) {
@@ -33,7 +34,7 @@ record Driver(List<String> command, Path directory, String bootstrap) {
         return new Operation(fields);
     }
 
-    /** Runs the operations one after the other in one process, and gives the result of each. */
+    /** Runs the operations in order in one process, and returns their results. */
     List<JsonNode> run(Operation... operations) {
         var lines =
                 fork(List.of(operations)).timeout(LIMIT).run().assertSucceeded().lines();
@@ -41,19 +42,19 @@ record Driver(List<String> command, Path directory, String bootstrap) {
         return lines.stream().map(Driver::parsed).toList();
     }
 
-    /** Runs one operation, which the broker must not refuse. */
-    JsonNode one(String name, Object... arguments) {
+    /** Runs one operation that must succeed, and returns its result. */
+    JsonNode runOne(String name, Object... arguments) {
         var result = run(op(name, arguments)).getFirst();
         assertThat(result.path("error").asInt()).as("error code of %s", name).isZero();
         return result;
     }
 
-    /** Runs one operation for the error code that the broker refuses it with; 0 if it does not. */
-    int refusal(String name, Object... arguments) {
+    /** Runs one operation, and returns the error code of the broker, or 0. */
+    int errorCode(String name, Object... arguments) {
         return run(op(name, arguments)).getFirst().path("error").asInt();
     }
 
-    /** Starts a member of a group, which reads from the start and commits what it has read, batch after batch. */
+    /** Starts a group member that reads from the earliest offset and commits each batch. */
     Member member(String group, String topic, Duration session) {
         var operation = op("member", "group", group, "topic", topic, "session", session.toMillis());
         return new Member(fork(List.of(operation)).start());
@@ -92,7 +93,7 @@ record Driver(List<String> command, Path directory, String bootstrap) {
                     .toList();
         }
 
-        /** What the last assignment gave it; nothing before the first. */
+        /** The partitions of the latest assignment. Empty before the first one. */
         List<Integer> assigned() {
             var partitions = new ArrayList<Integer>();
             events().stream()
@@ -121,14 +122,14 @@ record Driver(List<String> command, Path directory, String bootstrap) {
                     .untilAsserted(() -> assertThat(assigned()).hasSize(count));
         }
 
-        private org.awaitility.core.ConditionFactory await(String what) {
+        private ConditionFactory await(String what) {
             return Awaitility.await(what)
                     .atMost(LIMIT)
                     .pollInterval(Duration.ofMillis(50))
                     .failFast(this::assertRunning);
         }
 
-        /** Fails, with all that the member printed, when it has ended. */
+        /** Fails with the member's output if it has ended. */
         void assertRunning() {
             if (!running.process().isAlive()) {
                 var result = running.result(Duration.ofSeconds(1));
@@ -136,14 +137,14 @@ record Driver(List<String> command, Path directory, String bootstrap) {
             }
         }
 
-        /** SIGTERM: it leaves the group. */
+        /** Stops the member with SIGTERM, so that it leaves the group. */
         void leave() {
             running.process().destroy();
             running.result(Duration.ofSeconds(30)).assertSucceeded();
         }
 
-        /** SIGKILL: the group has to find out. */
-        void die() {
+        /** Kills the member with SIGKILL, so that its session times out. */
+        void kill() {
             close();
         }
 

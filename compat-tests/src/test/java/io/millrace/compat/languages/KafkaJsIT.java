@@ -1,10 +1,10 @@
 package io.millrace.compat.languages;
 
-/** kafkajs, pure JavaScript. */
+/** kafkajs, a client in pure JavaScript. */
 final class KafkaJsIT extends TransactionalSuite {
     @Override
     void requireLibrary() {
-        Node.hasPackages(20, 0);
+        Node.requirePackages(20, 0);
     }
 
     @Override

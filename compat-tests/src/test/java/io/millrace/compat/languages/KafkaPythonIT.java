@@ -1,11 +1,11 @@
 package io.millrace.compat.languages;
 
-/** kafka-python, pure Python. */
+/** kafka-python, a client in pure Python. */
 final class KafkaPythonIT extends LanguageSuite {
     @Override
     void requireLibrary() {
-        Python.has("python3-kafka", "kafka");
-        Python.has("python3-snappy, python3-lz4 or python3-zstandard", "snappy, lz4.frame, zstandard");
+        Python.requireModules("python3-kafka", "kafka");
+        Python.requireModules("python3-snappy, python3-lz4 or python3-zstandard", "snappy, lz4.frame, zstandard");
     }
 
     @Override

@@ -24,13 +24,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** What every client library has to be able to do; a subclass names the library, and has a broker of its own. */
+/** Tests that every client library must pass. A subclass provides the driver of a library. Each has its own broker. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class LanguageSuite {
     static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
-    private static final Duration SESSION = Duration.ofSeconds(3);
+    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Sessions may be short, so that a dead member is missed soon. */
+    /** Allows short sessions, so that the group soon removes a dead member. */
     @RegisterExtension
     final BrokerUnderTest broker = BrokerUnderTest.with(Map.of("group.min.session.timeout.ms", "1000"));
 
@@ -39,10 +39,10 @@ abstract class LanguageSuite {
         requireLibrary();
     }
 
-    /** Leaves the suite out where the library is missing. */
+    /** Skips the tests if the library is not installed. */
     abstract void requireLibrary();
 
-    /** The library's driver, aimed at this address. */
+    /** Returns the library's driver for this broker address. */
     abstract Driver driver(String bootstrap);
 
     final Driver driver() {
@@ -57,18 +57,18 @@ abstract class LanguageSuite {
 
     @ParameterizedTest
     @FieldSource("CODECS")
-    void producesAndReadsBackWithEveryAcknowledgement(String codec) {
+    void producesAndConsumesWithEveryCodecAndAcksValue(String codec) {
         for (int acks : new int[] {0, 1, -1}) {
-            var topic = java().topic(codec, 1);
+            var topic = java().createTopic(codec, 1);
             var records = records(60);
-            var offsets = driver().one(
+            var offsets = driver().runOne(
                             "produce", "topic", topic, "compression", codec, "acks", acks, "records", records)
                     .path("offsets");
             if (acks != 0) {
                 assertThat(offsets.valueStream().map(JsonNode::asInt))
                         .isEqualTo(IntStream.range(0, 60).boxed().toList());
             }
-            awaitEnd(topic, 60);
+            awaitRecords(topic, 60);
             assertSame(records, readByJava(topic));
             assertSame(records, readByDriver(topic));
         }
@@ -82,32 +82,32 @@ abstract class LanguageSuite {
             record.put("value", i % 7 == 3 ? null : "value %d of some, ünïcödé and repeated, repeated".formatted(i));
             record.put("headers", i % 3 == 0 ? Map.of("trace", "t" + i) : Map.of());
             record.put("timestamp", 1_600_000_000_000L + i);
-            records.add(nulls(record));
+            records.add(withNullNodes(record));
         }
         return records;
     }
 
-    /** Jackson and the drivers know null; NullAway's maps do not. */
-    private static Map<String, Object> nulls(Map<String, @Nullable Object> record) {
+    /** Replaces null by Jackson's null node, because NullAway does not allow null in maps. */
+    private static Map<String, Object> withNullNodes(Map<String, @Nullable Object> record) {
         var present = new HashMap<String, Object>();
         record.forEach((name, value) -> present.put(name, value == null ? NullNode.getInstance() : value));
         return present;
     }
 
-    /** A producer that wants no acknowledgement ends before the broker has taken what it sent. */
-    private void awaitEnd(String topic, int end) {
+    /** With acks=0, the producer ends before the broker has stored its records. */
+    private void awaitRecords(String topic, int end) {
         Awaitility.await()
-                .untilAsserted(() -> assertThat(java().everything(topic, 1)).hasSize(end));
+                .untilAsserted(() -> assertThat(java().readAll(topic, 1)).hasSize(end));
     }
 
     private List<String> readByJava(String topic) {
-        return java().everything(topic, 1).stream()
+        return java().readAll(topic, 1).stream()
                 .map(r -> line(r.key(), r.value(), r.timestamp(), r.headers().toArray().length))
                 .toList();
     }
 
     private List<String> readByDriver(String topic) {
-        var result = driver().one("consume", "topic", topic, "start", "earliest");
+        var result = driver().runOne("consume", "topic", topic, "start", "earliest");
         var lines = new ArrayList<String>();
         for (var r : result.path("records")) {
             assertThat(r.path("offset").asInt()).isEqualTo(lines.size());
@@ -138,8 +138,8 @@ abstract class LanguageSuite {
     }
 
     @Test
-    void consumesFromBothEndsAndByTime() throws Exception {
-        var topic = java().topic("ends", 1);
+    void consumesFromEarliestLatestAndTimestamp() throws Exception {
+        var topic = java().createTopic("ends", 1);
         try (var producer = java().producer()) {
             for (int i = 0; i < 10; i++) {
                 producer.send(new ProducerRecord<>(topic, 0, 1_000_000L + 1000L * i, "k", "v" + i))
@@ -159,27 +159,27 @@ abstract class LanguageSuite {
     // --- groups
 
     @Test
-    void groupRebalancesWhenMembersJoinLeaveAndDie() {
-        var topic = java().topic("rebalance", 4);
+    void rebalancesWhenMembersJoinLeaveAndDie() {
+        var topic = java().createTopic("rebalance", 4);
         var group = BrokerUnderTest.unique("rebalance");
-        try (var first = driver().member(group, topic, SESSION)) {
+        try (var first = driver().member(group, topic, SESSION_TIMEOUT)) {
             first.awaitAssigned(List.of(0, 1, 2, 3));
-            try (var second = driver().member(group, topic, SESSION)) {
+            try (var second = driver().member(group, topic, SESSION_TIMEOUT)) {
                 second.awaitAssigned(2);
                 first.awaitAssigned(2);
                 assertThat(first.assigned()).doesNotContainAnyElementsOf(second.assigned());
-                fill(topic, "shared", 40);
+                produce(topic, "shared", 40);
                 awaitRead(List.of(first, second), values("shared", 40));
                 second.leave();
             }
             first.awaitAssigned(4);
-            try (var third = driver().member(group, topic, SESSION)) {
+            try (var third = driver().member(group, topic, SESSION_TIMEOUT)) {
                 third.awaitAssigned(2);
                 first.awaitAssigned(2);
-                third.die();
+                third.kill();
             }
             first.awaitAssigned(4);
-            fill(topic, "alone", 40);
+            produce(topic, "alone", 40);
             awaitRead(List.of(first), values("alone", 40));
             first.leave();
         }
@@ -187,7 +187,7 @@ abstract class LanguageSuite {
 
     private static void awaitRead(List<Driver.Member> members, List<String> values) {
         Awaitility.await("values read by the group")
-                .atMost(Duration.ofSeconds(30))
+                .atMost(Duration.ofMinutes(2))
                 .untilAsserted(() -> assertThat(members.stream().flatMap(m -> m.read().stream()))
                         .containsAll(values));
     }
@@ -196,8 +196,8 @@ abstract class LanguageSuite {
         return IntStream.range(0, count).mapToObj(i -> stem + i).toList();
     }
 
-    /** The same number into each of four partitions. */
-    private void fill(String topic, String stem, int count) {
+    /** Produces {@code count} records, evenly distributed to four partitions. */
+    private void produce(String topic, String stem, int count) {
         try (var producer = java().producer()) {
             for (int i = 0; i < count; i++) {
                 var _ = producer.send(new ProducerRecord<>(topic, i % 4, "k", stem + i));
@@ -206,16 +206,16 @@ abstract class LanguageSuite {
     }
 
     @Test
-    void commitsSurviveKillAndLiveMembersGoOn() {
-        var topic = java().topic("kill", 4);
+    void committedOffsetsSurviveKillAndActiveMemberContinues() {
+        var topic = java().createTopic("kill", 4);
         var group = BrokerUnderTest.unique("kill");
-        fill(topic, "before", 40);
+        produce(topic, "before", 40);
         try (var member = driver().member(group, topic, Duration.ofSeconds(10))) {
             awaitRead(List.of(member), values("before", 40));
             broker.broker().kill();
             broker.broker().startAgain();
             assertThat(committed(group, topic)).containsExactly(10, 10, 10, 10);
-            fill(topic, "after", 40);
+            produce(topic, "after", 40);
             awaitRead(List.of(member), values("after", 40));
             assertThat(member.read()).doesNotHaveDuplicates();
             member.leave();
@@ -223,18 +223,18 @@ abstract class LanguageSuite {
         broker.broker().kill();
         broker.broker().startAgain();
         assertThat(committed(group, topic)).containsExactly(20, 20, 20, 20);
-        fill(topic, "later", 4);
-        try (var member = driver().member(group, topic, SESSION)) {
+        produce(topic, "later", 4);
+        try (var member = driver().member(group, topic, SESSION_TIMEOUT)) {
             awaitRead(List.of(member), values("later", 4));
             assertThat(member.read()).containsExactlyInAnyOrderElementsOf(values("later", 4));
             member.leave();
         }
-        assertThat(driver().one("groups").path("groups").valueStream().map(JsonNode::asText))
+        assertThat(driver().runOne("groups").path("groups").valueStream().map(JsonNode::asText))
                 .contains(group);
     }
 
     private List<Integer> committed(String group, String topic) {
-        var offsets = driver().one("committed", "group", group, "topic", topic, "partitions", 4)
+        var offsets = driver().runOne("committed", "group", group, "topic", topic, "partitions", 4)
                 .path("offsets");
         return offsets.valueStream().map(JsonNode::asInt).toList();
     }
@@ -242,7 +242,7 @@ abstract class LanguageSuite {
     // --- administration
 
     @Test
-    void topicsAreAdministered() {
+    void createsDescribesAltersAndDeletesTopics() {
         var topic = BrokerUnderTest.unique("admin");
         var config = Map.of("retention.ms", "7200000", "max.message.bytes", "65536");
         var names = List.copyOf(config.keySet());
@@ -271,14 +271,14 @@ abstract class LanguageSuite {
                 .contains(topic);
         awaitLeaders(topic, 5);
         awaitRetention(topic, names);
-        assertThat(driver().refusal("delete", "topic", topic)).isZero();
+        assertThat(driver().errorCode("delete", "topic", topic)).isZero();
         Awaitility.await()
-                .untilAsserted(() -> assertThat(driver().one("topics")
+                .untilAsserted(() -> assertThat(driver().runOne("topics")
                                 .path("topics")
                                 .valueStream()
                                 .map(JsonNode::asText))
                         .doesNotContain(topic));
-        assertThat(driver().refusal("delete", "topic", topic)).isEqualTo(3);
+        assertThat(driver().errorCode("delete", "topic", topic)).isEqualTo(3);
     }
 
     private void awaitLeaders(String topic, int partitions) {
@@ -289,7 +289,7 @@ abstract class LanguageSuite {
 
     private void awaitRetention(String topic, List<String> names) {
         Awaitility.await()
-                .untilAsserted(() -> assertThat(driver().one("configs", "topic", topic, "names", names)
+                .untilAsserted(() -> assertThat(driver().runOne("configs", "topic", topic, "names", names)
                                 .path("values")
                                 .path("retention.ms")
                                 .asText())

@@ -11,12 +11,12 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 
-/** Node with the packages of {@code src/test/node}, which {@code npm ci} brings into the module's target folder. */
+/** Node with the packages of {@code src/test/node}. {@code npm ci} installs them in the module's target folder. */
 final class Node {
     private Node() {}
 
-    /** This version of Node or a newer one, and the locked packages. */
-    static void hasPackages(int major, int minor) {
+    /** Skips the test unless Node has at least this version. Installs the packages. */
+    static void requirePackages(int major, int minor) {
         Prerequisite.probe("Node %d.%d or newer".formatted(major, minor), "node", "-e", """
                 const [major, minor] = process.versions.node.split('.').map(Number)
                 process.exit(major > %1$d || (major === %1$d && minor >= %2$d) ? 0 : 1)
@@ -29,7 +29,7 @@ final class Node {
         return Checkout.moduleTarget().resolve("node");
     }
 
-    /** The sources are copied each time, the packages only when the lock has changed. */
+    /** Always copies the sources. Installs packages only if the lock file has changed. */
     private static synchronized void install() {
         var sources = Checkout.module().resolve("src/test/node");
         try (var files = Files.list(sources)) {

@@ -1,10 +1,10 @@
 package io.millrace.compat.languages;
 
-/** The package platformatic/kafka, JavaScript on the newest versions of the protocol. */
+/** The npm package @platformatic/kafka, a JavaScript client that uses the latest versions of the protocol. */
 final class PlatformaticKafkaIT extends LanguageSuite {
     @Override
     void requireLibrary() {
-        Node.hasPackages(22, 22);
+        Node.requirePackages(22, 22);
     }
 
     @Override

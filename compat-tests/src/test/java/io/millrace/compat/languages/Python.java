@@ -4,13 +4,14 @@ import io.millrace.compat.Checkout;
 import io.millrace.compat.Prerequisite;
 import java.util.List;
 
-/** Debian's Python, which finds the libraries of Debian's packages. */
+/** Debian's Python, which finds modules of Debian packages. */
 final class Python {
     private static final String PYTHON = "/usr/bin/python3";
 
     private Python() {}
 
-    static void has(String debianPackage, String modules) {
+    /** Skips the test unless these modules can be imported. */
+    static void requireModules(String debianPackage, String modules) {
         Prerequisite.probe(debianPackage, PYTHON, "-c", "import " + modules);
     }
 

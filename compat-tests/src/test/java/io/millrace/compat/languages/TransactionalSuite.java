@@ -13,13 +13,13 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-/** For libraries that have transactions, too. */
+/** Adds a test for client libraries that support transactions. */
 abstract class TransactionalSuite extends LanguageSuite {
     @Test
-    void transactionCountsWithRecordsAndOffsetsOrNotAtAll() {
-        var topic = java().topic("transaction", 1);
+    void commitsRecordsAndOffsetsTogetherOrNeither() {
+        var topic = java().createTopic("transaction", 1);
         var group = BrokerUnderTest.unique("transaction");
-        beginByJava(topic, group);
+        runFirstTransactionInJava(topic, group);
         driver().run(
                         transaction("one", topic, group, 2, true),
                         transaction("two", topic, group, 4, false),
@@ -27,17 +27,17 @@ abstract class TransactionalSuite extends LanguageSuite {
                         transaction("four", topic, group, 5, false))
                 .forEach(result ->
                         assertThat(result.has("error")).as(result.toString()).isFalse());
-        assertThat(java().committed(topic, 1))
+        assertThat(java().readCommitted(topic, 1))
                 .extracting(ConsumerRecord::value)
                 .containsExactly("zero", "one", "three");
-        assertThat(java().everything(topic, 1)).hasSize(5);
-        var offsets = driver().one("committed", "group", group, "topic", topic, "partitions", 1)
+        assertThat(java().readAll(topic, 1)).hasSize(5);
+        var offsets = driver().runOne("committed", "group", group, "topic", topic, "partitions", 1)
                 .path("offsets");
         assertThat(offsets.valueStream().map(JsonNode::asInt)).containsExactly(3);
     }
 
-    /** The first one finds new coordinators, for which not every library waits. */
-    private void beginByJava(String topic, String group) {
+    /** Runs the first transaction in Java, because some libraries do not wait until new coordinators are ready. */
+    private void runFirstTransactionInJava(String topic, String group) {
         try (var producer = java().producer(Map.of("transactional.id", topic));
                 var consumer = java().consumer(Map.of("group.id", group))) {
             producer.initTransactions();
@@ -49,7 +49,7 @@ abstract class TransactionalSuite extends LanguageSuite {
         }
     }
 
-    /** Each goes on under the same transactional id. */
+    /** All transactions use the same transactional id. */
     private static Driver.Operation transaction(String value, String topic, String group, int offset, boolean commit) {
         var values = List.of(value);
         return op(

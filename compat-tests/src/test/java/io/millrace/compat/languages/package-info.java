@@ -1,8 +1,7 @@
 /**
- * Clients of other languages. Each has a driver in its own language (under {@code src/test/python} and
- * {@code src/test/node}) that reads operations as lines of JSON and prints what came of them; {@link
- * io.millrace.compat.languages.Driver} runs it, and {@link io.millrace.compat.languages.LanguageSuite} holds the
- * scenarios, the same for every client.
+ * Clients in other languages. Each has a driver in its own language, under {@code src/test/python} and {@code src/test/node}, which
+ * reads operations as lines of JSON and prints their results. {@link io.millrace.compat.languages.Driver} runs it. {@link
+ * io.millrace.compat.languages.LanguageSuite} has the tests, which are the same for all clients.
  */
 @NullMarked
 package io.millrace.compat.languages;

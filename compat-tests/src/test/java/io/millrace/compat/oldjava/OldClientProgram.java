@@ -20,15 +20,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * What an application of 2019 would do, run in a JVM whose class path has the client of that time. It uses only what
- * all versions since 2.1 have, and says what it found, a line each, for {@link OldJavaIT} to read.
+ * Creates a topic, produces, consumes and uses the admin client. It runs with different versions of the Java client and
+ * therefore uses only classes and methods that exist since 2.1. It prints its results for {@link OldJavaIT}.
  */
 public final class OldClientProgram {
     private static final String STRINGS = "org.apache.kafka.common.serialization.String";
 
     private OldClientProgram() {}
 
-    /** {@code bootstrap topic}. */
+    /** @param args the bootstrap address and the name of a topic to create */
     public static void main(String[] args) throws Exception {
         String topic = args[1];
         var common = new Properties();
@@ -40,10 +40,10 @@ public final class OldClientProgram {
             group(common, topic);
             administer(admin, topic);
         }
-        say("done");
+        print("done");
     }
 
-    private static void say(String line) {
+    private static void print(String line) {
         System.out.println(line);
     }
 
@@ -51,8 +51,8 @@ public final class OldClientProgram {
         admin.createTopics(Collections.singleton(new NewTopic(topic, 2, (short) 1)))
                 .all()
                 .get();
-        say("listed " + admin.listTopics().names().get().contains(topic));
-        say("nodes " + admin.describeCluster().nodes().get().size());
+        print("topic listed " + admin.listTopics().names().get().contains(topic));
+        print("nodes " + admin.describeCluster().nodes().get().size());
     }
 
     private static void produce(Properties common, String topic) throws Exception {
@@ -78,7 +78,7 @@ public final class OldClientProgram {
                 }
             }
         }
-        say("produced");
+        print("produced");
     }
 
     private static KafkaConsumer<String, String> consumer(Properties common, String group) {
@@ -96,19 +96,20 @@ public final class OldClientProgram {
         var first = new TopicPartition(topic, 0);
         try (KafkaConsumer<String, String> consumer = consumer(common, topic + "-assigned")) {
             consumer.assign(Collections.singletonList(first));
-            int seen = 0;
-            for (long end = deadline(); seen < 150 && System.nanoTime() < end; ) {
-                seen += consumer.poll(Duration.ofMillis(100)).count();
+            int consumed = 0;
+            for (long end = deadline(); consumed < 150 && System.nanoTime() < end; ) {
+                consumed += consumer.poll(Duration.ofMillis(100)).count();
             }
-            say("read " + seen);
+            print("consumed " + consumed);
             consumer.seek(first, 149);
-            say("beginning "
+            print("beginning offset "
                     + consumer.beginningOffsets(Collections.singletonList(first))
                             .get(first));
-            say("end " + consumer.endOffsets(Collections.singletonList(first)).get(first));
+            print("end offset "
+                    + consumer.endOffsets(Collections.singletonList(first)).get(first));
             var byTime = consumer.offsetsForTimes(Collections.singletonMap(first, 9000L))
                     .get(first);
-            say("by time " + (byTime == null ? "nothing" : byTime.timestamp()));
+            print("timestamp found " + (byTime == null ? "nothing" : byTime.timestamp()));
         }
     }
 
@@ -129,7 +130,8 @@ public final class OldClientProgram {
                     break;
                 }
             }
-            say("assigned " + one.assignment().size() + " " + two.assignment().size());
+            print("assigned partitions " + one.assignment().size() + " "
+                    + two.assignment().size());
             for (KafkaConsumer<String, String> member : List.of(one, two)) {
                 for (TopicPartition partition : member.assignment()) {
                     Map<TopicPartition, OffsetAndMetadata> commit =
@@ -145,11 +147,11 @@ public final class OldClientProgram {
         var committed = admin.listConsumerGroupOffsets(group)
                 .partitionsToOffsetAndMetadata()
                 .get();
-        say("committed "
+        print("sum of committed offsets "
                 + committed.values().stream().mapToLong(o -> o.offset()).sum());
         var described =
                 admin.describeConsumerGroups(Collections.singleton(group)).all().get();
-        say("members left "
+        print("remaining members "
                 + Objects.requireNonNull(described.get(group)).members().size());
         admin.createPartitions(Collections.singletonMap(topic, NewPartitions.increaseTo(3)))
                 .all()
@@ -157,7 +159,7 @@ public final class OldClientProgram {
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         var config =
                 admin.describeConfigs(Collections.singleton(resource)).all().get();
-        say("retention "
+        print("retention.ms "
                 + Objects.requireNonNull(config.get(resource))
                         .get("retention.ms")
                         .value());

@@ -10,14 +10,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Apache Kafka 4 admits clients from 2.1 on, and so does Millrace. */
+/** Tests the oldest client version that Apache Kafka 4 supports, 2.1, and the last one before 4.0. */
 final class OldJavaIT {
     @RegisterExtension
     static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
 
     @ParameterizedTest
     @ValueSource(strings = {"old-client-2.1", "old-client-3.9"})
-    void oldClientDoesItsWork(String client) {
+    void oldClientProducesConsumesAndAdministers(String client) {
         var classpath = Checkout.moduleTarget().resolve("test-classes") + ":" + Checkout.classpath(client);
         var result = ForkedCommand.of(
                         Checkout.java(),
@@ -34,17 +34,17 @@ final class OldJavaIT {
         assertThat(result.lines())
                 .as(result::describe)
                 .containsExactly(
-                        "listed true",
+                        "topic listed true",
                         "nodes 1",
                         "produced",
-                        "read 150",
-                        "beginning 0",
-                        "end 150",
-                        "by time 10000",
-                        "assigned 1 1",
-                        "committed 84",
-                        "members left 0",
-                        "retention -1",
+                        "consumed 150",
+                        "beginning offset 0",
+                        "end offset 150",
+                        "timestamp found 10000",
+                        "assigned partitions 1 1",
+                        "sum of committed offsets 84",
+                        "remaining members 0",
+                        "retention.ms -1",
                         "done");
     }
 }

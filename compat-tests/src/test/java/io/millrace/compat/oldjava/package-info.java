@@ -1,4 +1,4 @@
-/** Java clients of earlier years, each in a JVM of its own with its own jars, driven by one small program. */
+/** Tests with old versions of the Java client. Each version runs the same program in a separate JVM. */
 @NullMarked
 package io.millrace.compat.oldjava;
 

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -23,7 +22,7 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.jspecify.annotations.Nullable;
 
-/** Committed offsets: OffsetCommit, OffsetFetch, OffsetDelete. */
+/** OffsetCommit, OffsetFetch and OffsetDelete. */
 final class CommitScenarios {
     private CommitScenarios() {}
 
@@ -35,46 +34,51 @@ final class CommitScenarios {
 
     private static List<Scenario> commits() {
         return List.of(
-                Scenario.of(OFFSET_COMMIT, "without a member, forwards and back", e -> {
-                    var topic = e.topic("t", 2, Map.of());
-                    e.send(commit(e, e.name("g"), topic, at(0, 7, "seven"), at(1, 9, null)));
-                    e.send(commit(e, e.name("g"), topic, at(0, 3, "")));
-                    show(e, topic);
+                Scenario.of(OFFSET_COMMIT, "without a member, higher then lower offset", e -> {
+                    var topic = e.createTopic("t", 2, Map.of());
+                    e.send(commit(e, e.name("g"), topic, offset(0, 7, "seven"), offset(1, 9, null)));
+                    e.send(commit(e, e.name("g"), topic, offset(0, 3, "")));
+                    recordCommittedOffset(e, topic);
                 }),
                 Scenario.of(OFFSET_COMMIT, "negative offset", e -> {
-                    var topic = e.topic("t");
-                    e.send(commit(e, e.name("g"), topic, at(0, -5, "")));
-                    show(e, topic);
+                    var topic = e.createTopic("t");
+                    e.send(commit(e, e.name("g"), topic, offset(0, -5, "")));
+                    recordCommittedOffset(e, topic);
                 }),
                 Scenario.of(OFFSET_COMMIT, "leader epoch", e -> {
-                            var topic = e.topic("t");
-                            e.send(commit(e, e.name("g"), topic, at(0, 5, "").setCommittedLeaderEpoch(8)));
-                            show(e, topic);
+                            var topic = e.createTopic("t");
+                            e.send(commit(
+                                    e, e.name("g"), topic, offset(0, 5, "").setCommittedLeaderEpoch(8)));
+                            recordCommittedOffset(e, topic);
                         })
                         .since(6),
-                Scenario.of(OFFSET_COMMIT, "metadata as long as it may be", e -> {
-                    var topic = e.topic("t", 2, Map.of());
-                    e.send(commit(e, e.name("g"), topic, at(0, 5, "x".repeat(4096)), at(1, 5, "x".repeat(4097))));
-                    show(e, topic);
+                Scenario.of(OFFSET_COMMIT, "metadata at and above the maximum length", e -> {
+                    var topic = e.createTopic("t", 2, Map.of());
+                    e.send(commit(
+                            e, e.name("g"), topic, offset(0, 5, "x".repeat(4096)), offset(1, 5, "x".repeat(4097))));
+                    recordCommittedOffset(e, topic);
                 }),
-                Scenario.of(OFFSET_COMMIT, "topic and partition that are not there", e -> {
-                    e.send(commit(e, e.name("g"), e.topic("t"), at(0, 1, ""), at(7, 1, ""), at(-1, 1, "")));
-                    e.send(commit(e, e.name("g"), e.name("none"), at(0, 1, "")));
+                Scenario.of(OFFSET_COMMIT, "unknown topic and partitions", e -> {
+                    e.send(commit(
+                            e, e.name("g"), e.createTopic("t"), offset(0, 1, ""), offset(7, 1, ""), offset(-1, 1, "")));
+                    e.send(commit(e, e.name("g"), e.name("none"), offset(0, 1, "")));
                 }),
                 Scenario.of(OFFSET_COMMIT, "one partition twice", e -> {
-                    var topic = e.topic("t");
-                    e.send(commit(e, e.name("g"), topic, at(0, 1, ""), at(0, 2, "")));
-                    show(e, topic);
+                    var topic = e.createTopic("t");
+                    e.send(commit(e, e.name("g"), topic, offset(0, 1, ""), offset(0, 2, "")));
+                    recordCommittedOffset(e, topic);
                 }),
-                Scenario.of(OFFSET_COMMIT, "empty group", e -> e.send(commit(e, "", e.topic("t"), at(0, 1, "")))),
-                Scenario.of(OFFSET_COMMIT, "nothing", e -> {
+                Scenario.of(
+                        OFFSET_COMMIT, "empty group", e -> e.send(commit(e, "", e.createTopic("t"), offset(0, 1, "")))),
+                Scenario.of(OFFSET_COMMIT, "no topics", e -> {
                     e.send(new OffsetCommitRequestData().setGroupId(e.name("g")));
                 }),
-                Scenario.of(OFFSET_COMMIT, "generation of a group that is not there", e -> {
-                    e.send(commit(e, e.name("g"), e.topic("t"), at(0, 1, "")).setGenerationIdOrMemberEpoch(3));
+                Scenario.of(OFFSET_COMMIT, "generation of an unknown group", e -> {
+                    e.send(commit(e, e.name("g"), e.createTopic("t"), offset(0, 1, ""))
+                            .setGenerationIdOrMemberEpoch(3));
                 }),
-                Scenario.of(OFFSET_COMMIT, "retention of its own", e -> {
-                            e.send(commit(e, e.name("g"), e.topic("t"), at(0, 1, ""))
+                Scenario.of(OFFSET_COMMIT, "retention time", e -> {
+                            e.send(commit(e, e.name("g"), e.createTopic("t"), offset(0, 1, ""))
                                     .setRetentionTimeMs(60_000));
                         })
                         .until(4));
@@ -83,63 +87,66 @@ final class CommitScenarios {
     private static List<Scenario> memberCommits() {
         return List.of(
                 memberCommit("member", r -> r),
-                memberCommit("generation of before", r -> r.setGenerationIdOrMemberEpoch(0)),
-                memberCommit("generation of later", r -> r.setGenerationIdOrMemberEpoch(9)),
+                memberCommit("earlier generation", r -> r.setGenerationIdOrMemberEpoch(0)),
+                memberCommit("later generation", r -> r.setGenerationIdOrMemberEpoch(9)),
                 memberCommit("unknown member", r -> r.setMemberId("nobody")),
                 memberCommit(
-                        "no member while there are some", r -> r.setMemberId("").setGenerationIdOrMemberEpoch(-1)),
+                        "no member id in a group with members",
+                        r -> r.setMemberId("").setGenerationIdOrMemberEpoch(-1)),
                 memberCommit("unknown instance", r -> r.setGroupInstanceId("nobody"))
                         .since(7),
                 Scenario.of(OFFSET_COMMIT, "before the assignment", e -> {
-                    var topic = e.topic("t");
-                    var member = Membership.joined(e, e.name("g"));
-                    e.send(by(member, commit(e, member.group(), topic, at(0, 1, ""))));
+                    var topic = e.createTopic("t");
+                    var member = Membership.join(e, e.name("g"));
+                    e.send(withMember(member, commit(e, member.group(), topic, offset(0, 1, ""))));
                 }));
     }
 
     private static Scenario memberCommit(String name, UnaryOperator<OffsetCommitRequestData> change) {
         return Scenario.of(OFFSET_COMMIT, name, e -> {
-            var topic = e.topic("t");
-            var member = Membership.stable(e, e.name("g"));
-            e.send(change.apply(by(member, commit(e, member.group(), topic, at(0, 1, "")))));
-            show(e, topic);
+            var topic = e.createTopic("t");
+            var member = Membership.joinAndSync(e, e.name("g"));
+            e.send(change.apply(withMember(member, commit(e, member.group(), topic, offset(0, 1, "")))));
+            recordCommittedOffset(e, topic);
         });
     }
 
-    private static OffsetCommitRequestData by(Membership member, OffsetCommitRequestData request) {
+    private static OffsetCommitRequestData withMember(Membership member, OffsetCommitRequestData request) {
         return request.setMemberId(member.member()).setGenerationIdOrMemberEpoch(member.generation());
     }
 
-    private static void show(Exchange e, String topic) throws IOException {
+    private static void recordCommittedOffset(Exchange e, String topic) throws IOException {
         var asked = new OffsetFetchRequestTopics().setTopicId(e.id(topic)).setPartitionIndexes(List.of(0));
         var group = new OffsetFetchRequestGroup().setGroupId(e.name("g")).setTopics(List.of(asked));
-        e.show(OFFSET_FETCH, new OffsetFetchRequestData().setGroups(List.of(group)));
+        e.send(OFFSET_FETCH, new OffsetFetchRequestData().setGroups(List.of(group)));
     }
 
     private static List<Scenario> fetches() {
         return List.of(
-                Scenario.of(OFFSET_FETCH, "committed, not committed, not there", e -> {
-                    var topic = committed(e);
+                Scenario.of(OFFSET_FETCH, "committed, uncommitted and unknown partitions", e -> {
+                    var topic = topicWithCommittedOffset(e);
                     e.send(fetch(e, e.name("g"), topic, 0, 1, 9));
                     e.send(fetch(e, e.name("g"), e.name("none"), 0));
                 }),
-                Scenario.of(OFFSET_FETCH, "group that is not there", e -> {
-                    e.send(fetch(e, e.name("none"), committed(e), 0, 1));
+                Scenario.of(OFFSET_FETCH, "unknown group", e -> {
+                    e.send(fetch(e, e.name("none"), topicWithCommittedOffset(e), 0, 1));
                 }),
-                Scenario.of(OFFSET_FETCH, "empty group", e -> e.send(fetch(e, "", committed(e), 0))),
-                Scenario.of(OFFSET_FETCH, "all of a group", e -> {
-                            committed(e);
+                Scenario.of(OFFSET_FETCH, "empty group", e -> e.send(fetch(e, "", topicWithCommittedOffset(e), 0))),
+                Scenario.of(OFFSET_FETCH, "all offsets of a group", e -> {
+                            topicWithCommittedOffset(e);
                             e.send(fetch(e, e.name("g"), null));
                             e.send(fetch(e, e.name("none"), null));
                         })
                         .since(2),
-                Scenario.of(OFFSET_FETCH, "no partitions", e -> e.send(fetch(e, e.name("g"), committed(e)))),
+                Scenario.of(
+                        OFFSET_FETCH, "no partitions", e -> e.send(fetch(e, e.name("g"), topicWithCommittedOffset(e)))),
                 Scenario.of(OFFSET_FETCH, "stable offsets", e -> {
-                            e.send(fetch(e, e.name("g"), committed(e), 0).setRequireStable(true));
+                            e.send(fetch(e, e.name("g"), topicWithCommittedOffset(e), 0)
+                                    .setRequireStable(true));
                         })
                         .since(7),
                 Scenario.of(OFFSET_FETCH, "several groups", e -> {
-                            var topic = committed(e);
+                            var topic = topicWithCommittedOffset(e);
                             var all = new ArrayList<OffsetFetchRequestGroup>();
                             all.addAll(fetch(e, e.name("g"), topic, 0).groups());
                             all.addAll(fetch(e, "warm-up-3", null).groups());
@@ -148,49 +155,49 @@ final class CommitScenarios {
                         })
                         .since(8),
                 Scenario.of(OFFSET_FETCH, "member and epoch of a group without members", e -> {
-                            var request = fetch(e, e.name("g"), committed(e), 0);
+                            var request = fetch(e, e.name("g"), topicWithCommittedOffset(e), 0);
                             request.groups().getFirst().setMemberId("nobody").setMemberEpoch(3);
                             e.send(request);
                         })
                         .since(9));
     }
 
-    /** A topic with offset 5 committed for partition 0 of two. */
-    private static String committed(Exchange e) throws IOException {
-        var topic = e.topic("t", 2, Map.of());
+    /** Creates a topic of two partitions, commits offset 5 of partition 0 and returns the topic's name. */
+    private static String topicWithCommittedOffset(Exchange e) throws IOException {
+        var topic = e.createTopic("t", 2, Map.of());
         var request = new OffsetCommitRequestData()
                 .setGroupId(e.name("g"))
                 .setTopics(List.of(new OffsetCommitRequestTopic()
                         .setTopicId(e.id(topic))
-                        .setPartitions(List.of(at(0, 5, "five")))));
-        e.ask(OFFSET_COMMIT, request);
+                        .setPartitions(List.of(offset(0, 5, "five")))));
+        e.sendUnrecorded(OFFSET_COMMIT, request);
         return topic;
     }
 
     private static List<Scenario> deletions() {
         return List.of(
-                Scenario.of(OFFSET_DELETE, "committed, not committed, not there", e -> {
-                    var topic = committed(e);
+                Scenario.of(OFFSET_DELETE, "committed, uncommitted and unknown partitions", e -> {
+                    var topic = topicWithCommittedOffset(e);
                     e.send(deletion(e.name("g"), topic, 0, 1, 9));
-                    show(e, topic);
+                    recordCommittedOffset(e, topic);
                     e.send(deletion(e.name("g"), e.name("none"), 0));
                 }),
-                Scenario.of(OFFSET_DELETE, "group that is not there", e -> {
-                    e.send(deletion(e.name("none"), committed(e), 0));
-                    e.send(deletion("", committed(e), 0));
+                Scenario.of(OFFSET_DELETE, "unknown group", e -> {
+                    e.send(deletion(e.name("none"), topicWithCommittedOffset(e), 0));
+                    e.send(deletion("", topicWithCommittedOffset(e), 0));
                 }),
-                Scenario.of(OFFSET_DELETE, "nothing", e -> {
-                    committed(e);
+                Scenario.of(OFFSET_DELETE, "no topics", e -> {
+                    topicWithCommittedOffset(e);
                     e.send(new OffsetDeleteRequestData().setGroupId(e.name("g")));
                 }),
                 Scenario.of(OFFSET_DELETE, "group with members", e -> {
-                    var topic = committed(e);
-                    Membership.stable(e, e.name("g"));
+                    var topic = topicWithCommittedOffset(e);
+                    Membership.joinAndSync(e, e.name("g"));
                     e.send(deletion(e.name("g"), topic, 0));
                 }));
     }
 
-    private static OffsetCommitRequestPartition at(int partition, long offset, @Nullable String metadata) {
+    private static OffsetCommitRequestPartition offset(int partition, long offset, @Nullable String metadata) {
         return new OffsetCommitRequestPartition()
                 .setPartitionIndex(partition)
                 .setCommittedOffset(offset)
@@ -201,7 +208,7 @@ final class CommitScenarios {
             Exchange e, String group, String topic, OffsetCommitRequestPartition... partitions) {
         var data = new OffsetCommitRequestTopic().setPartitions(List.of(partitions));
         if (e.atLeast(10)) {
-            data.setTopicId(e.knows(topic) ? e.id(topic) : new Uuid(7, 7));
+            data.setTopicId(e.idOrUnknown(topic));
         } else {
             data.setName(topic);
         }
@@ -218,7 +225,7 @@ final class CommitScenarios {
         if (topic != null) {
             var asked = new OffsetFetchRequestTopics().setPartitionIndexes(List.of(partitions));
             if (e.atLeast(10)) {
-                asked.setTopicId(e.knows(topic) ? e.id(topic) : new Uuid(7, 7));
+                asked.setTopicId(e.idOrUnknown(topic));
             } else {
                 asked.setName(topic);
             }

@@ -24,7 +24,7 @@ import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 import org.jspecify.annotations.Nullable;
 
-/** Configuration, and what else of a broker is described: log directories, quotas. */
+/** Configurations, log directories and client quotas. */
 final class ConfigScenarios {
     private static final byte TOPIC = 2;
     private static final byte BROKER = 4;
@@ -47,30 +47,32 @@ final class ConfigScenarios {
     private ConfigScenarios() {}
 
     static List<Scenario> all() {
-        return Stream.of(descriptions(), replacements(), increments(), refusedIncrements(), others())
+        return Stream.of(descriptions(), replacements(), increments(), invalidIncrements(), others())
                 .flatMap(List::stream)
                 .toList();
     }
 
     private static List<Scenario> descriptions() {
         return List.of(
-                Scenario.of(DESCRIBE_CONFIGS, "all of a topic", e -> {
-                    e.send(description(TOPIC, e.topic("t", 1, Map.of("retention.ms", "5000")), null));
+                Scenario.of(DESCRIBE_CONFIGS, "all configs of a topic", e -> {
+                    e.send(description(TOPIC, e.createTopic("t", 1, Map.of("retention.ms", "5000")), null));
                 }),
-                Scenario.of(DESCRIBE_CONFIGS, "all of a topic, with synonyms", e -> {
-                    var topic = e.topic("t", 1, Map.of("retention.ms", "5000"));
+                Scenario.of(DESCRIBE_CONFIGS, "all configs of a topic with synonyms", e -> {
+                    var topic = e.createTopic("t", 1, Map.of("retention.ms", "5000"));
                     e.send(description(TOPIC, topic, null).setIncludeSynonyms(true));
                 }),
                 Scenario.of(DESCRIBE_CONFIGS, "with documentation", e -> {
                             var keys = List.of("retention.ms", "cleanup.policy", "segment.bytes");
-                            e.send(description(TOPIC, e.topic("t"), keys).setIncludeDocumentation(true));
+                            e.send(description(TOPIC, e.createTopic("t"), keys).setIncludeDocumentation(true));
                         })
                         .since(3),
-                Scenario.of(DESCRIBE_CONFIGS, "some, one of them unknown", e -> {
-                    e.send(description(TOPIC, e.topic("t"), List.of("retention.ms", "no.such.key", "cleanup.policy")));
+                Scenario.of(DESCRIBE_CONFIGS, "selected configs, one of them unknown", e -> {
+                    e.send(description(
+                            TOPIC, e.createTopic("t"), List.of("retention.ms", "no.such.key", "cleanup.policy")));
                 }),
-                Scenario.of(DESCRIBE_CONFIGS, "none", e -> e.send(description(TOPIC, e.topic("t"), List.of()))),
-                Scenario.of(DESCRIBE_CONFIGS, "topic that is not there", e -> {
+                Scenario.of(
+                        DESCRIBE_CONFIGS, "no configs", e -> e.send(description(TOPIC, e.createTopic("t"), List.of()))),
+                Scenario.of(DESCRIBE_CONFIGS, "unknown topic", e -> {
                     e.send(description(TOPIC, e.name("none"), null));
                 }),
                 Scenario.of(DESCRIBE_CONFIGS, "invalid topic", e -> {
@@ -84,17 +86,17 @@ final class ConfigScenarios {
                 Scenario.of(DESCRIBE_CONFIGS, "cluster-wide default of brokers", e -> {
                     e.send(description(BROKER, "", List.of("message.max.bytes")));
                 }),
-                Scenario.of(DESCRIBE_CONFIGS, "broker that is not there", e -> {
+                Scenario.of(DESCRIBE_CONFIGS, "unknown broker", e -> {
                     e.send(description(BROKER, "7", null));
                     e.send(description(BROKER, "zero", null));
                 }),
-                Scenario.of(DESCRIBE_CONFIGS, "kind that does not exist", e -> {
+                Scenario.of(DESCRIBE_CONFIGS, "unknown resource type", e -> {
                     e.send(description((byte) 99, "x", null));
                     e.send(description((byte) 0, "x", null));
                     e.send(description((byte) -1, "x", null));
                 }),
-                Scenario.of(DESCRIBE_CONFIGS, "several, and one twice", e -> {
-                    var topic = e.topic("t");
+                Scenario.of(DESCRIBE_CONFIGS, "several resources, one of them twice", e -> {
+                    var topic = e.createTopic("t");
                     var request = description(TOPIC, topic, List.of("retention.ms"));
                     var again = description(TOPIC, topic, List.of("segment.bytes"));
                     var none = description(TOPIC, e.name("none"), null);
@@ -103,71 +105,73 @@ final class ConfigScenarios {
                     request.resources().addAll(none.resources());
                     e.send(request);
                 }),
-                Scenario.of(DESCRIBE_CONFIGS, "nothing", e -> e.send(new DescribeConfigsRequestData())));
+                Scenario.of(DESCRIBE_CONFIGS, "no resources", e -> e.send(new DescribeConfigsRequestData())));
     }
 
     private static List<Scenario> replacements() {
         return List.of(
-                Scenario.of(ALTER_CONFIGS, "replaces all", e -> {
-                    var topic = e.topic("t", 1, Map.of("retention.ms", "5000"));
+                Scenario.of(ALTER_CONFIGS, "replaces all configs", e -> {
+                    var topic = e.createTopic("t", 1, Map.of("retention.ms", "5000"));
                     e.send(replacement(TOPIC, topic, "segment.bytes", "2000000"));
-                    showSettled(e, topic, "segment.bytes", "2000000");
+                    awaitAndRecord(e, topic, "segment.bytes", "2000000");
                 }),
-                Scenario.of(ALTER_CONFIGS, "only validated", e -> {
-                    var topic = e.topic("t");
+                Scenario.of(ALTER_CONFIGS, "validate only", e -> {
+                    var topic = e.createTopic("t");
                     e.send(replacement(TOPIC, topic, "segment.bytes", "2000000").setValidateOnly(true));
-                    e.show(DESCRIBE_CONFIGS, description(TOPIC, topic, List.of("segment.bytes")));
+                    e.send(DESCRIBE_CONFIGS, description(TOPIC, topic, List.of("segment.bytes")));
                 }),
                 Scenario.of(ALTER_CONFIGS, "value of the wrong type", e -> {
-                    e.send(replacement(TOPIC, e.topic("t"), "segment.bytes", "many"));
+                    e.send(replacement(TOPIC, e.createTopic("t"), "segment.bytes", "many"));
                 }),
                 Scenario.of(
-                        ALTER_CONFIGS, "unknown key", e -> e.send(replacement(TOPIC, e.topic("t"), "no.such", "1"))),
+                        ALTER_CONFIGS,
+                        "unknown key",
+                        e -> e.send(replacement(TOPIC, e.createTopic("t"), "no.such", "1"))),
                 Scenario.of(ALTER_CONFIGS, "null value", e -> {
-                    e.send(replacement(TOPIC, e.topic("t"), "segment.bytes", null));
+                    e.send(replacement(TOPIC, e.createTopic("t"), "segment.bytes", null));
                 }),
-                Scenario.of(ALTER_CONFIGS, "topic that is not there", e -> {
+                Scenario.of(ALTER_CONFIGS, "unknown topic", e -> {
                     e.send(replacement(TOPIC, e.name("none"), "segment.bytes", "2000000"));
                     e.send(replacement(TOPIC, "a b", "segment.bytes", "2000000"));
                 }),
-                Scenario.of(ALTER_CONFIGS, "kind that does not exist", e -> {
+                Scenario.of(ALTER_CONFIGS, "unknown resource type", e -> {
                     e.send(replacement((byte) 99, "x", "segment.bytes", "2000000"));
                 }),
-                Scenario.of(ALTER_CONFIGS, "nothing", e -> e.send(new AlterConfigsRequestData())));
+                Scenario.of(ALTER_CONFIGS, "no resources", e -> e.send(new AlterConfigsRequestData())));
     }
 
     private static List<Scenario> increments() {
         return List.of(
                 increment("set", 0, "retention.ms", "7000"),
                 increment("delete", 1, "retention.ms", null),
-                increment("delete what was not set", 1, "segment.bytes", null),
+                increment("delete a config that is not set", 1, "segment.bytes", null),
                 increment("delete with a value", 1, "retention.ms", "9"),
                 increment("append", 2, "cleanup.policy", "compact"),
-                increment("append what is there", 2, "cleanup.policy", "delete"),
+                increment("append an existing value", 2, "cleanup.policy", "delete"),
                 increment("subtract", 3, "cleanup.policy", "delete"),
-                increment("subtract what is not there", 3, "cleanup.policy", "compact"),
+                increment("subtract a missing value", 3, "cleanup.policy", "compact"),
                 increment("set with spaces", 0, "retention.ms", " 7000 "),
                 increment("set to the default", 0, "segment.bytes", "1073741824"),
-                Scenario.of(INCREMENTAL_ALTER_CONFIGS, "only validated", e -> {
-                    var topic = e.topic("t");
+                Scenario.of(INCREMENTAL_ALTER_CONFIGS, "validate only", e -> {
+                    var topic = e.createTopic("t");
                     e.send(increment(TOPIC, topic, 0, "retention.ms", "7000").setValidateOnly(true));
-                    e.show(DESCRIBE_CONFIGS, description(TOPIC, topic, List.of("retention.ms")));
+                    e.send(DESCRIBE_CONFIGS, description(TOPIC, topic, List.of("retention.ms")));
                 }));
     }
 
-    private static List<Scenario> refusedIncrements() {
+    private static List<Scenario> invalidIncrements() {
         return List.of(
                 increment("set null", 0, "retention.ms", null),
-                increment("set the wrong type", 0, "retention.ms", "soon"),
-                increment("set out of range", 0, "segment.bytes", "-7"),
+                increment("set a value of the wrong type", 0, "retention.ms", "soon"),
+                increment("set a value out of range", 0, "segment.bytes", "-7"),
                 increment("set an unknown key", 0, "no.such.key", "1"),
-                increment("set no key", 0, "", "1"),
+                increment("set an empty key", 0, "", "1"),
                 increment("append to a number", 2, "retention.ms", "1"),
-                increment("append an impossible choice", 2, "cleanup.policy", "shred"),
-                increment("operation that does not exist", 9, "retention.ms", "1"),
-                increment("operation negative", -1, "retention.ms", "1"),
+                increment("append an unsupported value", 2, "cleanup.policy", "shred"),
+                increment("unknown operation", 9, "retention.ms", "1"),
+                increment("negative operation", -1, "retention.ms", "1"),
                 Scenario.of(INCREMENTAL_ALTER_CONFIGS, "one key twice", e -> {
-                    var request = increment(TOPIC, e.topic("t"), 0, "retention.ms", "1000");
+                    var request = increment(TOPIC, e.createTopic("t"), 0, "retention.ms", "1000");
                     var more = increment(TOPIC, "x", 1, "retention.ms", null);
                     request.resources()
                             .iterator()
@@ -182,63 +186,69 @@ final class ConfigScenarios {
                                     .duplicate());
                     e.send(request);
                 }),
-                Scenario.of(INCREMENTAL_ALTER_CONFIGS, "topic that is not there", e -> {
+                Scenario.of(INCREMENTAL_ALTER_CONFIGS, "unknown topic", e -> {
                     e.send(increment(TOPIC, e.name("none"), 0, "retention.ms", "1"));
                     e.send(increment(TOPIC, "a b", 0, "retention.ms", "1"));
                     e.send(increment(TOPIC, "", 0, "retention.ms", "1"));
                 }),
-                Scenario.of(INCREMENTAL_ALTER_CONFIGS, "broker that is not there", e -> {
+                Scenario.of(INCREMENTAL_ALTER_CONFIGS, "unknown broker", e -> {
                     e.send(increment(BROKER, "zero", 0, "message.max.bytes", "1000"));
                 }),
-                Scenario.of(INCREMENTAL_ALTER_CONFIGS, "compaction, what is in range and what is not", e -> {
+                Scenario.of(INCREMENTAL_ALTER_CONFIGS, "log cleaner values inside and outside their range", e -> {
                     for (String value : CLEANER_VALUES) {
                         var keyAndValue = value.split("=", -1);
                         e.send(increment(BROKER, "0", 0, "log.cleaner." + keyAndValue[0], keyAndValue[1])
                                 .setValidateOnly(true));
                     }
                 }),
-                Scenario.of(INCREMENTAL_ALTER_CONFIGS, "kind that does not exist", e -> {
+                Scenario.of(INCREMENTAL_ALTER_CONFIGS, "unknown resource type", e -> {
                     e.send(increment((byte) 99, "x", 0, "retention.ms", "1"));
                 }),
                 Scenario.of(
-                        INCREMENTAL_ALTER_CONFIGS, "nothing", e -> e.send(new IncrementalAlterConfigsRequestData())));
+                        INCREMENTAL_ALTER_CONFIGS,
+                        "no resources",
+                        e -> e.send(new IncrementalAlterConfigsRequestData())));
     }
 
     private static List<Scenario> others() {
         return List.of(
-                Scenario.of(LIST_CONFIG_RESOURCES, "as it comes", e -> own(e, new ListConfigResourcesRequestData())),
+                Scenario.of(
+                        LIST_CONFIG_RESOURCES,
+                        "default request",
+                        e -> sendAndRecordOwn(e, new ListConfigResourcesRequestData())),
                 Scenario.of(LIST_CONFIG_RESOURCES, "topics", e -> {
-                            e.topic("t", 1, Map.of("retention.ms", "5000"));
-                            own(e, listing(TOPIC));
+                            e.createTopic("t", 1, Map.of("retention.ms", "5000"));
+                            sendAndRecordOwn(e, listing(TOPIC));
                         })
                         .since(1),
                 Scenario.of(LIST_CONFIG_RESOURCES, "brokers", e -> e.send(listing(BROKER)))
                         .since(1),
-                Scenario.of(LIST_CONFIG_RESOURCES, "kinds that do not exist", e -> {
+                Scenario.of(LIST_CONFIG_RESOURCES, "unknown resource types", e -> {
                             e.send(listing((byte) 99));
                             e.send(listing((byte) 0));
-                            own(e, listing(TOPIC, (byte) 99));
+                            sendAndRecordOwn(e, listing(TOPIC, (byte) 99));
                         })
                         .since(1),
-                Scenario.of(ALTER_REPLICA_LOG_DIRS, "a directory that is not there", e -> {
-                    e.send(moves(e.topic("t", 2, Map.of()), 0, "/no/such/directory"));
-                    e.send(moves(e.topic("t", 2, Map.of()), 7, "/no/such/directory"));
+                Scenario.of(ALTER_REPLICA_LOG_DIRS, "unknown directory", e -> {
+                    e.send(moves(e.createTopic("t", 2, Map.of()), 0, "/no/such/directory"));
+                    e.send(moves(e.createTopic("t", 2, Map.of()), 7, "/no/such/directory"));
                     e.send(moves(e.name("none"), 0, "/no/such/directory"));
                     e.send(moves(e.name("none"), 0, ""));
                 }),
-                Scenario.of(ALTER_REPLICA_LOG_DIRS, "a name too long for a copy", e -> {
+                Scenario.of(ALTER_REPLICA_LOG_DIRS, "topic name too long for a future replica", e -> {
                     e.send(moves("t".repeat(249), 0, "/no/such/directory"));
                     e.send(moves("t".repeat(214), 0, "/no/such/directory"));
                     e.send(moves("t".repeat(213), 0, "/no/such/directory"));
                 }),
-                Scenario.of(ALTER_REPLICA_LOG_DIRS, "nothing", e -> e.send(new AlterReplicaLogDirsRequestData())),
-                Scenario.of(DESCRIBE_LOG_DIRS, "a topic's partitions", e -> {
-                    var topic = e.topic("t", 3, Map.of());
-                    e.append(topic, 1, Batches.plain(3));
+                Scenario.of(
+                        ALTER_REPLICA_LOG_DIRS, "no directories", e -> e.send(new AlterReplicaLogDirsRequestData())),
+                Scenario.of(DESCRIBE_LOG_DIRS, "partitions of a topic", e -> {
+                    var topic = e.createTopic("t", 3, Map.of());
+                    e.append(topic, 1, OracleBatches.plain(3));
                     e.send(directories(topic, 0, 1));
                 }),
-                Scenario.of(DESCRIBE_LOG_DIRS, "partitions that are not there", e -> {
-                    e.send(directories(e.topic("t"), 0, 5));
+                Scenario.of(DESCRIBE_LOG_DIRS, "unknown partitions", e -> {
+                    e.send(directories(e.createTopic("t"), 0, 5));
                     e.send(directories(e.name("none"), 0));
                 }),
                 Scenario.of(DESCRIBE_LOG_DIRS, "no topics", e -> e.send(new DescribeLogDirsRequestData())),
@@ -246,32 +256,32 @@ final class ConfigScenarios {
                 Scenario.of(DESCRIBE_CLIENT_QUOTAS, "of a user", e -> e.send(quotas("user", 0, "anna"))),
                 Scenario.of(DESCRIBE_CLIENT_QUOTAS, "of any client id", e -> e.send(quotas("client-id", 2, null))),
                 Scenario.of(DESCRIBE_CLIENT_QUOTAS, "default of addresses", e -> e.send(quotas("ip", 1, null))),
-                Scenario.of(DESCRIBE_CLIENT_QUOTAS, "of nothing that exists", e -> {
+                Scenario.of(DESCRIBE_CLIENT_QUOTAS, "unknown entity types", e -> {
                     e.send(quotas("planet", 0, "earth"));
                     e.send(quotas("", 0, "earth"));
                 }),
-                Scenario.of(DESCRIBE_CLIENT_QUOTAS, "match that does not exist", e -> e.send(quotas("user", 9, "x"))));
+                Scenario.of(DESCRIBE_CLIENT_QUOTAS, "unknown match type", e -> e.send(quotas("user", 9, "x"))));
     }
 
     private static Scenario increment(String name, int operation, String key, @Nullable String value) {
         return Scenario.of(INCREMENTAL_ALTER_CONFIGS, name, e -> {
-            var topic = e.topic("t", 1, Map.of("retention.ms", "5000"));
+            var topic = e.createTopic("t", 1, Map.of("retention.ms", "5000"));
             e.send(increment(TOPIC, topic, operation, key, value));
-            // A second change behind the first: once it shows, the first is settled, too.
-            e.ask(INCREMENTAL_ALTER_CONFIGS, increment(TOPIC, topic, 0, "index.interval.bytes", "5000"));
-            showSettled(e, topic, "index.interval.bytes", "5000");
+            // The broker applies changes in order: when the second one is visible, the first one is, too.
+            e.sendUnrecorded(INCREMENTAL_ALTER_CONFIGS, increment(TOPIC, topic, 0, "index.interval.bytes", "5000"));
+            awaitAndRecord(e, topic, "index.interval.bytes", "5000");
         });
     }
 
-    /** Waits until the value is in force, and records what the topic was given. */
-    private static void showSettled(Exchange e, String topic, String key, String value) throws IOException {
-        e.askUntil(
+    /** Waits until the topic's configuration contains the value, and records the keys that the scenarios change. */
+    private static void awaitAndRecord(Exchange e, String topic, String key, String value) throws IOException {
+        e.sendUntil(
                 DESCRIBE_CONFIGS,
                 description(TOPIC, topic, List.of(key)),
                 DescribeConfigsResponseData.class,
                 r -> value.equals(r.results().getFirst().configs().getFirst().value()));
         var keys = List.of("retention.ms", "segment.bytes", "cleanup.policy");
-        e.show(DESCRIBE_CONFIGS, description(TOPIC, topic, keys));
+        e.send(DESCRIBE_CONFIGS, description(TOPIC, topic, keys));
     }
 
     private static DescribeConfigsRequestData description(byte type, String name, @Nullable List<String> keys) {
@@ -312,7 +322,7 @@ final class ConfigScenarios {
         return new ListConfigResourcesRequestData().setResourceTypes(List.of(types));
     }
 
-    private static void own(Exchange e, ListConfigResourcesRequestData request) throws IOException {
+    private static void sendAndRecordOwn(Exchange e, ListConfigResourcesRequestData request) throws IOException {
         e.sendAndRecordOwn(
                 request,
                 ListConfigResourcesResponseData.class,

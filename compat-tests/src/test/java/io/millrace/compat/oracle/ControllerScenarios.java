@@ -34,36 +34,38 @@ import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKe
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** What the controller decides, as far as a single node has anything to decide. */
+/** Requests to the controller that a cluster of one node can answer: elections, reassignments, quorum and features. */
 final class ControllerScenarios {
     private ControllerScenarios() {}
 
     static List<Scenario> all() {
-        return Stream.of(elections(), reassignments(), ongoing(), others())
+        return Stream.of(elections(), reassignments(), reassignmentLists(), quorum(), features())
                 .flatMap(List::stream)
                 .toList();
     }
 
     private static List<Scenario> elections() {
         return List.of(
-                election("preferred, led already", 0, 0, 1),
-                election("unclean, led already", 1, 0).since(1),
-                election("partitions that are not there", 0, 0, 9, -1),
-                election("unclean, partitions that are not there", 1, 9).since(1),
+                election("preferred leader is already the leader", 0, 0, 1),
+                election("unclean election with an available leader", 1, 0).since(1),
+                election("unknown partitions", 0, 0, 9, -1),
+                election("unclean election of an unknown partition", 1, 9).since(1),
                 election("no partitions", 0),
-                election("unknown type", 7, 0, 9).since(1),
-                Scenario.of(ELECT_LEADERS, "topic that is not there", e -> {
+                election("unknown election type", 7, 0, 9).since(1),
+                Scenario.of(ELECT_LEADERS, "unknown topic", e -> {
                     e.send(election(0, e.name("none"), 0, 1));
                     e.send(election(0, "", 0));
                 }),
                 Scenario.of(ELECT_LEADERS, "one partition twice", e -> {
-                    e.send(election(0, e.topic("t"), 0, 0));
+                    e.send(election(0, e.createTopic("t"), 0, 0));
                 }),
-                Scenario.of(ELECT_LEADERS, "nothing", e -> e.send(new ElectLeadersRequestData().setTimeoutMs(30_000))));
+                Scenario.of(
+                        ELECT_LEADERS, "no topics", e -> e.send(new ElectLeadersRequestData().setTimeoutMs(30_000))));
     }
 
     private static Scenario election(String name, int type, Integer... partitions) {
-        return Scenario.of(ELECT_LEADERS, name, e -> e.send(election(type, e.topic("t", 2, Map.of()), partitions)));
+        return Scenario.of(
+                ELECT_LEADERS, name, e -> e.send(election(type, e.createTopic("t", 2, Map.of()), partitions)));
     }
 
     private static ElectLeadersRequestData election(int type, String topic, Integer... partitions) {
@@ -74,23 +76,23 @@ final class ControllerScenarios {
 
     private static List<Scenario> reassignments() {
         return List.of(
-                reassignment("to where it is", List.of(0)),
-                reassignment("to a broker that is not there", List.of(9)),
-                reassignment("to a broker that is not there, too", List.of(0, 9)),
+                reassignment("to the current replicas", List.of(0)),
+                reassignment("to an unknown broker", List.of(9)),
+                reassignment("to an existing and an unknown broker", List.of(0, 9)),
                 reassignment("to a negative broker", List.of(-1)),
                 reassignment("to one broker twice", List.of(0, 0)),
-                reassignment("to nobody", List.of()),
+                reassignment("to no brokers", List.of()),
                 reassignment("cancelled", null),
-                Scenario.of(ALTER_PARTITION_REASSIGNMENTS, "another number of replicas, not wanted", e -> {
-                            var topic = e.topic("t");
+                Scenario.of(ALTER_PARTITION_REASSIGNMENTS, "replication factor change that is not allowed", e -> {
+                            var topic = e.createTopic("t");
                             e.send(reassignment(topic, 0, List.of(0, 9)).setAllowReplicationFactorChange(false));
                             e.send(reassignment(topic, 0, List.of()).setAllowReplicationFactorChange(false));
                             e.send(reassignment(topic, 0, List.of(0)).setAllowReplicationFactorChange(false));
                             e.send(reassignment(topic, 0, null).setAllowReplicationFactorChange(false));
                         })
                         .since(1),
-                Scenario.of(ALTER_PARTITION_REASSIGNMENTS, "what is not there", e -> {
-                    var topic = e.topic("t");
+                Scenario.of(ALTER_PARTITION_REASSIGNMENTS, "unknown partitions and topics", e -> {
+                    var topic = e.createTopic("t");
                     e.send(reassignment(topic, 7, List.of(0)));
                     e.send(reassignment(topic, -1, List.of(0)));
                     e.send(reassignment(topic, 7, null));
@@ -98,20 +100,21 @@ final class ControllerScenarios {
                     e.send(reassignment(e.name("none"), 0, null));
                     e.send(reassignment("", 0, null));
                 }),
-                Scenario.of(ALTER_PARTITION_REASSIGNMENTS, "good beside bad", e -> {
-                    var topic = e.topic("t", 2, Map.of());
+                Scenario.of(ALTER_PARTITION_REASSIGNMENTS, "valid and invalid partitions", e -> {
+                    var topic = e.createTopic("t", 2, Map.of());
                     var request = reassignment(topic, 0, List.of(0));
                     request.topics().getFirst().partitions().add(partition(1, List.of(5)));
                     request.topics().add(topic(e.name("none"), partition(0, List.of(0))));
                     e.send(request);
                 }),
-                Scenario.of(ALTER_PARTITION_REASSIGNMENTS, "nothing", e -> {
+                Scenario.of(ALTER_PARTITION_REASSIGNMENTS, "no topics", e -> {
                     e.send(new AlterPartitionReassignmentsRequestData().setTimeoutMs(30_000));
                 }));
     }
 
     private static Scenario reassignment(String name, @Nullable List<Integer> replicas) {
-        return Scenario.of(ALTER_PARTITION_REASSIGNMENTS, name, e -> e.send(reassignment(e.topic("t"), 0, replicas)));
+        return Scenario.of(
+                ALTER_PARTITION_REASSIGNMENTS, name, e -> e.send(reassignment(e.createTopic("t"), 0, replicas)));
     }
 
     private static AlterPartitionReassignmentsRequestData reassignment(
@@ -131,44 +134,44 @@ final class ControllerScenarios {
         return new ReassignablePartition().setPartitionIndex(index).setReplicas(replicas);
     }
 
-    private static List<Scenario> ongoing() {
+    private static List<Scenario> reassignmentLists() {
         return List.of(
-                Scenario.of(LIST_PARTITION_REASSIGNMENTS, "all", e -> {
+                Scenario.of(LIST_PARTITION_REASSIGNMENTS, "all topics", e -> {
                     e.send(new ListPartitionReassignmentsRequestData().setTopics(null));
                 }),
-                Scenario.of(LIST_PARTITION_REASSIGNMENTS, "some, and what is not there", e -> {
+                Scenario.of(LIST_PARTITION_REASSIGNMENTS, "existing and unknown partitions", e -> {
                     var known = new ListPartitionReassignmentsTopics()
-                            .setName(e.topic("t"))
+                            .setName(e.createTopic("t"))
                             .setPartitionIndexes(List.of(0, 7, -1));
                     var unknown = new ListPartitionReassignmentsTopics()
                             .setName(e.name("none"))
                             .setPartitionIndexes(List.of(0));
                     e.send(new ListPartitionReassignmentsRequestData().setTopics(List.of(known, unknown)));
                 }),
-                Scenario.of(LIST_PARTITION_REASSIGNMENTS, "none asked for", e -> {
+                Scenario.of(LIST_PARTITION_REASSIGNMENTS, "no topics", e -> {
                     e.send(new ListPartitionReassignmentsRequestData().setTopics(List.of()));
                 }));
     }
 
-    private static List<Scenario> others() {
+    private static List<Scenario> quorum() {
         return List.of(
-                Scenario.of(UNREGISTER_BROKER, "not registered", e -> {
+                Scenario.of(UNREGISTER_BROKER, "unknown broker", e -> {
                     e.send(new UnregisterBrokerRequestData().setBrokerId(99));
                     e.send(new UnregisterBrokerRequestData().setBrokerId(-1));
                 }),
-                Scenario.of(DESCRIBE_QUORUM, "of what has none", e -> {
-                    e.send(quorum(e.topic("t"), 0));
+                Scenario.of(DESCRIBE_QUORUM, "topics without a quorum", e -> {
+                    e.send(quorum(e.createTopic("t"), 0));
                     e.send(quorum(e.name("none"), 0, 1));
                     e.send(quorum("__cluster_metadata", 1));
                     e.send(quorum("__cluster_metadata", 0, 1));
                     e.send(new DescribeQuorumRequestData());
                 }),
-                Scenario.of(REMOVE_RAFT_VOTER, "of another cluster", e -> {
+                Scenario.of(REMOVE_RAFT_VOTER, "wrong cluster id", e -> {
                     e.send(new RemoveRaftVoterRequestData()
                             .setClusterId("AAAAAAAAAAAAAAAAAAAAAQ")
                             .setVoterId(99));
                 }),
-                Scenario.of(ADD_RAFT_VOTER, "of another cluster, and without an address", e -> {
+                Scenario.of(ADD_RAFT_VOTER, "wrong cluster id, no address", e -> {
                     var request = new AddRaftVoterRequestData()
                             .setClusterId(null)
                             .setTimeoutMs(1000)
@@ -176,51 +179,76 @@ final class ControllerScenarios {
                             .setVoterDirectoryId(new Uuid(1, 1));
                     e.send(request.duplicate().setClusterId("AAAAAAAAAAAAAAAAAAAAAQ"));
                     e.send(request);
-                }),
-                features("unknown", update("no.such.feature", 1)),
-                features("unknown, level 0", update("no.such.feature", 0)),
-                features("unknown, negative", update("no.such.feature", -1)),
-                features("none"),
-                features("unknown way", update("no.such.feature", 1).setUpgradeType((byte) 9))
+                }));
+    }
+
+    private static List<Scenario> features() {
+        return List.of(
+                features("unknown feature", update("no.such.feature", 1)),
+                features("unknown feature at level 0", update("no.such.feature", 0)),
+                features("unknown feature at a negative level", update("no.such.feature", -1)),
+                features("no features"),
+                features("unknown upgrade type", update("no.such.feature", 1).setUpgradeType((byte) 9))
                         .since(1),
-                Scenario.of(UPDATE_FEATURES, "unknown, only validated", e -> {
+                Scenario.of(UPDATE_FEATURES, "unknown feature, validate only", e -> {
                             e.send(features(e, update("no.such.feature", 1)).setValidateOnly(true));
                         })
                         .since(1),
-                Scenario.of(UPDATE_FEATURES, "transaction.version up and down", e -> {
+                Scenario.of(UPDATE_FEATURES, "transaction.version at all levels, validate only", e -> {
                             for (int level = -1; level <= 3; level++) {
-                                for (byte way = 1; way <= 3; way++) {
+                                for (byte upgradeType = 1; upgradeType <= 3; upgradeType++) {
                                     e.send(features(
                                                     e,
                                                     update("transaction.version", level)
-                                                            .setUpgradeType(way))
+                                                            .setUpgradeType(upgradeType))
                                             .setValidateOnly(true));
                                 }
                             }
                         })
                         .since(1),
-                Scenario.of(UPDATE_FEATURES, "transaction.version down, and up again", e -> {
+                Scenario.of(UPDATE_FEATURES, "other features at all levels, validate only", e -> {
+                            for (String feature :
+                                    List.of("group.version", "share.version", "eligible.leader.replicas.version")) {
+                                for (int level = -1; level <= 3; level++) {
+                                    for (byte upgradeType = 1; upgradeType <= 3; upgradeType++) {
+                                        e.send(features(
+                                                        e,
+                                                        update(feature, level).setUpgradeType(upgradeType))
+                                                .setValidateOnly(true));
+                                    }
+                                }
+                            }
+                            for (int level : new int[] {0, 6, 33, 34}) {
+                                e.send(features(
+                                                e,
+                                                update("metadata.version", level)
+                                                        .setUpgradeType((byte) 2))
+                                        .setValidateOnly(true));
+                            }
+                        })
+                        .since(1),
+                Scenario.of(UPDATE_FEATURES, "transaction.version downgraded and upgraded", e -> {
                             e.send(features(e, update("transaction.version", 1).setUpgradeType((byte) 2)));
-                            noteFeature(e);
+                            recordFeatureLevels(e);
                             e.send(features(e, update("transaction.version", 0).setUpgradeType((byte) 3)));
-                            noteFeature(e);
+                            recordFeatureLevels(e);
                             e.send(features(e, update("transaction.version", 2)));
-                            noteFeature(e);
+                            recordFeatureLevels(e);
                         })
                         .since(1));
     }
 
-    /** Records the level that clients are told, once it is what was asked for last. */
-    private static void noteFeature(Exchange e) throws IOException {
+    /** Records the levels in ApiVersions. The delay gives the brokers time to apply the update. */
+    private static void recordFeatureLevels(Exchange e) throws IOException {
         LockSupport.parkNanos(300_000_000);
-        var answer = (ApiVersionsResponseData) e.ask(
+        var response = (ApiVersionsResponseData) e.sendUnrecorded(
                 ApiKeys.API_VERSIONS,
                 new ApiVersionsRequestData().setClientSoftwareName("x").setClientSoftwareVersion("1"));
-        var feature = answer.finalizedFeatures().find("transaction.version");
-        e.note("level", feature == null ? -1 : feature.maxVersionLevel());
-        var supported = answer.supportedFeatures().find("transaction.version");
-        e.note("oldest", supported == null ? -1 : supported.minVersion());
-        e.note("latest", supported == null ? -1 : supported.maxVersion());
+        var feature = response.finalizedFeatures().find("transaction.version");
+        e.record("level", feature == null ? -1 : feature.maxVersionLevel());
+        var supported = response.supportedFeatures().find("transaction.version");
+        e.record("oldest", supported == null ? -1 : supported.minVersion());
+        e.record("latest", supported == null ? -1 : supported.maxVersion());
     }
 
     private static DescribeQuorumRequestData quorum(String topic, Integer... partitions) {

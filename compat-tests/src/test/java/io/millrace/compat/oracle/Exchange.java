@@ -7,7 +7,6 @@ import io.millrace.compat.RawConnection;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -25,10 +24,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
 
-/** One play of a scenario against one broker: sends requests, and records the answers that are to be compared. */
+/**
+ * Sends the requests of one scenario at one version to one broker and records the responses that are to be compared.
+ */
 final class Exchange implements AutoCloseable {
     private static final int ATTEMPTS = 200;
+    private static final Uuid UNKNOWN_ID = new Uuid(7, 7);
 
     private final Scenario scenario;
     private final short version;
@@ -36,7 +39,7 @@ final class Exchange implements AutoCloseable {
     private final ArrayNode transcript = JsonNodeFactory.instance.arrayNode();
     private final Map<String, Uuid> topicIds;
 
-    /** The map holds the ids of the topics that earlier plays had made on this broker, and takes those of this one. */
+    /** @param topicIds ids of the topics that the scenario has created on this broker so far. New topics are added */
     Exchange(Scenario scenario, short version, int port, Map<String, Uuid> topicIds) throws IOException {
         this.scenario = scenario;
         this.version = version;
@@ -52,27 +55,29 @@ final class Exchange implements AutoCloseable {
         return version >= other;
     }
 
-    /** A name that no other play uses, the same on both brokers. */
-    String name(String stem) {
-        return name(stem, version);
+    /** Returns a topic, group or user name that is unique to the scenario and version, and the same on both brokers. */
+    String name(String suffix) {
+        return name(suffix, version);
     }
 
-    private String name(String stem, short at) {
-        var words = (scenario.key().name + "-" + scenario.name()).toLowerCase(Locale.ROOT);
-        return words.replaceAll("[^a-z0-9]+", "-") + "-v" + at + "-" + stem;
+    private String name(String suffix, short at) {
+        return scenario.slug() + "-v" + at + "-" + suffix;
     }
 
-    /** Sends at the version under test and records the answer. */
+    /** Sends a request of the scenario's API key at the version under test and records the response. */
     ApiMessage send(ApiMessage request) throws IOException {
-        return record(scenario.key(), version, request);
+        return sendAndRecord(scenario.key(), version, request);
     }
 
-    /** Sends a request of another key at its latest version and records the answer. */
-    ApiMessage show(ApiKeys key, ApiMessage request) throws IOException {
-        return record(key, key.latestVersion(false), request);
+    /** Sends a request of another API key at its latest version and records the response. */
+    ApiMessage send(ApiKeys key, ApiMessage request) throws IOException {
+        return sendAndRecord(key, key.latestVersion(false), request);
     }
 
-    /** Sends at the version under test and records the answer without what other scenarios have left behind. */
+    /**
+     * Sends a request at the version under test and records the response after {@code removeOthers} has deleted the
+     * entries of other scenarios from it.
+     */
     <T extends ApiMessage> void sendAndRecordOwn(ApiMessage request, Class<T> type, Consumer<T> removeOthers)
             throws IOException {
         var response = type.cast(connection.send(scenario.key(), version, request));
@@ -80,18 +85,18 @@ final class Exchange implements AutoCloseable {
         transcript.add(MessageJson.of(response, version));
     }
 
-    /** Whether a name is one of this play's. */
+    /** Returns whether {@link #name} created the name for this scenario and version. */
     boolean owns(String name) {
         return name.startsWith(name(""));
     }
 
-    private ApiMessage record(ApiKeys key, short at, ApiMessage request) throws IOException {
+    private ApiMessage sendAndRecord(ApiKeys key, short at, ApiMessage request) throws IOException {
         var response = connection.send(key, at, request);
         transcript.add(MessageJson.of(response, at));
         return response;
     }
 
-    /** Sends what the broker must not answer but close on. */
+    /** Sends a request that makes the broker close the connection, and records whether it does. */
     void sendExpectingClose(ApiMessage request) throws IOException {
         ObjectNode step = transcript.addObject();
         try {
@@ -102,24 +107,24 @@ final class Exchange implements AutoCloseable {
         }
     }
 
-    /** Sends without recording: a preparation. */
-    ApiMessage ask(ApiKeys key, ApiMessage request) throws IOException {
+    /** Sends a request that prepares the scenario, at its latest version. The response is not compared. */
+    ApiMessage sendUnrecorded(ApiKeys key, ApiMessage request) throws IOException {
         return connection.send(key, key.latestVersion(false), request);
     }
 
-    /** Records something found out by a preparation. */
-    void note(String what, long value) {
-        transcript.addObject().put(what, value);
+    /** Records a value for the comparison. */
+    void record(String name, long value) {
+        transcript.addObject().put(name, value);
     }
 
-    /** Records how a partition's batches lie there, with every record in them. */
-    void noteRecords(String topic, int partition) throws IOException {
-        LogContents.note(fetched(topic, partition), true, transcript);
+    /** Records the batches of a partition and their records. */
+    void recordLog(String topic, int partition) throws IOException {
+        LogContents.describe(fetched(topic, partition), true, transcript);
     }
 
-    /** Records how a partition's batches lie there. */
-    void noteHeaders(String topic, int partition) throws IOException {
-        LogContents.note(fetched(topic, partition), false, transcript);
+    /** Records the batches of a partition without their records. */
+    void recordBatches(String topic, int partition) throws IOException {
+        LogContents.describe(fetched(topic, partition), false, transcript);
     }
 
     private MemoryRecords fetched(String topic, int partition) throws IOException {
@@ -129,7 +134,7 @@ final class Exchange implements AutoCloseable {
                         .setPartition(partition)
                         .setPartitionMaxBytes(1 << 20)));
         var request = new FetchRequestData().setMaxWaitMs(0).setTopics(List.of(asked));
-        var answer = (FetchResponseData) ask(ApiKeys.FETCH, request);
+        var answer = (FetchResponseData) sendUnrecorded(ApiKeys.FETCH, request);
         var data = answer.responses().getFirst().partitions().getFirst();
         return data.records() instanceof MemoryRecords records ? records : MemoryRecords.EMPTY;
     }
@@ -139,21 +144,21 @@ final class Exchange implements AutoCloseable {
     }
 
     /**
-     * A topic of the play's own, with leaders; returns its name. The first play that asks for it has the topics of all
-     * versions made with it, as making them one by one is what would take most of the suite's time.
+     * Creates a topic for this scenario and version, waits for its leaders and returns its name. The first call creates
+     * the topics of all versions with one request, because separate requests would take most of the test's time.
      */
-    String topic(String stem, int partitions, Map<String, String> configs) throws IOException {
-        if (!knows(name(stem))) {
+    String createTopic(String suffix, int partitions, Map<String, String> configs) throws IOException {
+        if (!hasId(name(suffix))) {
             var request = new CreateTopicsRequestData().setTimeoutMs(30_000);
             for (short each = scenario.since(); each <= scenario.until(); each++) {
-                request.topics().mustAdd(creatable(name(stem, each), partitions, configs));
+                request.topics().mustAdd(creatable(name(suffix, each), partitions, configs));
             }
-            ask(ApiKeys.CREATE_TOPICS, request);
+            sendUnrecorded(ApiKeys.CREATE_TOPICS, request);
             for (var topic : request.topics()) {
                 awaitLeaders(topic.name(), partitions);
             }
         }
-        return name(stem);
+        return name(suffix);
     }
 
     private static CreateTopicsRequestData.CreatableTopic creatable(
@@ -169,8 +174,8 @@ final class Exchange implements AutoCloseable {
         return topic;
     }
 
-    String topic(String stem) throws IOException {
-        return topic(stem, 1, Map.of());
+    String createTopic(String suffix) throws IOException {
+        return createTopic(suffix, 1, Map.of());
     }
 
     void awaitLeaders(String topic, int partitions) throws IOException {
@@ -180,16 +185,18 @@ final class Exchange implements AutoCloseable {
                     && found.partitions().size() == partitions
                     && found.partitions().stream().allMatch(p -> p.errorCode() == 0)) {
                 topicIds.put(topic, found.topicId());
-                awaitServed(topic, partitions);
+                awaitLeadersAnswer(topic, partitions);
                 return;
             }
             pause();
         }
-        throw new IOException(topic + " has no leaders");
+        throw new IOException("Topic " + topic + " still has partitions without a leader");
     }
 
-    /** In Apache Kafka the metadata name a leader before that broker has made itself the leader. */
-    private void awaitServed(String topic, int partitions) throws IOException {
+    /**
+     * Waits until the leaders answer. In Apache Kafka the metadata name a leader before that broker acts as the leader.
+     */
+    private void awaitLeadersAnswer(String topic, int partitions) throws IOException {
         var asked = new ListOffsetsRequestData.ListOffsetsTopic().setName(topic);
         for (int p = 0; p < partitions; p++) {
             asked.partitions()
@@ -197,51 +204,65 @@ final class Exchange implements AutoCloseable {
                             .setPartitionIndex(p)
                             .setTimestamp(-1));
         }
-        askUntil(
+        sendUntil(
                 ApiKeys.LIST_OFFSETS,
                 new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(asked)),
                 ListOffsetsResponseData.class,
                 r -> r.topics().getFirst().partitions().stream().allMatch(p -> p.errorCode() == 0));
     }
 
-    /** Waits until a deleted topic is out of the broker's metadata. */
-    void awaitGone(String topic) throws IOException {
+    /** Waits until the broker's metadata no longer contain a deleted topic. */
+    void awaitDeleted(String topic) throws IOException {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             if (metadata(topic).errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
                 return;
             }
             pause();
         }
-        throw new IOException(topic + " is still there");
+        throw new IOException("Topic " + topic + " has not been deleted");
     }
 
     private MetadataResponseData.MetadataResponseTopic metadata(String topic) throws IOException {
         var request = new MetadataRequestData()
                 .setAllowAutoTopicCreation(false)
                 .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(topic)));
-        var response = (MetadataResponseData) ask(ApiKeys.METADATA, request);
+        var response = (MetadataResponseData) sendUnrecorded(ApiKeys.METADATA, request);
         return response.topics().iterator().next();
     }
 
-    boolean knows(String topic) {
+    boolean hasId(String topic) {
         return topicIds.containsKey(topic);
+    }
+
+    /** Returns the topic's id, or an id that no topic has if the scenario has not created the topic. */
+    Uuid idOrUnknown(String topic) {
+        return topicIds.getOrDefault(topic, UNKNOWN_ID);
     }
 
     Uuid id(String topic) {
         return Objects.requireNonNull(topicIds.get(topic), topic);
     }
 
-    /** Appends to a partition as a preparation and returns the base offset. */
+    /** Appends records to prepare the scenario and returns their base offset. */
     long append(String topic, int partition, MemoryRecords records) throws IOException {
+        return append(topic, partition, null, records);
+    }
+
+    /** As {@link #append(String, int, MemoryRecords)}, in a transaction, to which the broker adds the partition. */
+    long append(String topic, int partition, @Nullable String transactionalId, MemoryRecords records)
+            throws IOException {
         var data = new ProduceRequestData.TopicProduceData()
                 .setTopicId(id(topic))
                 .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData()
                         .setIndex(partition)
                         .setRecords(records)));
-        var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000);
+        var request = new ProduceRequestData()
+                .setTransactionalId(transactionalId)
+                .setAcks((short) -1)
+                .setTimeoutMs(30_000);
         request.topicData().add(data);
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            var response = (ProduceResponseData) ask(ApiKeys.PRODUCE, request);
+            var response = (ProduceResponseData) sendUnrecorded(ApiKeys.PRODUCE, request);
             var answer =
                     response.responses().iterator().next().partitionResponses().getFirst();
             if (answer.errorCode() == 0) {
@@ -249,20 +270,20 @@ final class Exchange implements AutoCloseable {
             }
             pause();
         }
-        throw new IOException("cannot append to " + topic);
+        throw new IOException("Cannot append to " + topic + "-" + partition);
     }
 
-    /** Repeats an unrecorded request until its answer satisfies the condition. */
-    <T extends ApiMessage> T askUntil(ApiKeys key, ApiMessage request, Class<T> type, Condition<T> condition)
+    /** Repeats a request until its response satisfies the condition. The responses are not compared. */
+    <T extends ApiMessage> T sendUntil(ApiKeys key, ApiMessage request, Class<T> type, Condition<T> condition)
             throws IOException {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            var response = type.cast(ask(key, request));
+            var response = type.cast(sendUnrecorded(key, request));
             if (condition.holds(response)) {
                 return response;
             }
             pause();
         }
-        throw new IOException(key + " did not come to the awaited answer");
+        throw new IOException("No response to " + key + " satisfied the condition in " + ATTEMPTS + " attempts");
     }
 
     interface Condition<T> {

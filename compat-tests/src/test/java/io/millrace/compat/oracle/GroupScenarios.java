@@ -25,12 +25,12 @@ import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 
-/** Groups of the classic protocol: joining, syncing, heartbeats, leaving, and what is told of groups. */
+/** Groups of the classic protocol, and FindCoordinator, DescribeGroups, ListGroups and DeleteGroups. */
 final class GroupScenarios {
     private GroupScenarios() {}
 
     static List<Scenario> all() {
-        return Stream.of(coordinators(), joins(), refusedJoins(), syncs(), heartbeats(), leaves(), views())
+        return Stream.of(coordinators(), joins(), rejectedJoins(), syncs(), heartbeats(), leaves(), descriptions())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -38,14 +38,14 @@ final class GroupScenarios {
     private static List<Scenario> coordinators() {
         return List.of(
                 Scenario.of(FIND_COORDINATOR, "of a group", e -> e.send(coordinator(e, 0, "warm-up-1"))),
-                Scenario.of(FIND_COORDINATOR, "of the empty group", e -> e.send(coordinator(e, 0, ""))),
+                Scenario.of(FIND_COORDINATOR, "of an empty group id", e -> e.send(coordinator(e, 0, ""))),
                 Scenario.of(FIND_COORDINATOR, "of several groups", e -> {
                             e.send(coordinator(e, 0, "warm-up-1", "warm-up-2", "warm-up-1"));
                         })
                         .since(4),
-                Scenario.of(FIND_COORDINATOR, "of nothing", e -> e.send(coordinator(e, 0)))
+                Scenario.of(FIND_COORDINATOR, "no keys", e -> e.send(coordinator(e, 0)))
                         .since(4),
-                Scenario.of(FIND_COORDINATOR, "kind that does not exist", e -> e.send(coordinator(e, 9, "x")))
+                Scenario.of(FIND_COORDINATOR, "unknown key type", e -> e.send(coordinator(e, 9, "x")))
                         .since(1));
     }
 
@@ -56,30 +56,30 @@ final class GroupScenarios {
 
     private static List<Scenario> joins() {
         return List.of(
-                Scenario.of(JOIN_GROUP, "first member", e -> joined(e, joining(e, ""))),
-                Scenario.of(JOIN_GROUP, "member that joins again unchanged", e -> {
-                    var member = joined(e, joining(e, ""));
-                    new Membership(e.name("g"), member, 1).settle(e);
-                    e.send(joining(e, member));
+                Scenario.of(JOIN_GROUP, "first member", e -> join(e, joinRequest(e, ""))),
+                Scenario.of(JOIN_GROUP, "unchanged member joins again", e -> {
+                    var member = join(e, joinRequest(e, ""));
+                    new Membership(e.name("g"), member, 1).sync(e);
+                    e.send(joinRequest(e, member));
                 }),
                 Scenario.of(JOIN_GROUP, "several protocols", e -> {
-                    joined(e, joining(e, "").setProtocols(Membership.protocols("range", "roundrobin")));
+                    join(e, joinRequest(e, "").setProtocols(Membership.protocols("range", "roundrobin")));
                 }),
-                Scenario.of(JOIN_GROUP, "static member, and again", e -> {
-                            var request = joining(e, "").setGroupInstanceId("one");
-                            var answer = (JoinGroupResponseData) e.send(request.duplicate());
-                            new Membership(e.name("g"), answer.memberId(), 1).settle(e);
+                Scenario.of(JOIN_GROUP, "static member joins twice", e -> {
+                            var request = joinRequest(e, "").setGroupInstanceId("one");
+                            var response = (JoinGroupResponseData) e.send(request.duplicate());
+                            new Membership(e.name("g"), response.memberId(), 1).sync(e);
                             e.send(request);
-                            e.send(request.duplicate().setMemberId(answer.memberId()));
+                            e.send(request.duplicate().setMemberId(response.memberId()));
                         })
                         .since(5),
-                Scenario.of(JOIN_GROUP, "protocol type that is not of consumers", e -> {
-                    joined(e, joining(e, "").setProtocolType("connect"));
+                Scenario.of(JOIN_GROUP, "protocol type connect", e -> {
+                    join(e, joinRequest(e, "").setProtocolType("connect"));
                 }));
     }
 
-    /** Joins as clients do: with an empty id, and if the broker asks for it, again with the one it gave. */
-    private static String joined(Exchange e, JoinGroupRequestData request) throws IOException {
+    /** Joins like a client: without a member id, and again with the assigned one if the broker requires it. */
+    private static String join(Exchange e, JoinGroupRequestData request) throws IOException {
         var first = (JoinGroupResponseData) e.send(request.duplicate());
         if (first.errorCode() == 0) {
             return first.memberId();
@@ -87,68 +87,78 @@ final class GroupScenarios {
         return ((JoinGroupResponseData) e.send(request.setMemberId(first.memberId()))).memberId();
     }
 
-    private static List<Scenario> refusedJoins() {
+    private static List<Scenario> rejectedJoins() {
         return List.of(
-                refusedJoin("empty group", r -> r.setGroupId("")),
-                refusedJoin("unknown member", r -> r.setMemberId("nobody")),
-                refusedJoin("session too short", r -> r.setSessionTimeoutMs(10)),
-                refusedJoin("session too long", r -> r.setSessionTimeoutMs(Integer.MAX_VALUE)),
-                refusedJoin("session negative", r -> r.setSessionTimeoutMs(-1)),
-                refusedJoin("rebalance time-out of zero", r -> r.setRebalanceTimeoutMs(0)),
-                refusedJoin("no protocols", r -> r.setProtocols(Membership.protocols())),
-                refusedJoin("no protocol type", r -> r.setProtocolType("")),
+                rejectedJoin("empty group", r -> r.setGroupId("")),
+                rejectedJoin("unknown member", r -> r.setMemberId("nobody")),
+                rejectedJoin("session timeout too short", r -> r.setSessionTimeoutMs(10)),
+                rejectedJoin("session timeout too long", r -> r.setSessionTimeoutMs(Integer.MAX_VALUE)),
+                rejectedJoin("negative session timeout", r -> r.setSessionTimeoutMs(-1)),
+                rejectedJoin("rebalance timeout 0", r -> r.setRebalanceTimeoutMs(0)),
+                rejectedJoin("no protocols", r -> r.setProtocols(Membership.protocols())),
+                rejectedJoin("no protocol type", r -> r.setProtocolType("")),
                 Scenario.of(
                                 JOIN_GROUP,
                                 "empty instance id",
-                                e -> e.send(joining(e, "").setGroupInstanceId("")))
+                                e -> e.send(joinRequest(e, "").setGroupInstanceId("")))
                         .since(5),
                 Scenario.of(
                                 JOIN_GROUP,
                                 "invalid instance id",
-                                e -> e.send(joining(e, "").setGroupInstanceId("a b")))
+                                e -> e.send(joinRequest(e, "").setGroupInstanceId("a b")))
                         .since(5),
                 Scenario.of(JOIN_GROUP, "no protocol in common", e -> {
-                    Membership.stable(e, e.name("g"));
-                    e.send(joining(e, "").setProtocols(Membership.protocols("roundrobin")));
+                    Membership.joinAndSync(e, e.name("g"));
+                    e.send(joinRequest(e, "").setProtocols(Membership.protocols("roundrobin")));
                 }),
                 Scenario.of(JOIN_GROUP, "other protocol type", e -> {
-                    Membership.stable(e, e.name("g"));
-                    e.send(joining(e, "").setProtocolType("connect"));
+                    Membership.joinAndSync(e, e.name("g"));
+                    e.send(joinRequest(e, "").setProtocolType("connect"));
                 }),
-                Scenario.of(JOIN_GROUP, "unknown member of a group that is there", e -> {
-                    Membership.stable(e, e.name("g"));
-                    e.send(joining(e, "nobody"));
+                Scenario.of(JOIN_GROUP, "unknown member of an existing group", e -> {
+                    Membership.joinAndSync(e, e.name("g"));
+                    e.send(joinRequest(e, "nobody"));
                 }),
-                Scenario.of(JOIN_GROUP, "instance that is another member", e -> {
-                            var request = joining(e, "").setGroupInstanceId("one");
+                Scenario.of(JOIN_GROUP, "instance id of another member", e -> {
+                            var request = joinRequest(e, "").setGroupInstanceId("one");
                             e.send(request.duplicate());
                             e.send(request.setMemberId("nobody"));
                         })
                         .since(5));
     }
 
-    private static Scenario refusedJoin(String name, UnaryOperator<JoinGroupRequestData> change) {
-        return Scenario.of(JOIN_GROUP, name, e -> e.send(change.apply(joining(e, ""))));
+    private static Scenario rejectedJoin(String name, UnaryOperator<JoinGroupRequestData> change) {
+        return Scenario.of(JOIN_GROUP, name, e -> e.send(change.apply(joinRequest(e, ""))));
     }
 
-    /** As {@link Membership#joining}, at a version that may not know of a rebalance time-out. */
-    private static JoinGroupRequestData joining(Exchange e, String member) {
-        return Membership.joining(e.name("g"), member);
+    private static JoinGroupRequestData joinRequest(Exchange e, String member) {
+        return Membership.joinRequest(e.name("g"), member);
     }
 
     private static List<Scenario> syncs() {
         return List.of(
                 Scenario.of(SYNC_GROUP, "leader assigns", e -> {
-                    var member = Membership.joined(e, e.name("g"));
-                    e.send(fitting(e, member.assigning()));
-                    e.send(fitting(e, member.syncing()));
+                    var member = Membership.join(e, e.name("g"));
+                    e.send(withProtocolIfRequired(e, member.assignRequest()));
+                    e.send(withProtocolIfRequired(e, member.syncRequest()));
                 }),
-                Scenario.of(SYNC_GROUP, "nothing assigned", e -> {
-                    e.send(fitting(e, Membership.joined(e, e.name("g")).syncing()));
+                Scenario.of(SYNC_GROUP, "no assignments", e -> {
+                    e.send(withProtocolIfRequired(
+                            e, Membership.join(e, e.name("g")).syncRequest()));
+                }),
+                Scenario.of(SYNC_GROUP, "assignment larger than max.message.bytes", e -> {
+                    var member = Membership.join(e, e.name("g"));
+                    e.send(withProtocolIfRequired(e, member.assignRequest(new byte[1_500_000])));
+                    e.send(HEARTBEAT, heartbeatRequest(member));
+                    e.send(withProtocolIfRequired(e, member.assignRequest()));
+                    e.send(JOIN_GROUP, Membership.joinRequest(member.group(), member.member()));
+                    var next = new Membership(member.group(), member.member(), member.generation() + 1);
+                    e.send(withProtocolIfRequired(e, next.assignRequest()));
+                    e.send(HEARTBEAT, heartbeatRequest(next));
                 }),
                 sync("unknown member", r -> r.setMemberId("nobody")),
-                sync("generation of before", r -> r.setGenerationId(0)),
-                sync("generation of later", r -> r.setGenerationId(9)),
+                sync("earlier generation", r -> r.setGenerationId(0)),
+                sync("later generation", r -> r.setGenerationId(9)),
                 sync("other group", r -> r.setGroupId("no-such-group")),
                 sync("empty group", r -> r.setGroupId("")),
                 sync("empty member", r -> r.setMemberId("")),
@@ -161,21 +171,22 @@ final class GroupScenarios {
                         .since(5));
     }
 
-    private static SyncGroupRequestData fitting(Exchange e, SyncGroupRequestData request) {
-        return e.atLeast(5) ? Membership.named(request) : request;
+    private static SyncGroupRequestData withProtocolIfRequired(Exchange e, SyncGroupRequestData request) {
+        return e.atLeast(5) ? Membership.withProtocol(request) : request;
     }
 
     private static Scenario sync(String name, UnaryOperator<SyncGroupRequestData> change) {
         return Scenario.of(SYNC_GROUP, name, e -> {
-            e.send(change.apply(fitting(e, Membership.joined(e, e.name("g")).assigning())));
+            e.send(change.apply(
+                    withProtocolIfRequired(e, Membership.join(e, e.name("g")).assignRequest())));
         });
     }
 
     private static List<Scenario> heartbeats() {
         return List.of(
                 heartbeat("stable member", r -> r),
-                heartbeat("generation of before", r -> r.setGenerationId(0)),
-                heartbeat("generation of later", r -> r.setGenerationId(5)),
+                heartbeat("earlier generation", r -> r.setGenerationId(0)),
+                heartbeat("later generation", r -> r.setGenerationId(5)),
                 heartbeat("unknown member", r -> r.setMemberId("nobody")),
                 heartbeat("empty member", r -> r.setMemberId("")),
                 heartbeat("other group", r -> r.setGroupId("no-such-group")),
@@ -183,17 +194,17 @@ final class GroupScenarios {
                 heartbeat("unknown instance", r -> r.setGroupInstanceId("nobody"))
                         .since(3),
                 Scenario.of(HEARTBEAT, "before the assignment", e -> {
-                    e.send(heartbeat(Membership.joined(e, e.name("g"))));
+                    e.send(heartbeatRequest(Membership.join(e, e.name("g"))));
                 }));
     }
 
     private static Scenario heartbeat(String name, UnaryOperator<HeartbeatRequestData> change) {
         return Scenario.of(HEARTBEAT, name, e -> {
-            e.send(change.apply(heartbeat(Membership.stable(e, e.name("g")))));
+            e.send(change.apply(heartbeatRequest(Membership.joinAndSync(e, e.name("g")))));
         });
     }
 
-    private static HeartbeatRequestData heartbeat(Membership member) {
+    private static HeartbeatRequestData heartbeatRequest(Membership member) {
         return new HeartbeatRequestData()
                 .setGroupId(member.group())
                 .setMemberId(member.member())
@@ -203,26 +214,28 @@ final class GroupScenarios {
     private static List<Scenario> leaves() {
         return List.of(
                 Scenario.of(LEAVE_GROUP, "member", e -> {
-                    var member = Membership.stable(e, e.name("g"));
-                    e.send(leaving(e, member.group(), member.member()));
-                    e.send(leaving(e, member.group(), member.member()));
+                    var member = Membership.joinAndSync(e, e.name("g"));
+                    e.send(leaveRequest(e, member.group(), member.member()));
+                    e.send(leaveRequest(e, member.group(), member.member()));
                 }),
                 Scenario.of(LEAVE_GROUP, "unknown member", e -> {
-                    e.send(leaving(e, Membership.stable(e, e.name("g")).group(), "nobody"));
+                    e.send(leaveRequest(
+                            e, Membership.joinAndSync(e, e.name("g")).group(), "nobody"));
                 }),
-                Scenario.of(LEAVE_GROUP, "unknown group", e -> e.send(leaving(e, "no-such-group", "x"))),
-                Scenario.of(LEAVE_GROUP, "empty group", e -> e.send(leaving(e, "", "x"))),
-                Scenario.of(LEAVE_GROUP, "several, some of them there", e -> {
-                            var member = Membership.stable(e, e.name("g"));
-                            e.send(leaving(e, member.group(), "nobody", member.member(), "nobody else"));
+                Scenario.of(LEAVE_GROUP, "unknown group", e -> e.send(leaveRequest(e, "no-such-group", "x"))),
+                Scenario.of(LEAVE_GROUP, "empty group", e -> e.send(leaveRequest(e, "", "x"))),
+                Scenario.of(LEAVE_GROUP, "several members, some of them unknown", e -> {
+                            var member = Membership.joinAndSync(e, e.name("g"));
+                            e.send(leaveRequest(e, member.group(), "nobody", member.member(), "nobody else"));
                         })
                         .since(3),
-                Scenario.of(LEAVE_GROUP, "nobody", e -> {
-                            e.send(leaving(e, Membership.stable(e, e.name("g")).group()));
+                Scenario.of(LEAVE_GROUP, "no members", e -> {
+                            e.send(leaveRequest(
+                                    e, Membership.joinAndSync(e, e.name("g")).group()));
                         })
                         .since(3),
-                Scenario.of(LEAVE_GROUP, "by instance", e -> {
-                            e.ask(JOIN_GROUP, joining(e, "").setGroupInstanceId("one"));
+                Scenario.of(LEAVE_GROUP, "by instance id", e -> {
+                            e.sendUnrecorded(JOIN_GROUP, joinRequest(e, "").setGroupInstanceId("one"));
                             var identity = new MemberIdentity().setMemberId("").setGroupInstanceId("one");
                             var other = new MemberIdentity().setMemberId("").setGroupInstanceId("two");
                             e.send(new LeaveGroupRequestData()
@@ -230,13 +243,13 @@ final class GroupScenarios {
                                     .setMembers(List.of(identity, other)));
                         })
                         .since(3),
-                Scenario.of(LEAVE_GROUP, "member id that the group gave out but nobody joined with", e -> {
-                    var given = (JoinGroupResponseData) e.ask(JOIN_GROUP, joining(e, ""));
-                    e.send(leaving(e, e.name("g"), given.memberId()));
+                Scenario.of(LEAVE_GROUP, "assigned member id that has not joined", e -> {
+                    var given = (JoinGroupResponseData) e.sendUnrecorded(JOIN_GROUP, joinRequest(e, ""));
+                    e.send(leaveRequest(e, e.name("g"), given.memberId()));
                 }));
     }
 
-    private static LeaveGroupRequestData leaving(Exchange e, String group, String... members) {
+    private static LeaveGroupRequestData leaveRequest(Exchange e, String group, String... members) {
         var request = new LeaveGroupRequestData().setGroupId(group);
         if (!e.atLeast(3)) {
             return request.setMemberId(members[0]);
@@ -245,68 +258,70 @@ final class GroupScenarios {
                 Stream.of(members).map(m -> new MemberIdentity().setMemberId(m)).toList());
     }
 
-    private static List<Scenario> views() {
+    private static List<Scenario> descriptions() {
         return List.of(
                 Scenario.of(DESCRIBE_GROUPS, "stable", e -> {
-                    e.send(describing(Membership.stable(e, e.name("g")).group()));
+                    e.send(describeRequest(
+                            Membership.joinAndSync(e, e.name("g")).group()));
                 }),
                 Scenario.of(DESCRIBE_GROUPS, "before the assignment", e -> {
-                    e.send(describing(Membership.joined(e, e.name("g")).group()));
+                    e.send(describeRequest(Membership.join(e, e.name("g")).group()));
                 }),
-                Scenario.of(DESCRIBE_GROUPS, "unknown, empty name, one twice", e -> {
-                    var group = Membership.stable(e, e.name("g")).group();
-                    e.send(describing("no-such-group", "", group, group));
+                Scenario.of(DESCRIBE_GROUPS, "unknown, empty and repeated ids", e -> {
+                    var group = Membership.joinAndSync(e, e.name("g")).group();
+                    e.send(describeRequest("no-such-group", "", group, group));
                 }),
-                Scenario.of(DESCRIBE_GROUPS, "allowed operations", e -> {
-                            var group = Membership.stable(e, e.name("g")).group();
-                            e.send(describing(group, "no-such-group").setIncludeAuthorizedOperations(true));
+                Scenario.of(DESCRIBE_GROUPS, "authorized operations", e -> {
+                            var group = Membership.joinAndSync(e, e.name("g")).group();
+                            e.send(describeRequest(group, "no-such-group").setIncludeAuthorizedOperations(true));
                         })
                         .since(3),
-                Scenario.of(DESCRIBE_GROUPS, "none", e -> e.send(describing())),
+                Scenario.of(DESCRIBE_GROUPS, "no groups", e -> e.send(describeRequest())),
                 Scenario.of(LIST_GROUPS, "all", e -> {
-                    Membership.stable(e, e.name("g"));
-                    own(e, new ListGroupsRequestData());
+                    Membership.joinAndSync(e, e.name("g"));
+                    sendAndRecordOwn(e, new ListGroupsRequestData());
                 }),
                 Scenario.of(LIST_GROUPS, "by state", e -> {
-                            Membership.stable(e, e.name("g"));
-                            own(e, new ListGroupsRequestData().setStatesFilter(List.of("Stable")));
-                            own(e, new ListGroupsRequestData().setStatesFilter(List.of("stable", "Nonsense")));
+                            Membership.joinAndSync(e, e.name("g"));
+                            sendAndRecordOwn(e, new ListGroupsRequestData().setStatesFilter(List.of("Stable")));
+                            sendAndRecordOwn(
+                                    e, new ListGroupsRequestData().setStatesFilter(List.of("stable", "Nonsense")));
                         })
                         .since(4),
                 Scenario.of(LIST_GROUPS, "by type", e -> {
-                            Membership.stable(e, e.name("g"));
-                            own(e, new ListGroupsRequestData().setTypesFilter(List.of("classic")));
-                            own(e, new ListGroupsRequestData().setTypesFilter(List.of("consumer")));
-                            own(e, new ListGroupsRequestData().setTypesFilter(List.of("nonsense")));
+                            Membership.joinAndSync(e, e.name("g"));
+                            sendAndRecordOwn(e, new ListGroupsRequestData().setTypesFilter(List.of("classic")));
+                            sendAndRecordOwn(e, new ListGroupsRequestData().setTypesFilter(List.of("consumer")));
+                            sendAndRecordOwn(e, new ListGroupsRequestData().setTypesFilter(List.of("nonsense")));
                         })
                         .since(5),
-                Scenario.of(DELETE_GROUPS, "not empty, unknown, empty name", e -> {
-                    var group = Membership.stable(e, e.name("g")).group();
-                    e.send(deleting(group, "no-such-group", ""));
+                Scenario.of(DELETE_GROUPS, "group with members, unknown id, empty id", e -> {
+                    var group = Membership.joinAndSync(e, e.name("g")).group();
+                    e.send(deleteRequest(group, "no-such-group", ""));
                 }),
-                Scenario.of(DELETE_GROUPS, "empty", e -> {
-                    var member = Membership.stable(e, e.name("g"));
-                    e.ask(
+                Scenario.of(DELETE_GROUPS, "group without members", e -> {
+                    var member = Membership.joinAndSync(e, e.name("g"));
+                    e.sendUnrecorded(
                             LEAVE_GROUP,
                             new LeaveGroupRequestData()
                                     .setGroupId(member.group())
                                     .setMembers(List.of(new MemberIdentity().setMemberId(member.member()))));
-                    e.send(deleting(member.group()));
-                    e.send(deleting(member.group()));
+                    e.send(deleteRequest(member.group()));
+                    e.send(deleteRequest(member.group()));
                 }),
-                Scenario.of(DELETE_GROUPS, "none", e -> e.send(deleting())));
+                Scenario.of(DELETE_GROUPS, "no groups", e -> e.send(deleteRequest())));
     }
 
-    private static void own(Exchange e, ListGroupsRequestData request) throws IOException {
+    private static void sendAndRecordOwn(Exchange e, ListGroupsRequestData request) throws IOException {
         e.sendAndRecordOwn(
                 request, ListGroupsResponseData.class, r -> r.groups().removeIf(g -> !e.owns(g.groupId())));
     }
 
-    private static DescribeGroupsRequestData describing(String... groups) {
+    private static DescribeGroupsRequestData describeRequest(String... groups) {
         return new DescribeGroupsRequestData().setGroups(List.of(groups));
     }
 
-    private static DeleteGroupsRequestData deleting(String... groups) {
+    private static DeleteGroupsRequestData deleteRequest(String... groups) {
         return new DeleteGroupsRequestData().setGroupsNames(List.of(groups));
     }
 }

@@ -11,13 +11,15 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 
-/** What lies in a log, as far as it is to be the same in both brokers: all but the time of an append. */
+/** Describes the batches of a log as JSON, without the values that differ between brokers, such as append times. */
 final class LogContents {
-    private static final long A_MOMENT_MS = 60_000;
+    /** An append time that is not older than this is the time of the test's own append. */
+    private static final long MAX_APPEND_AGE_MS = 60_000;
 
     private LogContents() {}
 
-    static void note(MemoryRecords fetched, boolean records, ArrayNode transcript) {
+    /** @param withRecords whether to describe the records of the batches, too */
+    static void describe(MemoryRecords fetched, boolean withRecords, ArrayNode transcript) {
         var lines = transcript.addArray();
         for (var batch : fetched.batches()) {
             batch.ensureValid();
@@ -28,23 +30,23 @@ final class LogContents {
             node.put("producer", batch.producerId() + "/" + batch.producerEpoch() + "/" + batch.baseSequence());
             node.put("count", batch.countOrNull());
             node.put("timestampType", batch.timestampType().name);
-            if (batch.timestampType() == TimestampType.CREATE_TIME && records) {
+            if (batch.timestampType() == TimestampType.CREATE_TIME && withRecords) {
                 node.put("largest", batch.maxTimestamp());
                 node.put("checksum", batch.checksum());
             }
-            if (records) {
-                noteRecords(batch, node);
+            if (withRecords) {
+                addRecords(batch, node);
             }
         }
     }
 
-    private static void noteRecords(MutableRecordBatch batch, ObjectNode node) {
+    private static void addRecords(MutableRecordBatch batch, ObjectNode node) {
         var lines = node.putArray("records");
         long now = System.currentTimeMillis();
         for (Record record : batch) {
-            boolean ofThisMoment =
-                    record.timestamp() == batch.maxTimestamp() && Math.abs(now - record.timestamp()) < A_MOMENT_MS;
-            var time = batch.timestampType() == TimestampType.LOG_APPEND_TIME && ofThisMoment
+            boolean isCurrent = record.timestamp() == batch.maxTimestamp()
+                    && Math.abs(now - record.timestamp()) < MAX_APPEND_AGE_MS;
+            var time = batch.timestampType() == TimestampType.LOG_APPEND_TIME && isCurrent
                     ? "now"
                     : Long.toString(record.timestamp());
             lines.add("%d at %s: %s = %s %s"

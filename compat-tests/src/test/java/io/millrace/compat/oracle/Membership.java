@@ -17,40 +17,45 @@ import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssi
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A group with one member, led there by unrecorded requests at the latest versions. */
+/**
+ * The only member of a classic group. It joins and syncs with requests at their latest versions, whose responses are
+ * not compared.
+ */
 record Membership(String group, String member, int generation) {
-    /** Joins and takes its assignment: the group is stable. */
-    static Membership stable(Exchange e, String group) throws IOException {
-        var joined = joined(e, group);
-        joined.settle(e);
-        return joined;
+    /** Joins the group and syncs, which makes the group stable. */
+    static Membership joinAndSync(Exchange e, String group) throws IOException {
+        var member = join(e, group);
+        member.sync(e);
+        return member;
     }
 
-    /** Has the leader assign, unrecorded. */
-    void settle(Exchange e) throws IOException {
-        var answer = (SyncGroupResponseData) e.ask(SYNC_GROUP, named(assigning()));
+    /** Sends the leader's assignment. */
+    void sync(Exchange e) throws IOException {
+        var answer = (SyncGroupResponseData) e.sendUnrecorded(SYNC_GROUP, withProtocol(assignRequest()));
         if (answer.errorCode() != 0) {
-            throw new IOException("the group did not settle: " + Errors.forCode(answer.errorCode()));
+            throw new IOException("SyncGroup failed: " + Errors.forCode(answer.errorCode()));
         }
     }
 
-    /** With the protocol's type and name, which version 5 asks for. */
-    static SyncGroupRequestData named(SyncGroupRequestData request) {
+    /** Sets the protocol type and name, which version 5 requires. */
+    static SyncGroupRequestData withProtocol(SyncGroupRequestData request) {
         return request.setProtocolType("consumer").setProtocolName("range");
     }
 
-    /** Joins as the only member and leads, but has not yet said who gets what. */
-    static Membership joined(Exchange e, String group) throws IOException {
-        var first = (JoinGroupResponseData) e.ask(JOIN_GROUP, joining(group, ""));
+    /** Joins the group as its only member and leader, without syncing. */
+    static Membership join(Exchange e, String group) throws IOException {
+        var first = (JoinGroupResponseData) e.sendUnrecorded(JOIN_GROUP, joinRequest(group, ""));
         if (first.errorCode() != Errors.MEMBER_ID_REQUIRED.code()) {
-            throw new IOException("expected to be given a member id, not " + Errors.forCode(first.errorCode()));
+            throw new IOException("Expected MEMBER_ID_REQUIRED, got " + Errors.forCode(first.errorCode()));
         }
-        var second = (JoinGroupResponseData) e.ask(JOIN_GROUP, joining(group, first.memberId()));
+        var second = (JoinGroupResponseData) e.sendUnrecorded(JOIN_GROUP, joinRequest(group, first.memberId()));
         return new Membership(group, second.memberId(), second.generationId());
     }
 
-    /** A dynamic member of the consumer protocol, with a session long enough to outlast any scenario. */
-    static JoinGroupRequestData joining(String group, String member) {
+    /**
+     * Returns the request of a dynamic member with protocol type consumer. Its session does not expire in any scenario.
+     */
+    static JoinGroupRequestData joinRequest(String group, String member) {
         return new JoinGroupRequestData()
                 .setGroupId(group)
                 .setSessionTimeoutMs(600_000)
@@ -71,15 +76,18 @@ record Membership(String group, String member, int generation) {
         return all;
     }
 
-    /** The leader's assignment of some bytes to itself. */
-    SyncGroupRequestData assigning() {
-        return syncing()
-                .setAssignments(List.of(new SyncGroupRequestAssignment()
-                        .setMemberId(member)
-                        .setAssignment("assigned".getBytes(UTF_8))));
+    /** Returns the leader's request with an assignment that clients cannot decode. */
+    SyncGroupRequestData assignRequest() {
+        return assignRequest("assigned".getBytes(UTF_8));
     }
 
-    SyncGroupRequestData syncing() {
+    SyncGroupRequestData assignRequest(byte[] assignment) {
+        return syncRequest()
+                .setAssignments(List.of(
+                        new SyncGroupRequestAssignment().setMemberId(member).setAssignment(assignment)));
+    }
+
+    SyncGroupRequestData syncRequest() {
         return new SyncGroupRequestData().setGroupId(group).setMemberId(member).setGenerationId(generation);
     }
 }

@@ -9,11 +9,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** A message as JSON, by the converters that kafka-clients generates beside its messages. */
-final class MessageJson {
+/** Converts messages to JSON with the converters that kafka-clients generates for them. */
+public final class MessageJson {
     private MessageJson() {}
 
-    static JsonNode of(ApiMessage message, short version) {
+    public static JsonNode of(ApiMessage message, short version) {
         try {
             var converter = Class.forName(message.getClass().getName() + "JsonConverter");
             var json = (JsonNode) converter
@@ -28,7 +28,7 @@ final class MessageJson {
         }
     }
 
-    /** The converter leaves records out; what is fetched is the point of a fetch, so every whole batch gets a line. */
+    /** Adds a line for each complete batch of a fetch response, because the converter omits the records. */
     private static void addBatches(FetchResponseData fetched, JsonNode json) {
         for (int t = 0; t < fetched.responses().size(); t++) {
             var topic = fetched.responses().get(t);

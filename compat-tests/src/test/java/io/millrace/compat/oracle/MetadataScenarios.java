@@ -18,9 +18,9 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 
-/** What there is: Metadata, DescribeCluster, DescribeTopicPartitions. */
+/** Metadata, DescribeCluster and DescribeTopicPartitions. */
 final class MetadataScenarios {
-    private static final Uuid NOBODYS = new Uuid(7, 7);
+    private static final Uuid UNKNOWN_ID = new Uuid(7, 7);
 
     private MetadataScenarios() {}
 
@@ -32,27 +32,27 @@ final class MetadataScenarios {
 
     private static List<Scenario> byName() {
         return List.of(
-                Scenario.of(METADATA, "known topic", e -> {
-                    e.send(byName(e, e.topic("t", 3, Map.of())));
+                Scenario.of(METADATA, "existing topic", e -> {
+                    e.send(byName(e, e.createTopic("t", 3, Map.of())));
                 }),
-                Scenario.of(METADATA, "unknown topic, not to be created", e -> {
+                Scenario.of(METADATA, "unknown topic without automatic creation", e -> {
                             e.send(byName(e, e.name("none")));
                         })
                         .since(4),
-                Scenario.of(METADATA, "unknown topic, to be created", MetadataScenarios::createdByAsking),
+                Scenario.of(METADATA, "unknown topic with automatic creation", MetadataScenarios::automaticCreation),
                 Scenario.of(METADATA, "invalid names", e -> {
                     e.send(byName(e, "a b", "", ".", "..", "x".repeat(250), "é"));
                 }),
-                Scenario.of(METADATA, "internal name, not there", e -> {
+                Scenario.of(METADATA, "unknown internal topic", e -> {
                             e.send(byName(e, "__no_such_internal_topic"));
                         })
                         .since(4),
-                Scenario.of(METADATA, "known and unknown", e -> {
-                            e.send(byName(e, e.topic("t"), e.name("none"), "a b"));
+                Scenario.of(METADATA, "existing and unknown topics", e -> {
+                            e.send(byName(e, e.createTopic("t"), e.name("none"), "a b"));
                         })
                         .since(4),
                 Scenario.of(METADATA, "one topic twice", e -> {
-                    var topic = e.topic("t");
+                    var topic = e.createTopic("t");
                     e.send(byName(e, topic, topic));
                 }),
                 Scenario.of(METADATA, "no topics", e -> e.send(byName(e))).since(1));
@@ -61,38 +61,38 @@ final class MetadataScenarios {
     private static List<Scenario> byId() {
         return List.of(
                 Scenario.of(METADATA, "by id", e -> {
-                            var topic = e.topic("t");
+                            var topic = e.createTopic("t");
                             e.send(byId(e.id(topic)));
                         })
                         .since(12),
-                Scenario.of(METADATA, "by an unknown id", e -> e.send(byId(NOBODYS)))
+                Scenario.of(METADATA, "by an unknown id", e -> e.send(byId(UNKNOWN_ID)))
                         .since(12),
-                Scenario.of(METADATA, "by an id and a name at once", e -> {
-                            var topic = e.topic("t");
+                Scenario.of(METADATA, "by id and name", e -> {
+                            var topic = e.createTopic("t");
                             var request = byId(e.id(topic));
                             request.topics().getFirst().setName(topic);
                             e.send(request);
                         })
                         .since(12),
-                Scenario.of(METADATA, "null name without id", e -> e.send(byId(Uuid.ZERO_UUID)))
+                Scenario.of(METADATA, "null name and zero id", e -> e.send(byId(Uuid.ZERO_UUID)))
                         .since(12),
-                Scenario.of(METADATA, "by id before ids could be asked for", e -> {
-                            var topic = e.topic("t");
+                Scenario.of(METADATA, "by id in versions that accept names only", e -> {
+                            var topic = e.createTopic("t");
                             e.sendExpectingClose(byId(e.id(topic)));
                         })
                         .since(10)
                         .until(11),
-                Scenario.of(METADATA, "allowed operations of a topic", e -> {
-                            e.send(byName(e, e.topic("t")).setIncludeTopicAuthorizedOperations(true));
+                Scenario.of(METADATA, "authorized operations of a topic", e -> {
+                            e.send(byName(e, e.createTopic("t")).setIncludeTopicAuthorizedOperations(true));
                         })
                         .since(8),
-                Scenario.of(METADATA, "allowed operations of the cluster", e -> {
+                Scenario.of(METADATA, "authorized operations of the cluster", e -> {
                             e.send(byName(e).setIncludeClusterAuthorizedOperations(true));
                         })
                         .since(8)
                         .until(10),
                 Scenario.of(METADATA, "all topics", e -> {
-                    e.topic("t");
+                    e.createTopic("t");
                     e.send(new MetadataRequestData().setTopics(e.atLeast(1) ? null : List.of()));
                 }));
     }
@@ -100,18 +100,18 @@ final class MetadataScenarios {
     private static List<Scenario> clusters() {
         return List.of(
                 Scenario.of(DESCRIBE_CLUSTER, "brokers", e -> e.send(new DescribeClusterRequestData())),
-                Scenario.of(DESCRIBE_CLUSTER, "allowed operations", e -> {
+                Scenario.of(DESCRIBE_CLUSTER, "authorized operations", e -> {
                     e.send(new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true));
                 }),
-                Scenario.of(DESCRIBE_CLUSTER, "controllers, asked of a broker", e -> {
+                Scenario.of(DESCRIBE_CLUSTER, "controller endpoints from a broker", e -> {
                             e.send(new DescribeClusterRequestData().setEndpointType((byte) 2));
                         })
                         .since(1),
-                Scenario.of(DESCRIBE_CLUSTER, "endpoint type that does not exist", e -> {
+                Scenario.of(DESCRIBE_CLUSTER, "unknown endpoint type", e -> {
                             e.send(new DescribeClusterRequestData().setEndpointType((byte) 9));
                         })
                         .since(1),
-                Scenario.of(DESCRIBE_CLUSTER, "fenced brokers too", e -> {
+                Scenario.of(DESCRIBE_CLUSTER, "including fenced brokers", e -> {
                             e.send(new DescribeClusterRequestData().setIncludeFencedBrokers(true));
                         })
                         .since(2));
@@ -119,33 +119,33 @@ final class MetadataScenarios {
 
     private static List<Scenario> partitions() {
         return List.of(
-                Scenario.of(DESCRIBE_TOPIC_PARTITIONS, "known, unknown, invalid, twice", e -> {
-                    var topic = e.topic("t", 3, Map.of());
+                Scenario.of(DESCRIBE_TOPIC_PARTITIONS, "existing, unknown, invalid and repeated names", e -> {
+                    var topic = e.createTopic("t", 3, Map.of());
                     e.send(partitions(topic, e.name("none"), "a b", topic));
                 }),
-                Scenario.of(DESCRIBE_TOPIC_PARTITIONS, "page by page", MetadataScenarios::pages),
-                Scenario.of(DESCRIBE_TOPIC_PARTITIONS, "limit of none", e -> {
-                    var topic = e.topic("t", 3, Map.of());
+                Scenario.of(DESCRIBE_TOPIC_PARTITIONS, "several pages", MetadataScenarios::pages),
+                Scenario.of(DESCRIBE_TOPIC_PARTITIONS, "partition limit 0", e -> {
+                    var topic = e.createTopic("t", 3, Map.of());
                     e.send(partitions(topic).setResponsePartitionLimit(0));
                 }),
                 Scenario.of(DESCRIBE_TOPIC_PARTITIONS, "cursor at a negative partition", e -> {
-                    var topic = e.topic("t", 3, Map.of());
+                    var topic = e.createTopic("t", 3, Map.of());
                     e.send(partitions(topic)
                             .setCursor(new Cursor().setTopicName(topic).setPartitionIndex(-1)));
                 }),
-                Scenario.of(DESCRIBE_TOPIC_PARTITIONS, "cursor behind the last partition", e -> {
-                    var topic = e.topic("t", 3, Map.of());
+                Scenario.of(DESCRIBE_TOPIC_PARTITIONS, "cursor after the last partition", e -> {
+                    var topic = e.createTopic("t", 3, Map.of());
                     e.send(partitions(topic)
                             .setCursor(new Cursor().setTopicName(topic).setPartitionIndex(3)));
                 }),
-                Scenario.of(DESCRIBE_TOPIC_PARTITIONS, "cursor at a topic that is gone", e -> {
-                    var topic = e.topic("t", 3, Map.of());
+                Scenario.of(DESCRIBE_TOPIC_PARTITIONS, "cursor at an unknown topic", e -> {
+                    var topic = e.createTopic("t", 3, Map.of());
                     e.send(partitions(topic)
                             .setCursor(new Cursor().setTopicName(e.name("a")).setPartitionIndex(1)));
                 }));
     }
 
-    private static void createdByAsking(Exchange e) throws IOException {
+    private static void automaticCreation(Exchange e) throws IOException {
         var topic = e.name("new");
         e.send(byName(e, topic).setAllowAutoTopicCreation(true));
         e.awaitLeaders(topic, 1);
@@ -153,12 +153,12 @@ final class MetadataScenarios {
     }
 
     private static void pages(Exchange e) throws IOException {
-        var first = e.topic("a", 3, Map.of());
-        var second = e.topic("b", 3, Map.of());
+        var first = e.createTopic("a", 3, Map.of());
+        var second = e.createTopic("b", 3, Map.of());
         var request = partitions(second, first).setResponsePartitionLimit(2);
         for (int page = 0; page < 4; page++) {
-            var answer = (DescribeTopicPartitionsResponseData) e.send(request);
-            var next = answer.nextCursor();
+            var response = (DescribeTopicPartitionsResponseData) e.send(request);
+            var next = response.nextCursor();
             if (next == null) {
                 return;
             }

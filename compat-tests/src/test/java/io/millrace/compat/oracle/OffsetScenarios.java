@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 
-/** Positions in a log: ListOffsets, OffsetForLeaderEpoch, DeleteRecords. */
+/** ListOffsets, OffsetForLeaderEpoch and DeleteRecords. */
 final class OffsetScenarios {
     private OffsetScenarios() {}
 
@@ -29,12 +29,12 @@ final class OffsetScenarios {
                 .toList();
     }
 
-    /** Offsets 0-2 at 1000, 2000, 3000; 3 at 9000; 4 at 5000. */
-    private static String filled(Exchange e) throws IOException {
-        var topic = e.topic("t", 2, Map.of());
-        e.append(topic, 0, Batches.plain(3));
-        e.append(topic, 0, Batches.at(9000));
-        e.append(topic, 0, Batches.at(5000));
+    /** Creates a topic whose partition 0 has records with the timestamps 1000, 2000, 3000, 9000 and 5000. */
+    private static String topicWithRecords(Exchange e) throws IOException {
+        var topic = e.createTopic("t", 2, Map.of());
+        e.append(topic, 0, OracleBatches.plain(3));
+        e.append(topic, 0, OracleBatches.at(9000));
+        e.append(topic, 0, OracleBatches.at(5000));
         return topic;
     }
 
@@ -42,7 +42,7 @@ final class OffsetScenarios {
         var all = new ArrayList<Scenario>();
         for (long timestamp : new long[] {-1, -2, -3, -4, -5, -6, -7, -100, 0, 1000, 1500, 5000, 9000, 9001}) {
             all.add(Scenario.of(LIST_OFFSETS, "timestamp " + timestamp, e -> {
-                var topic = filled(e);
+                var topic = topicWithRecords(e);
                 e.send(offsets(topic, at(0, timestamp), at(1, timestamp)));
             }));
         }
@@ -51,64 +51,64 @@ final class OffsetScenarios {
 
     private static List<Scenario> listing() {
         return List.of(
-                Scenario.of(LIST_OFFSETS, "compressed batch, time within it", e -> {
-                    var topic = e.topic("t");
-                    e.append(topic, 0, Batches.compressed("zstd", 10));
+                Scenario.of(LIST_OFFSETS, "timestamp inside a compressed batch", e -> {
+                    var topic = e.createTopic("t");
+                    e.append(topic, 0, OracleBatches.compressed("zstd", 10));
                     e.send(offsets(topic, at(0, 4500)));
                     e.send(offsets(topic, at(0, 10_000)));
                 }),
                 Scenario.of(LIST_OFFSETS, "after records were deleted", e -> {
-                    var topic = filled(e);
-                    e.ask(DELETE_RECORDS, deletion(topic, before(0, 2)));
+                    var topic = topicWithRecords(e);
+                    e.sendUnrecorded(DELETE_RECORDS, deletion(topic, before(0, 2)));
                     e.send(offsets(topic, at(0, -2)));
                     e.send(offsets(topic, at(0, 0)));
                 }),
                 Scenario.of(LIST_OFFSETS, "read committed", e -> {
-                            var topic = filled(e);
+                            var topic = topicWithRecords(e);
                             e.send(offsets(topic, at(0, -1)).setIsolationLevel((byte) 1));
                             e.send(offsets(topic, at(0, 2500)).setIsolationLevel((byte) 1));
                         })
                         .since(2),
-                Scenario.of(LIST_OFFSETS, "not there", e -> {
-                    var topic = filled(e);
+                Scenario.of(LIST_OFFSETS, "unknown partitions and topics", e -> {
+                    var topic = topicWithRecords(e);
                     e.send(offsets(topic, at(0, -1), at(5, -1), at(-1, -1)));
                     e.send(offsets(e.name("none"), at(0, -1)));
                     e.send(offsets("a b", at(0, -1)));
                 }),
                 Scenario.of(LIST_OFFSETS, "one partition twice", e -> {
-                    var topic = filled(e);
+                    var topic = topicWithRecords(e);
                     e.send(offsets(topic, at(0, -1), at(0, -2)));
                 }),
                 Scenario.of(LIST_OFFSETS, "leader epochs", e -> {
-                            var topic = filled(e);
+                            var topic = topicWithRecords(e);
                             e.send(offsets(topic, at(0, -1).setCurrentLeaderEpoch(0)));
                             e.send(offsets(topic, at(0, -1).setCurrentLeaderEpoch(5)));
                         })
                         .since(4),
-                Scenario.of(LIST_OFFSETS, "nothing asked", e -> e.send(new ListOffsetsRequestData().setReplicaId(-1))),
-                Scenario.of(LIST_OFFSETS, "asked as a debugging consumer", e -> {
-                    e.send(offsets(filled(e), at(0, -1)).setReplicaId(-2));
+                Scenario.of(LIST_OFFSETS, "no topics", e -> e.send(new ListOffsetsRequestData().setReplicaId(-1))),
+                Scenario.of(LIST_OFFSETS, "replica id of a debugging consumer", e -> {
+                    e.send(offsets(topicWithRecords(e), at(0, -1)).setReplicaId(-2));
                 }));
     }
 
     private static List<Scenario> epochs() {
         return List.of(
-                Scenario.of(OFFSET_FOR_LEADER_EPOCH, "epochs that were and were not", e -> {
-                    var topic = filled(e);
+                Scenario.of(OFFSET_FOR_LEADER_EPOCH, "existing and unknown epochs", e -> {
+                    var topic = topicWithRecords(e);
                     for (int epoch : new int[] {0, 1, -1, 100}) {
                         e.send(epochs(topic, epoch(0, -1, epoch)));
                     }
                 }),
                 Scenario.of(OFFSET_FOR_LEADER_EPOCH, "empty partition", e -> {
-                    e.send(epochs(filled(e), epoch(1, -1, 0)));
+                    e.send(epochs(topicWithRecords(e), epoch(1, -1, 0)));
                 }),
                 Scenario.of(OFFSET_FOR_LEADER_EPOCH, "current leader epoch", e -> {
-                    var topic = filled(e);
+                    var topic = topicWithRecords(e);
                     e.send(epochs(topic, epoch(0, 0, 0)));
                     e.send(epochs(topic, epoch(0, 4, 0)));
                 }),
-                Scenario.of(OFFSET_FOR_LEADER_EPOCH, "not there", e -> {
-                    e.send(epochs(filled(e), epoch(0, -1, 0), epoch(9, -1, 0)));
+                Scenario.of(OFFSET_FOR_LEADER_EPOCH, "unknown partition and topic", e -> {
+                    e.send(epochs(topicWithRecords(e), epoch(0, -1, 0), epoch(9, -1, 0)));
                     e.send(epochs(e.name("none"), epoch(0, -1, 0)));
                 }));
     }
@@ -117,29 +117,36 @@ final class OffsetScenarios {
         var all = new ArrayList<Scenario>();
         for (long offset : new long[] {0, 1, 3, 5, 6, -1, -2}) {
             all.add(Scenario.of(DELETE_RECORDS, "before offset " + offset, e -> {
-                var topic = filled(e);
+                var topic = topicWithRecords(e);
                 e.send(deletion(topic, before(0, offset)));
-                e.show(LIST_OFFSETS, offsets(topic, at(0, -2)));
+                e.send(LIST_OFFSETS, offsets(topic, at(0, -2)));
             }));
         }
-        all.add(Scenario.of(DELETE_RECORDS, "backwards", e -> {
-            var topic = filled(e);
+        all.add(Scenario.of(DELETE_RECORDS, "below the log start offset", e -> {
+            var topic = topicWithRecords(e);
             e.send(deletion(topic, before(0, 4)));
             e.send(deletion(topic, before(0, 2)));
         }));
-        all.add(Scenario.of(DELETE_RECORDS, "not there", e -> {
-            e.send(deletion(filled(e), before(0, 1), before(8, 1)));
+        all.add(Scenario.of(DELETE_RECORDS, "unknown partition and topic", e -> {
+            e.send(deletion(topicWithRecords(e), before(0, 1), before(8, 1)));
             e.send(deletion(e.name("none"), before(0, 1)));
         }));
         all.add(Scenario.of(DELETE_RECORDS, "compacted topic", e -> {
-            var topic = e.topic("c", 1, Map.of("cleanup.policy", "compact"));
-            e.append(topic, 0, Batches.plain(3));
+            var topic = e.createTopic("c", 1, Map.of("cleanup.policy", "compact"));
+            e.append(topic, 0, OracleBatches.plain(3));
             e.send(deletion(topic, before(0, 1)));
         }));
+        for (String policy : List.of("", "delete", "compact,delete")) {
+            all.add(Scenario.of(DELETE_RECORDS, "cleanup.policy=" + policy, e -> {
+                var topic = e.createTopic("c", 1, Map.of("cleanup.policy", policy));
+                e.append(topic, 0, OracleBatches.plain(3));
+                e.send(deletion(topic, before(0, 1)));
+            }));
+        }
         all.add(Scenario.of(DELETE_RECORDS, "internal topic", e -> {
             e.send(deletion("__consumer_offsets", before(0, 0)));
         }));
-        all.add(Scenario.of(DELETE_RECORDS, "nothing asked", e -> e.send(new DeleteRecordsRequestData())));
+        all.add(Scenario.of(DELETE_RECORDS, "no topics", e -> e.send(new DeleteRecordsRequestData())));
         return all;
     }
 

@@ -30,40 +30,53 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 
-/** Every scenario, at every version of its key, against both brokers. */
+/** Runs every scenario at every version of its API key against Apache Kafka and the broker under test. */
 @TestInstance(Lifecycle.PER_CLASS)
 final class OracleComparisonIT {
-    private static final Map<String, String> SETTINGS = Map.of(
-            "group.initial.rebalance.delay.ms", "0",
-            "group.consumer.assignment.interval.ms", "0",
-            "group.consumer.assignor.offload.enable", "false",
-            "offsets.topic.num.partitions", "4",
-            "group.min.session.timeout.ms", "1000",
-            "log.retention.ms", "-1",
-            "transaction.state.log.num.partitions", "4",
-            "transaction.abort.timed.out.transaction.cleanup.interval.ms", "100");
+    /** Runs only the scenarios of API keys whose names contain this, for example {@code -Dcompat.keys=Share}. */
+    private static final String ONLY = System.getProperty("compat.keys", "");
+
+    /** The number of partitions of the offsets topic. Each of them has its own group coordinator. */
+    static final int COORDINATORS = 4;
+
+    private static final Map<String, String> SETTINGS = Map.ofEntries(
+            Map.entry("group.initial.rebalance.delay.ms", "0"),
+            Map.entry("group.consumer.assignment.interval.ms", "0"),
+            Map.entry("group.consumer.assignor.offload.enable", "false"),
+            Map.entry("group.share.assignment.interval.ms", "0"),
+            Map.entry("group.share.assignor.offload.enable", "false"),
+            Map.entry("offsets.topic.num.partitions", String.valueOf(COORDINATORS)),
+            Map.entry("group.min.session.timeout.ms", "1000"),
+            Map.entry("log.retention.ms", "-1"),
+            Map.entry("transaction.state.log.num.partitions", "4"),
+            Map.entry("transaction.abort.timed.out.transaction.cleanup.interval.ms", "100"),
+            Map.entry("group.streams.initial.rebalance.delay.ms", "0"),
+            Map.entry("group.streams.assignment.interval.ms", "0"),
+            Map.entry("group.streams.assignor.offload.enable", "false"));
 
     private final StartedBroker oracle = StartedBroker.startOracle("oracle", SETTINGS);
     private final StartedBroker broker = StartedBroker.start("compared", SETTINGS);
 
-    /** Plays on the oracle while the test's thread plays on the broker under test. */
-    private final ExecutorService side = Executors.newSingleThreadExecutor();
+    /** Runs scenarios on Apache Kafka while the test's thread runs them on the broker under test. */
+    private final ExecutorService oracleThread = Executors.newSingleThreadExecutor();
 
     @BeforeAll
-    void groupsAreLoaded() throws IOException {
+    void awaitCoordinators() throws IOException {
         for (var each : List.of(oracle, broker)) {
-            awaitGroups(each);
-            awaitTransactions(each);
+            awaitGroupCoordinators(each);
+            awaitTransactionCoordinators(each);
         }
     }
 
-    /** A group's coordinator comes into being with the first group; no scenario is to see its birth. */
-    private static void awaitGroups(StartedBroker broker) throws IOException {
+    /**
+     * Waits for the group coordinators, which the first request creates, so that no scenario gets an error from them.
+     */
+    private static void awaitGroupCoordinators(StartedBroker broker) throws IOException {
         var any = Scenario.of(ApiKeys.FIND_COORDINATOR, "warm-up", e -> {});
         var names =
                 Stream.iterate(0, i -> i + 1).limit(20).map(i -> "warm-up-" + i).toList();
         try (var exchange = new Exchange(any, (short) 6, broker.port(), new HashMap<>())) {
-            exchange.askUntil(
+            exchange.sendUntil(
                     ApiKeys.FIND_COORDINATOR,
                     new FindCoordinatorRequestData().setCoordinatorKeys(names),
                     FindCoordinatorResponseData.class,
@@ -73,7 +86,7 @@ final class OracleComparisonIT {
                             .setGroupId(n)
                             .setTopics(null))
                     .toList();
-            exchange.askUntil(
+            exchange.sendUntil(
                     ApiKeys.OFFSET_FETCH,
                     new OffsetFetchRequestData().setGroups(groups),
                     OffsetFetchResponseData.class,
@@ -81,50 +94,53 @@ final class OracleComparisonIT {
         }
     }
 
-    /** The same for transactions. */
-    private static void awaitTransactions(StartedBroker broker) throws IOException {
+    /** As {@link #awaitGroupCoordinators}, for the transaction coordinators. */
+    private static void awaitTransactionCoordinators(StartedBroker broker) throws IOException {
         var any = Scenario.of(ApiKeys.INIT_PRODUCER_ID, "warm-up", e -> {});
         try (var exchange = new Exchange(any, (short) 5, broker.port(), new HashMap<>())) {
-            exchange.askUntil(
+            exchange.sendUntil(
                     ApiKeys.FIND_COORDINATOR,
                     new FindCoordinatorRequestData().setKeyType((byte) 1).setCoordinatorKeys(List.of("any")),
                     FindCoordinatorResponseData.class,
                     r -> r.coordinators().stream().allMatch(c -> c.errorCode() == 0));
             for (int i = 0; i < 20; i++) {
-                new TransactionalClient(exchange, "t" + i).begin(TransactionalClient.TIMEOUT_MS);
+                new TransactionalClient(exchange, "t" + i).initProducerId(TransactionalClient.TIMEOUT_MS);
             }
         }
     }
 
     @AfterAll
     void stopBoth() {
-        side.close();
+        oracleThread.close();
         oracle.close();
         broker.close();
     }
 
     @TestFactory
-    Stream<DynamicContainer> sameAnswers() {
+    Stream<DynamicContainer> sameResponsesAsApacheKafka() {
         var byKey = new LinkedHashMap<ApiKeys, List<DynamicTest>>();
         for (var scenario : Scenarios.all()) {
+            if (!scenario.key().name.contains(ONLY)) {
+                continue;
+            }
             byKey.computeIfAbsent(scenario.key(), k -> new java.util.ArrayList<>())
-                    .add(DynamicTest.dynamicTest(scenario.toString(), () -> assertSameAnswers(scenario)));
+                    .add(DynamicTest.dynamicTest(scenario.toString(), () -> assertSameResponses(scenario)));
         }
         return byKey.entrySet().stream().map(e -> DynamicContainer.dynamicContainer(e.getKey().name, e.getValue()));
     }
 
-    private void assertSameAnswers(Scenario scenario) throws Exception {
-        var expected = side.submit(() -> transcripts(scenario, oracle));
-        var found = transcripts(scenario, broker);
+    private void assertSameResponses(Scenario scenario) throws Exception {
+        var expected = oracleThread.submit(() -> transcripts(scenario, oracle));
+        var actual = transcripts(scenario, broker);
         var versionsByDifference = new LinkedHashMap<String, TreeSet<Short>>();
         expected.get()
                 .forEach((version, transcript) -> PermittedDifferences.between(
-                                transcript, found.getOrDefault(version, MissingNode.getInstance()))
+                                transcript, actual.getOrDefault(version, MissingNode.getInstance()))
                         .forEach(d -> versionsByDifference
                                 .computeIfAbsent(d, k -> new TreeSet<>())
                                 .add(version)));
         var lines = versionsByDifference.entrySet().stream()
-                .map(e -> "v" + e.getValue() + " answer" + e.getKey())
+                .map(e -> "v" + e.getValue() + " response" + e.getKey())
                 .toList();
         assertThat(lines).as("%s (Apache Kafka -> broker under test)", scenario).isEmpty();
     }
@@ -134,30 +150,30 @@ final class OracleComparisonIT {
         var topicIds = new HashMap<String, Uuid>();
         for (short version = scenario.since(); version <= scenario.until(); version++) {
             try (var exchange = new Exchange(scenario, version, on.port(), topicIds)) {
-                play(scenario, exchange);
-                var transcript = PermittedDifferences.removed(exchange.transcript());
+                run(scenario, exchange);
+                var transcript = PermittedDifferences.normalize(exchange.transcript());
                 all.put(version, transcript);
-                keep(scenario, version, transcript, on);
+                saveTranscript(scenario, version, transcript, on);
             }
         }
         return all;
     }
 
-    /** A broker that closes the connection, or whose answer cannot be read, has given its answer, too. */
-    private static void play(Scenario scenario, Exchange exchange) {
+    /** Records an exception, so that the brokers also have to agree on closed connections and unreadable responses. */
+    private static void run(Scenario scenario, Exchange exchange) {
         try {
-            scenario.play().on(exchange);
+            scenario.steps().run(exchange);
         } catch (IOException e) {
             exchange.transcript().addObject().put("failure", e.toString());
         }
     }
 
-    /** What was answered last stays to be read under target/transcripts. */
-    private void keep(Scenario scenario, short version, JsonNode transcript, StartedBroker of) throws IOException {
+    /** Saves the responses of the latest run under target/transcripts. */
+    private void saveTranscript(Scenario scenario, short version, JsonNode transcript, StartedBroker of)
+            throws IOException {
         var folder = Files.createDirectories(
                 Checkout.moduleTarget().resolve("transcripts").resolve(scenario.key().name));
-        var file = scenario.name().replaceAll("[^a-zA-Z0-9]+", "-") + "-v" + version + (of == oracle ? "-expected" : "")
-                + ".json";
+        var file = scenario.slug() + "-v" + version + (of == oracle ? "-expected" : "") + ".json";
         Files.writeString(folder.resolve(file), transcript.toPrettyString());
     }
 }

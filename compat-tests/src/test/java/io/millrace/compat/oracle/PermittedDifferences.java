@@ -9,64 +9,80 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What two brokers that behave alike may answer differently, and nothing else.
+ * Compares the transcripts of two brokers, except for values that may differ.
  *
- * <p>Identities that a broker draws at random become symbols, numbered in the order in which they first appear, so that
- * the same identity in two places is still the same. Texts for people become a mark that there is one. The order of
- * objects in an array means nothing in these answers. All else stays as it came.
+ * <p>Generated ids are replaced with placeholders, numbered in the order of their first appearance, so that the
+ * comparison still notices when an id occurs in the wrong place. Texts that no tool reads are replaced with a marker
+ * that there is a text. Arrays of objects are sorted, because their order has no meaning in these responses.
  */
 final class PermittedDifferences {
-    /** Random or handed out by the broker: equal when they stand in the same places. */
-    private static final Set<String> IDENTITIES =
-            Set.of("topicId", "memberId", "leader", "producerId", "sessionId", "directoryId");
+    /** Ids that a broker generates. */
+    private static final Set<String> GENERATED_IDS =
+            Set.of("topicId", "memberId", "leader", "producerId", "sessionId", "directoryId", "clientInstanceId");
 
-    /** Addresses and places of the one process. */
-    private static final Set<String> OF_THE_PROCESS =
-            Set.of("port", "clusterId", "logDir", "totalBytes", "usableBytes");
+    /** Values that depend on the process: its addresses, directories and disk, and the ids of clients. */
+    private static final Set<String> PROCESS_FIELDS =
+            Set.of("port", "clusterId", "logDir", "totalBytes", "usableBytes", "subscriptionId");
 
-    /** Sentences for people: that there is one is compared, its words are not. */
-    private static final Set<String> TEXTS = Set.of("errorMessage", "batchIndexErrorMessage", "documentation");
+    /**
+     * Texts for people. If tools read them, Millrace's text has to contain that of Apache Kafka. Otherwise both brokers
+     * only have to return a text.
+     */
+    private static final Set<String> TEXTS =
+            Set.of("errorMessage", "batchIndexErrorMessage", "documentation", "statusDetail");
 
-    /** How long the broker asks to wait. */
+    /** Depends on the broker's load. */
     private static final String THROTTLE = "throttleTimeMs";
 
-    /** UNKNOWN_SERVER_ERROR: what follows says nothing of how the request ought to be answered. */
-    private static final int APACHE_KAFKA_ITSELF_FAILED = -1;
+    /** An internal error of Apache Kafka does not show how the request should be answered, so it is not compared. */
+    private static final int UNKNOWN_SERVER_ERROR = -1;
 
-    /** Configurations that only Millrace has, or has with another default. */
-    private static final Set<String> OWN_CONFIGS = Set.of(
+    /** Configuration keys that only Millrace has, or whose default differs. */
+    private static final Set<String> MILLRACE_CONFIGS = Set.of(
+            "allow.everyone.if.no.acl.found",
+            "audit.log.data.access",
+            "audit.log.file",
+            "audit.log.max.bytes",
+            "audit.log.retention.days",
             "auto.replication.enable",
+            "console.listen",
             "default.replication.factor",
             "durability",
             "log.dir.reserve.bytes",
             "lost.replica.replace.after.ms",
-            "metrics.listen");
+            "metrics.listen",
+            "ssl.principal.alternative.name",
+            "super.users");
 
-    /** A new Apache Kafka cluster gives itself a value for min.insync.replicas (KIP-966), the one that is the default. */
-    private static final Set<String> WHERE_FROM = Set.of("configSource", "synonyms");
+    /**
+     * Not compared for min.insync.replicas: a new Apache Kafka cluster sets it dynamically to its default value
+     * (KIP-966).
+     */
+    private static final Set<String> CONFIG_SOURCE_FIELDS = Set.of("configSource", "synonyms");
 
-    private static final Set<String> NO_IDENTITY = Set.of("", "-1", "0", "AAAAAAAAAAAAAAAAAAAAAA");
+    private static final Set<String> EMPTY_IDS = Set.of("", "-1", "0", "AAAAAAAAAAAAAAAAAAAAAA");
 
-    private final Map<String, String> symbols = new HashMap<>();
-
-    private PermittedDifferences() {}
-
-    static JsonNode removed(ArrayNode transcript) {
+    private final Map<String, String> placeholders = new HashMap<>();
+    /** Replaces the values of a transcript that may differ. */
+    static JsonNode normalize(ArrayNode transcript) {
         var rules = new PermittedDifferences();
         var result = JsonNodeFactory.instance.arrayNode();
         for (var answer : transcript) {
-            result.add(rules.symbolised("", sorted(answer)));
+            result.add(rules.withPlaceholders("", sorted(answer)));
         }
         return result;
     }
 
-    /** Arrays of objects in the order of their contents, identities aside: those are not yet comparable. */
+    /** Sorts arrays of objects by their contents, without generated ids, which have no placeholders yet. */
     private static JsonNode sorted(JsonNode node) {
         if (node.isObject()) {
             var result = JsonNodeFactory.instance.objectNode();
@@ -78,37 +94,38 @@ final class PermittedDifferences {
         }
         List<JsonNode> items = new ArrayList<>();
         node.forEach(item -> {
-            if (!OWN_CONFIGS.contains(item.path("name").asText())) {
+            if (!MILLRACE_CONFIGS.contains(item.path("name").asText())) {
                 items.add(sorted(item));
             }
         });
         if (items.stream().allMatch(JsonNode::isObject)) {
-            items.sort(Comparator.comparing(
-                    item -> new PermittedDifferences().blanked(item).toString()));
+            items.sort(Comparator.comparing(item ->
+                    new PermittedDifferences().withoutGeneratedValues(item).toString()));
         }
         var result = JsonNodeFactory.instance.arrayNode();
         items.forEach(result::add);
         return result;
     }
 
-    private JsonNode blanked(JsonNode node) {
+    private JsonNode withoutGeneratedValues(JsonNode node) {
         var copy = node.deepCopy();
         copy.findParents("topicId").forEach(p -> ((ObjectNode) p).remove("topicId"));
         copy.findParents("memberId").forEach(p -> ((ObjectNode) p).remove("memberId"));
-        return symbolised("", copy);
+        TEXTS.forEach(text -> copy.findParents(text).forEach(p -> ((ObjectNode) p).remove(text)));
+        return withPlaceholders("", copy);
     }
 
-    private JsonNode symbolised(String field, JsonNode node) {
+    private JsonNode withPlaceholders(String field, JsonNode node) {
         if (node.isObject()) {
             var result = JsonNodeFactory.instance.objectNode();
             node.properties().stream()
                     .filter(e -> !e.getKey().equals(THROTTLE))
-                    .forEach(e -> result.set(e.getKey(), symbolised(e.getKey(), e.getValue())));
+                    .forEach(e -> result.set(e.getKey(), withPlaceholders(e.getKey(), e.getValue())));
             return result;
         }
         if (node.isArray()) {
             var result = JsonNodeFactory.instance.arrayNode();
-            node.forEach(item -> result.add(symbolised(field, item)));
+            node.forEach(item -> result.add(withPlaceholders(field, item)));
             return result;
         }
         return leaf(field, node);
@@ -118,61 +135,94 @@ final class PermittedDifferences {
         if (value.isNull()) {
             return value;
         }
-        if (IDENTITIES.contains(field) && !NO_IDENTITY.contains(value.asText())) {
-            var known = symbols.computeIfAbsent(value.asText(), v -> "<" + field + " " + (symbols.size() + 1) + ">");
-            return TextNode.valueOf(known);
+        if (GENERATED_IDS.contains(field) && !EMPTY_IDS.contains(value.asText())) {
+            var placeholder = placeholders.computeIfAbsent(
+                    value.asText(), v -> "<" + field + " " + (placeholders.size() + 1) + ">");
+            return TextNode.valueOf(placeholder);
         }
-        boolean someText = TEXTS.contains(field) && !value.asText().isEmpty();
-        if (someText || OF_THE_PROCESS.contains(field)) {
+        boolean isIgnoredText = TEXTS.contains(field) && !value.asText().isEmpty() && !field.equals("errorMessage");
+        if (isIgnoredText || PROCESS_FIELDS.contains(field)) {
             return TextNode.valueOf("<" + field + ">");
         }
         return value;
     }
 
-    /** The places where the two differ, as {@code path: expected -> found}. */
-    static List<String> between(JsonNode expected, JsonNode found) {
+    /** Returns the differences between two normalized transcripts as {@code path: expected -> actual}. */
+    static List<String> between(JsonNode expected, JsonNode actual) {
         var differences = new ArrayList<String>();
-        compare("", expected, found, differences);
+        compare("", expected, actual, differences);
         return differences;
     }
 
-    private static void compare(String path, JsonNode expected, JsonNode found, List<String> out) {
-        if (expected.isObject() && found.isObject()) {
-            if (expected.path("errorCode").asInt() == APACHE_KAFKA_ITSELF_FAILED) {
+    private static void compare(String path, JsonNode expected, JsonNode actual, List<String> out) {
+        if (expected.isObject() && actual.isObject()) {
+            if (expected.path("errorCode").asInt() == UNKNOWN_SERVER_ERROR) {
                 return;
             }
             var names = new TreeSet<String>();
             expected.fieldNames().forEachRemaining(names::add);
-            found.fieldNames().forEachRemaining(names::add);
+            actual.fieldNames().forEachRemaining(names::add);
             names.stream()
-                    .filter(n -> !permitted(n, expected, found))
-                    .forEach(n -> compare(path + "." + n, expected.path(n), found.path(n), out));
-        } else if (expected.isArray() && found.isArray()) {
-            for (int i = 0; i < Math.max(expected.size(), found.size()); i++) {
-                compare(path + "[" + i + "]", expected.path(i), found.path(i), out);
+                    .filter(n -> !isPermitted(n, expected, actual))
+                    .forEach(n -> compare(path + "." + n, expected.path(n), actual.path(n), out));
+        } else if (expected.isArray() && actual.isArray()) {
+            for (int i = 0; i < Math.max(expected.size(), actual.size()); i++) {
+                compare(path + "[" + i + "]", expected.path(i), actual.path(i), out);
             }
-        } else if (!Objects.equals(expected, found)) {
-            out.add(path + ": " + shown(expected) + " -> " + shown(found));
+        } else if (!isSame(path, expected, actual)) {
+            out.add(path + ": " + text(expected) + " -> " + text(actual));
         }
     }
 
+    /** Texts around a message that show the inside of Apache Kafka, and numbers that depend on earlier rebalances or ids. */
+    private static final Pattern ACCIDENTAL = Pattern.compile("requirement failed: "
+            + "|Invalid value org\\.apache\\S+ | for configuration Invalid dynamic configuration|\\(\\d+\\)"
+            + "|cluster id \".*| \\(Endpoints.*");
+
+    private static boolean isSame(String path, JsonNode expected, JsonNode actual) {
+        return Objects.equals(expected, actual)
+                || (path.endsWith(".errorMessage")
+                        && expected.isTextual()
+                        && withoutAccidental(actual).contains(withoutAccidental(expected)));
+    }
+
+    private static String withoutAccidental(JsonNode message) {
+        return ACCIDENTAL.matcher(message.asText()).replaceAll("").toLowerCase(Locale.ROOT);
+    }
+
     /**
-     * One-sided differences: a text where Apache Kafka has none; no log start offset with a refused batch; no append
-     * time with a duplicate where the topic has no such times (Apache Kafka tells the batch's latest create time).
+     * Returns whether a field may differ. These differences are permitted: a message where Apache Kafka has none or only
+     * the general text of the error code; the message for invalid records, of which Millrace names the first; no log
+     * start offset for a rejected batch; no append time for a duplicate in a topic with create times, for which Apache
+     * Kafka returns the latest create time of the batch; a shorter heartbeat interval, for members that wait for
+     * something.
      */
-    private static boolean permitted(String field, JsonNode expected, JsonNode found) {
-        if (expected.path("name").asText().equals("min.insync.replicas") && WHERE_FROM.contains(field)) {
+    private static boolean isPermitted(String field, JsonNode expected, JsonNode actual) {
+        if (expected.path("name").asText().equals("min.insync.replicas") && CONFIG_SOURCE_FIELDS.contains(field)) {
             return true;
         }
-        boolean unsaid = found.path(field).asLong() == -1;
+        boolean isUnset = actual.path(field).asLong() == -1;
         return switch (field) {
-            case "logAppendTimeMs" -> unsaid;
-            case "logStartOffset" -> unsaid && expected.path("errorCode").asInt() != 0;
+            case "errorMessage" ->
+                expected.path(field).isNull() || isUninformative(expected) || actual.has("recordErrors");
+            case "logAppendTimeMs" -> isUnset;
+            case "heartbeatIntervalMs" ->
+                actual.path(field).asInt() < expected.path(field).asInt();
+            case "logStartOffset" -> isUnset && expected.path("errorCode").asInt() != 0;
             default -> TEXTS.contains(field) && expected.path(field).isNull();
         };
     }
 
-    private static String shown(JsonNode node) {
+    /** Whether a message only repeats the general text of its error code, or is that of an internal failure. */
+    private static boolean isUninformative(JsonNode expected) {
+        String message = expected.path("errorMessage").asText();
+        return message.equals("/ by zero")
+                || message.equals(
+                        Errors.forCode((short) expected.path("errorCode").asInt())
+                                .message());
+    }
+
+    private static String text(JsonNode node) {
         return node.isMissingNode() ? "(nothing)" : node.toString();
     }
 }

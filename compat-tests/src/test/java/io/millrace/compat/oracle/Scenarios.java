@@ -3,7 +3,7 @@ package io.millrace.compat.oracle;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All scenarios, family by family. */
+/** Lists the scenarios of all API keys. */
 final class Scenarios {
     private Scenarios() {}
 
@@ -18,11 +18,18 @@ final class Scenarios {
         all.addAll(ControllerScenarios.all());
         all.addAll(UserScenarios.all());
         all.addAll(ConfigScenarios.all());
+        all.addAll(QuotaScenarios.all());
+        all.addAll(DelegationTokenScenarios.all());
         all.addAll(GroupScenarios.all());
         all.addAll(CommitScenarios.all());
         all.addAll(ConsumerGroupScenarios.all());
+        all.addAll(GroupUpgradeScenarios.all());
+        all.addAll(ShareGroupScenarios.all());
+        all.addAll(TelemetryScenarios.all());
+        all.addAll(StreamsGroupScenarios.all());
         all.addAll(TransactionScenarios.all());
         all.addAll(TransactionalWriteScenarios.all());
+        all.addAll(TransactionViewScenarios.all());
         return all;
     }
 }

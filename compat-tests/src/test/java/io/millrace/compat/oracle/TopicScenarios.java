@@ -22,17 +22,23 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.jspecify.annotations.Nullable;
 
-/** Topics made, grown and deleted. */
+/** CreateTopics, CreatePartitions and DeleteTopics. */
 final class TopicScenarios {
     private TopicScenarios() {}
 
     static List<Scenario> all() {
-        return Stream.of(creations().stream(), creationsTogether().stream(), growths().stream(), deletions().stream())
+        return Stream.of(
+                        creations().stream(),
+                        creationsTogether().stream(),
+                        partitionIncreases().stream(),
+                        deletions().stream())
                 .flatMap(s -> s)
                 .toList();
     }
 
-    /** One topic of the name {@code t}, one partition, one replica, but for the change. */
+    /**
+     * Creates a changed topic, and validates another one. Without the change they have one partition and one replica.
+     */
     private static Scenario creation(String name, UnaryOperator<CreatableTopic> change) {
         return Scenario.of(CREATE_TOPICS, name, e -> {
             var topic = change.apply(topic(e.name("t"), 1, 1));
@@ -49,7 +55,7 @@ final class TopicScenarios {
                         .since(4),
                 creation("no partitions", t -> t.setNumPartitions(0)),
                 creation("negative partitions", t -> t.setNumPartitions(-2)),
-                creation("more partitions than anyone needs", t -> t.setNumPartitions(Integer.MAX_VALUE)),
+                creation("maximum number of partitions", t -> t.setNumPartitions(Integer.MAX_VALUE)),
                 creation("no replicas", t -> t.setReplicationFactor((short) 0)),
                 creation("negative replicas", t -> t.setReplicationFactor((short) -2)),
                 creation("three replicas", t -> t.setReplicationFactor((short) 3)),
@@ -57,137 +63,139 @@ final class TopicScenarios {
                 creation("empty name", t -> t.setName("")),
                 creation("dot", t -> t.setName(".")),
                 creation(
-                        "name of 249",
+                        "name of 249 characters",
                         t -> t.setName(
                                 ("x".repeat(249) + t.name()).substring(t.name().length()))),
-                creation("name of 250", t -> t.setName("x".repeat(250))),
-                creation("config", t -> with(t, "retention.ms", "1000")),
+                creation("name of 250 characters", t -> t.setName("x".repeat(250))),
+                creation("one config", t -> with(t, "retention.ms", "1000")),
                 creation(
-                        "config of every kind",
+                        "several configs",
                         t -> with(
                                 with(with(t, "cleanup.policy", "compact,delete"), "compression.type", "zstd"),
                                 "min.cleanable.dirty.ratio",
                                 "0.3")),
                 creation("config value of the wrong type", t -> with(t, "retention.ms", "soon")),
                 creation("config value out of range", t -> with(t, "segment.bytes", "1")),
-                creation("config value not among the choices", t -> with(t, "cleanup.policy", "shred")),
-                creation("config unknown", t -> with(t, "no.such.key", "1")),
-                creation("config null", t -> with(t, "retention.ms", null)),
-                creation("config empty", t -> with(t, "retention.ms", "")),
-                creation("config named with nothing", t -> with(t, "", "1")),
-                creation("retention minus one", t -> with(t, "retention.ms", "-1")),
-                creation("retention minus two", t -> with(t, "retention.ms", "-2")),
-                creation("assigned", t -> assigned(unsized(t), 0, 0)),
-                creation("assigned, two partitions", t -> assigned(assigned(unsized(t), 0, 0), 1, 0)),
-                creation("assigned and sized", t -> assigned(t, 0, 0)),
-                creation("assigned to an unknown broker", t -> assigned(unsized(t), 0, 9)),
-                creation("assigned to a negative broker", t -> assigned(unsized(t), 0, -1)),
-                creation("assigned twice to a broker", t -> assigned(unsized(t), 0, 0, 0)),
-                creation("assigned to nobody", t -> assigned(unsized(t), 0)),
-                creation("assigned from partition one", t -> assigned(unsized(t), 1, 0)),
-                creation("assigned with a gap", t -> assigned(assigned(unsized(t), 0, 0), 2, 0)),
-                creation("assigned unevenly", t -> assigned(assigned(unsized(t), 0, 0), 1, 0, 9)));
+                creation("unsupported config value", t -> with(t, "cleanup.policy", "shred")),
+                creation("unknown config", t -> with(t, "no.such.key", "1")),
+                creation("null config value", t -> with(t, "retention.ms", null)),
+                creation("empty config value", t -> with(t, "retention.ms", "")),
+                creation("empty config name", t -> with(t, "", "1")),
+                creation("retention -1", t -> with(t, "retention.ms", "-1")),
+                creation("retention -2", t -> with(t, "retention.ms", "-2")),
+                creation("replica assignment", t -> assigned(unsized(t), 0, 0)),
+                creation("replica assignment of two partitions", t -> assigned(assigned(unsized(t), 0, 0), 1, 0)),
+                creation("replica assignment and partition count", t -> assigned(t, 0, 0)),
+                creation("replica assignment to an unknown broker", t -> assigned(unsized(t), 0, 9)),
+                creation("replica assignment to a negative broker id", t -> assigned(unsized(t), 0, -1)),
+                creation("replica assignment with a repeated broker", t -> assigned(unsized(t), 0, 0, 0)),
+                creation("replica assignment without brokers", t -> assigned(unsized(t), 0)),
+                creation("replica assignment without partition 0", t -> assigned(unsized(t), 1, 0)),
+                creation(
+                        "replica assignment with a missing partition", t -> assigned(assigned(unsized(t), 0, 0), 2, 0)),
+                creation(
+                        "replica assignment with different replica counts",
+                        t -> assigned(assigned(unsized(t), 0, 0), 1, 0, 9)));
     }
 
     private static List<Scenario> creationsTogether() {
         return List.of(
-                Scenario.of(CREATE_TOPICS, "there already", e -> e.send(creation(topic(e.topic("t"), 1, 1)))),
-                Scenario.of(CREATE_TOPICS, "there already, only validated", e -> {
-                    e.send(creation(topic(e.topic("t"), 1, 1)).setValidateOnly(true));
+                Scenario.of(CREATE_TOPICS, "existing topic", e -> e.send(creation(topic(e.createTopic("t"), 1, 1)))),
+                Scenario.of(CREATE_TOPICS, "existing topic, validate only", e -> {
+                    e.send(creation(topic(e.createTopic("t"), 1, 1)).setValidateOnly(true));
                 }),
-                Scenario.of(CREATE_TOPICS, "name that collides", e -> {
-                    e.topic("a.b");
+                Scenario.of(CREATE_TOPICS, "colliding name", e -> {
+                    e.createTopic("a.b");
                     e.send(creation(topic(e.name("a_b"), 1, 1)));
                 }),
-                // Not compared: names that collide within one request. Apache Kafka creates both, and refuses the
-                // second
-                // only when it comes in a request of its own; Millrace refuses it either way.
+                // Colliding names in one request are not compared: Apache Kafka creates both topics, Millrace rejects
+                // the second one.
                 Scenario.of(CREATE_TOPICS, "one name twice", e -> {
                     e.send(creation(topic(e.name("t"), 1, 1), topic(e.name("t"), 2, 1), topic(e.name("u"), 1, 1)));
                 }),
-                Scenario.of(CREATE_TOPICS, "good beside bad", e -> {
+                Scenario.of(CREATE_TOPICS, "valid and invalid topics", e -> {
                     e.send(creation(topic(e.name("t"), 1, 1), topic("a b", 1, 1), topic(e.name("v"), 0, 1)));
                 }),
-                Scenario.of(CREATE_TOPICS, "none", e -> e.send(creation())),
-                Scenario.of(CREATE_TOPICS, "internal name", e -> {
+                Scenario.of(CREATE_TOPICS, "no topics", e -> e.send(creation())),
+                Scenario.of(CREATE_TOPICS, "internal topic", e -> {
                     e.send(creation(topic("__consumer_offsets", 1, 1)));
                     e.send(creation(topic("__cluster_metadata", 1, 1)));
                 }));
     }
 
-    private static List<Scenario> growths() {
+    private static List<Scenario> partitionIncreases() {
         return List.of(
-                growth("more", 3, null),
-                growth("as many", 2, null),
-                growth("fewer", 1, null),
-                growth("none", 0, null),
-                growth("negative", -1, null),
-                growth("assigned", 3, List.of(List.of(0))),
-                growth("assigned too few", 4, List.of(List.of(0))),
-                growth("assigned too many", 3, List.of(List.of(0), List.of(0))),
-                growth("assigned to an unknown broker", 3, List.of(List.of(9))),
-                growth("assigned twice to a broker", 3, List.of(List.of(0, 0))),
-                growth("assigned to nobody", 3, List.of(List.of())),
-                Scenario.of(CREATE_PARTITIONS, "only validated", e -> {
-                    var topic = e.topic("t", 2, Map.of());
-                    e.send(growth(growing(topic, 5, null)).setValidateOnly(true));
+                increase("higher count", 3, null),
+                increase("same count", 2, null),
+                increase("lower count", 1, null),
+                increase("count 0", 0, null),
+                increase("negative count", -1, null),
+                increase("replica assignment", 3, List.of(List.of(0))),
+                increase("too few assignments", 4, List.of(List.of(0))),
+                increase("too many assignments", 3, List.of(List.of(0), List.of(0))),
+                increase("replica assignment to an unknown broker", 3, List.of(List.of(9))),
+                increase("replica assignment with a repeated broker", 3, List.of(List.of(0, 0))),
+                increase("replica assignment without brokers", 3, List.of(List.of())),
+                Scenario.of(CREATE_PARTITIONS, "validate only", e -> {
+                    var topic = e.createTopic("t", 2, Map.of());
+                    e.send(increase(topicWithCount(topic, 5, null)).setValidateOnly(true));
                     e.awaitLeaders(topic, 2);
                 }),
-                Scenario.of(CREATE_PARTITIONS, "not there, invalid, twice", e -> {
-                    e.send(growth(growing(e.name("none"), 2, null)));
-                    e.send(growth(growing("a b", 2, null)));
-                    e.send(growth());
+                Scenario.of(CREATE_PARTITIONS, "unknown topic, invalid topic, no topics", e -> {
+                    e.send(increase(topicWithCount(e.name("none"), 2, null)));
+                    e.send(increase(topicWithCount("a b", 2, null)));
+                    e.send(increase());
                 }),
                 Scenario.of(CREATE_PARTITIONS, "one topic twice", e -> {
-                    var topic = e.topic("t", 2, Map.of());
-                    e.send(growth(growing(topic, 3, null), growing(topic, 4, null)));
+                    var topic = e.createTopic("t", 2, Map.of());
+                    e.send(increase(topicWithCount(topic, 3, null), topicWithCount(topic, 4, null)));
                 }));
     }
 
-    private static Scenario growth(String name, int count, @Nullable List<List<Integer>> assignments) {
+    private static Scenario increase(String name, int count, @Nullable List<List<Integer>> assignments) {
         return Scenario.of(CREATE_PARTITIONS, name, e -> {
-            var topic = e.topic("t", 2, Map.of());
-            e.send(growth(growing(topic, count, assignments)));
+            var topic = e.createTopic("t", 2, Map.of());
+            e.send(increase(topicWithCount(topic, count, assignments)));
         });
     }
 
     private static List<Scenario> deletions() {
         var all = new ArrayList<Scenario>();
         all.add(Scenario.of(DELETE_TOPICS, "one", e -> {
-            var topic = e.topic("t");
+            var topic = e.createTopic("t");
             e.send(deletion(e, topic));
-            e.awaitGone(topic);
+            e.awaitDeleted(topic);
             e.send(deletion(e, topic));
         }));
-        all.add(Scenario.of(DELETE_TOPICS, "not there and invalid", e -> {
-            e.send(deletion(e, e.topic("t"), e.name("none"), "a b", ""));
+        all.add(Scenario.of(DELETE_TOPICS, "unknown and invalid names", e -> {
+            e.send(deletion(e, e.createTopic("t"), e.name("none"), "a b", ""));
         }));
-        all.add(Scenario.of(DELETE_TOPICS, "one twice", e -> {
-            var topic = e.topic("t");
+        all.add(Scenario.of(DELETE_TOPICS, "one topic twice", e -> {
+            var topic = e.createTopic("t");
             e.send(deletion(e, topic, topic));
         }));
-        all.add(Scenario.of(DELETE_TOPICS, "none", e -> e.send(deletion(e))));
+        all.add(Scenario.of(DELETE_TOPICS, "no topics", e -> e.send(deletion(e))));
         all.add(Scenario.of(DELETE_TOPICS, "by id", e -> {
-                    var topic = e.topic("t");
+                    var topic = e.createTopic("t");
                     e.send(byId(e.id(topic), null));
-                    e.awaitGone(topic);
+                    e.awaitDeleted(topic);
                     e.send(byId(e.id(topic), null));
                 })
                 .since(6));
         all.add(Scenario.of(DELETE_TOPICS, "by id and name", e -> {
-                    var topic = e.topic("t");
+                    var topic = e.createTopic("t");
                     e.send(byId(e.id(topic), topic));
                 })
                 .since(6));
-        all.add(Scenario.of(DELETE_TOPICS, "by neither", e -> e.send(byId(Uuid.ZERO_UUID, null)))
+        all.add(Scenario.of(DELETE_TOPICS, "without id and name", e -> e.send(byId(Uuid.ZERO_UUID, null)))
                 .since(6));
-        all.add(Scenario.of(DELETE_TOPICS, "by id and by name the same", TopicScenarios::bothWays)
+        all.add(Scenario.of(DELETE_TOPICS, "one topic by id and by name", TopicScenarios::byIdAndByName)
                 .since(6));
         return all;
     }
 
-    private static void bothWays(Exchange e) throws IOException {
-        var topic = e.topic("t");
+    private static void byIdAndByName(Exchange e) throws IOException {
+        var topic = e.createTopic("t");
         var request = byId(e.id(topic), null);
         request.setTopics(List.of(
                 new DeleteTopicState().setTopicId(e.id(topic)).setName(null), new DeleteTopicState().setName(topic)));
@@ -223,7 +231,8 @@ final class TopicScenarios {
         return request;
     }
 
-    private static CreatePartitionsTopic growing(String topic, int count, @Nullable List<List<Integer>> assignments) {
+    private static CreatePartitionsTopic topicWithCount(
+            String topic, int count, @Nullable List<List<Integer>> assignments) {
         var growing = new CreatePartitionsTopic().setName(topic).setCount(count).setAssignments(null);
         if (assignments != null) {
             growing.setAssignments(assignments.stream()
@@ -233,7 +242,7 @@ final class TopicScenarios {
         return growing;
     }
 
-    private static CreatePartitionsRequestData growth(CreatePartitionsTopic... topics) {
+    private static CreatePartitionsRequestData increase(CreatePartitionsTopic... topics) {
         var request = new CreatePartitionsRequestData().setTimeoutMs(30_000);
         for (var topic : topics) {
             request.topics().mustAdd(topic);

@@ -18,21 +18,21 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 
-/** Transactional ids and their transactions, as their coordinator answers. */
+/** Requests to the transaction coordinator. */
 final class TransactionScenarios {
     private TransactionScenarios() {}
 
     static List<Scenario> all() {
         return Stream.of(
                         coordinators(),
-                        begins(),
+                        initializations(),
                         recoveries(),
                         partitions(),
-                        refusals(),
+                        wrongProducers(),
                         verifications(),
                         offsets(),
                         ends(),
-                        views())
+                        descriptions())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -45,183 +45,186 @@ final class TransactionScenarios {
                 .since(1));
     }
 
-    private static List<Scenario> begins() {
+    private static List<Scenario> initializations() {
         return List.of(
-                Scenario.of(INIT_PRODUCER_ID, "transactional, and again", e -> {
+                Scenario.of(INIT_PRODUCER_ID, "transactional id, twice", e -> {
                     var client = new TransactionalClient(e, "t");
-                    e.send(client.init());
-                    client.note();
-                    e.send(client.init().setTransactionTimeoutMs(1234));
-                    client.note();
+                    e.send(client.initRequest());
+                    client.recordState();
+                    e.send(client.initRequest().setTransactionTimeoutMs(1234));
+                    client.recordState();
                 }),
-                refusedBegin("time-out of zero", r -> r.setTransactionTimeoutMs(0)),
-                refusedBegin("negative time-out", r -> r.setTransactionTimeoutMs(-1)),
-                refusedBegin("time-out above the broker's", r -> r.setTransactionTimeoutMs(900_001)),
-                refusedBegin("longest time-out", r -> r.setTransactionTimeoutMs(900_000)),
+                initWithTimeout("timeout 0", r -> r.setTransactionTimeoutMs(0)),
+                initWithTimeout("negative timeout", r -> r.setTransactionTimeoutMs(-1)),
+                initWithTimeout("timeout above transaction.max.timeout.ms", r -> r.setTransactionTimeoutMs(900_001)),
+                initWithTimeout("longest timeout", r -> r.setTransactionTimeoutMs(900_000)),
                 Scenario.of(INIT_PRODUCER_ID, "while a transaction is open", e -> {
-                    var client = TransactionalClient.writing(e, e.topic("a"));
-                    client.note();
-                    e.send(client.init());
-                    client.note();
-                    e.send(client.init());
-                    client.note();
+                    var client = TransactionalClient.inTransaction(e, e.createTopic("a"));
+                    client.recordState();
+                    e.send(client.initRequest());
+                    client.recordState();
+                    e.send(client.initRequest());
+                    client.recordState();
                 }),
                 Scenario.of(INIT_PRODUCER_ID, "after a commit", e -> {
-                    var client = TransactionalClient.writing(e, e.topic("a"));
+                    var client = TransactionalClient.inTransaction(e, e.createTopic("a"));
                     client.end(true);
-                    e.send(client.init());
-                    client.note();
+                    e.send(client.initRequest());
+                    client.recordState();
                 }));
     }
 
-    private static Scenario refusedBegin(String name, UnaryOperator<InitProducerIdRequestData> change) {
+    private static Scenario initWithTimeout(String name, UnaryOperator<InitProducerIdRequestData> change) {
         return Scenario.of(INIT_PRODUCER_ID, name, e -> {
             var client = new TransactionalClient(e, "t");
-            e.send(change.apply(client.init()));
-            client.note();
+            e.send(change.apply(client.initRequest()));
+            client.recordState();
         });
     }
 
     private static List<Scenario> recoveries() {
         return List.of(
-                Scenario.of(INIT_PRODUCER_ID, "with id and epoch, three times, then with the next", e -> {
-                            var client = TransactionalClient.ready(e);
-                            e.send(client.initAgain());
-                            e.send(client.initAgain());
-                            e.send(client.pretending(1).initAgain());
-                            e.send(client.initAgain());
-                            client.note();
+                Scenario.of(INIT_PRODUCER_ID, "with producer id and epoch, repeated, then with the next epoch", e -> {
+                            var client = TransactionalClient.initialized(e);
+                            e.send(client.recoveryRequest());
+                            e.send(client.recoveryRequest());
+                            e.send(client.withEpochPlus(1).recoveryRequest());
+                            e.send(client.recoveryRequest());
+                            client.recordState();
                         })
                         .since(3),
-                Scenario.of(INIT_PRODUCER_ID, "with an id and epoch that nobody knows", e -> {
+                Scenario.of(INIT_PRODUCER_ID, "with an unknown producer id and epoch", e -> {
                             var client = new TransactionalClient(e, "t");
-                            e.send(client.init().setProducerId(123_456_789).setProducerEpoch((short) 7));
-                            client.note();
+                            e.send(client.initRequest()
+                                    .setProducerId(123_456_789)
+                                    .setProducerEpoch((short) 7));
+                            client.recordState();
                         })
                         .since(3),
-                Scenario.of(INIT_PRODUCER_ID, "with another's id, a later epoch, half of it", e -> {
-                            var client = TransactionalClient.ready(e);
-                            e.send(client.withProducerId(123_456_789).initAgain());
-                            e.send(client.pretending(1).initAgain());
-                            e.send(client.initAgain().setProducerEpoch((short) -1));
-                            e.send(client.initAgain().setProducerId(-1));
-                            client.note();
+                Scenario.of(INIT_PRODUCER_ID, "with a wrong producer id, a wrong epoch or only one of them", e -> {
+                            var client = TransactionalClient.initialized(e);
+                            e.send(client.withProducerId(123_456_789).recoveryRequest());
+                            e.send(client.withEpochPlus(1).recoveryRequest());
+                            e.send(client.recoveryRequest().setProducerEpoch((short) -1));
+                            e.send(client.recoveryRequest().setProducerId(-1));
+                            client.recordState();
                         })
                         .since(3),
-                Scenario.of(INIT_PRODUCER_ID, "with id and epoch while a transaction is open", e -> {
-                            var client = TransactionalClient.writing(e, e.topic("a"));
-                            e.send(client.initAgain());
-                            client.note();
-                            e.send(client.initAgain());
-                            client.note();
+                Scenario.of(INIT_PRODUCER_ID, "with producer id and epoch while a transaction is open", e -> {
+                            var client = TransactionalClient.inTransaction(e, e.createTopic("a"));
+                            e.send(client.recoveryRequest());
+                            client.recordState();
+                            e.send(client.recoveryRequest());
+                            client.recordState();
                         })
                         .since(3),
-                Scenario.of(INIT_PRODUCER_ID, "with id and epoch after the time-out of a transaction", e -> {
-                            var client = new TransactionalClient(e, "t").begin(300);
-                            client.write(e.topic("a"));
+                Scenario.of(INIT_PRODUCER_ID, "with producer id and epoch after a transaction timeout", e -> {
+                            var client = new TransactionalClient(e, "t").initProducerId(300);
+                            client.addPartition(e.createTopic("a"));
                             client.awaitAborted();
-                            client.note();
-                            e.send(client.initAgain());
-                            client.note();
+                            client.recordState();
+                            e.send(client.recoveryRequest());
+                            client.recordState();
                         })
                         .since(3),
-                Scenario.of(INIT_PRODUCER_ID, "with id and epoch after a commit", e -> {
-                            var client = TransactionalClient.writing(e, e.topic("a"));
-                            var before = client.pretending(0);
+                Scenario.of(INIT_PRODUCER_ID, "with producer id and epoch after a commit", e -> {
+                            var client = TransactionalClient.inTransaction(e, e.createTopic("a"));
+                            var before = client.copy();
                             client.end(true);
-                            client.note();
-                            e.send(before.initAgain());
-                            client.note();
-                            e.send(client.initAgain());
-                            client.note();
+                            client.recordState();
+                            e.send(before.recoveryRequest());
+                            client.recordState();
+                            e.send(client.recoveryRequest());
+                            client.recordState();
                         })
                         .since(3));
     }
 
     private static List<Scenario> partitions() {
         return List.of(
-                Scenario.of(ADD_PARTITIONS_TO_TXN, "first, again, and one more", e -> {
-                    var topic = e.topic("a", 2, java.util.Map.of());
-                    var client = TransactionalClient.ready(e);
-                    e.send(client.adding(e.version(), false, topic, 0));
-                    client.note();
-                    e.send(client.adding(e.version(), false, topic, 0));
-                    e.send(client.adding(e.version(), false, topic, 0, 1));
-                    client.note();
+                Scenario.of(ADD_PARTITIONS_TO_TXN, "new, repeated and additional partitions", e -> {
+                    var topic = e.createTopic("a", 2, java.util.Map.of());
+                    var client = TransactionalClient.initialized(e);
+                    e.send(client.addPartitionsRequest(e.version(), false, topic, 0));
+                    client.recordState();
+                    e.send(client.addPartitionsRequest(e.version(), false, topic, 0));
+                    e.send(client.addPartitionsRequest(e.version(), false, topic, 0, 1));
+                    client.recordState();
                 }),
-                Scenario.of(ADD_PARTITIONS_TO_TXN, "none", e -> {
-                    var client = TransactionalClient.ready(e);
-                    e.send(client.adding(e.version(), false, TransactionalClient.topics(e.topic("a"))));
-                    client.note();
+                Scenario.of(ADD_PARTITIONS_TO_TXN, "no partitions", e -> {
+                    var client = TransactionalClient.initialized(e);
+                    e.send(client.addPartitionsRequest(
+                            e.version(), false, TransactionalClient.topics(e.createTopic("a"))));
+                    client.recordState();
                 }),
                 Scenario.of(ADD_PARTITIONS_TO_TXN, "after a commit", e -> {
-                    var topic = e.topic("a");
-                    var client = TransactionalClient.writing(e, topic);
+                    var topic = e.createTopic("a");
+                    var client = TransactionalClient.inTransaction(e, topic);
                     client.end(true);
-                    e.send(client.adding(e.version(), false, topic, 0));
-                    client.note();
+                    e.send(client.addPartitionsRequest(e.version(), false, topic, 0));
+                    client.recordState();
                 }),
-                Scenario.of(ADD_PARTITIONS_TO_TXN, "one that is there, and others that are not", e -> {
-                    var topic = e.topic("a");
-                    var client = TransactionalClient.ready(e);
+                Scenario.of(ADD_PARTITIONS_TO_TXN, "existing and unknown partitions", e -> {
+                    var topic = e.createTopic("a");
+                    var client = TransactionalClient.initialized(e);
                     var topics = TransactionalClient.topics(topic, 0, 7);
                     topics.add(new AddPartitionsToTxnTopic().setName("nowhere").setPartitions(List.of(0)));
-                    e.send(client.adding(e.version(), false, topics));
-                    client.note();
+                    e.send(client.addPartitionsRequest(e.version(), false, topics));
+                    client.recordState();
                 }));
     }
 
-    private static List<Scenario> refusals() {
+    private static List<Scenario> wrongProducers() {
         return List.of(
-                Scenario.of(ADD_PARTITIONS_TO_TXN, "epochs that are not the producer's", e -> {
-                    var topic = e.topic("a");
-                    var client = TransactionalClient.ready(e).begin(TransactionalClient.TIMEOUT_MS);
-                    e.send(client.pretending(-1).adding(e.version(), false, topic, 0));
-                    e.send(client.pretending(1).adding(e.version(), false, topic, 0));
-                    client.note();
+                Scenario.of(ADD_PARTITIONS_TO_TXN, "wrong producer epochs", e -> {
+                    var topic = e.createTopic("a");
+                    var client = TransactionalClient.initialized(e).initProducerId(TransactionalClient.TIMEOUT_MS);
+                    e.send(client.withEpochPlus(-1).addPartitionsRequest(e.version(), false, topic, 0));
+                    e.send(client.withEpochPlus(1).addPartitionsRequest(e.version(), false, topic, 0));
+                    client.recordState();
                 }),
-                Scenario.of(ADD_PARTITIONS_TO_TXN, "producer ids that are not the producer's", e -> {
-                    var topic = e.topic("a");
-                    var client = TransactionalClient.ready(e);
-                    e.send(client.withProducerId(123_456_789).adding(e.version(), false, topic, 0));
-                    e.send(new TransactionalClient(e, "unknown").adding(e.version(), false, topic, 0));
-                    client.note();
+                Scenario.of(ADD_PARTITIONS_TO_TXN, "wrong producer ids", e -> {
+                    var topic = e.createTopic("a");
+                    var client = TransactionalClient.initialized(e);
+                    e.send(client.withProducerId(123_456_789).addPartitionsRequest(e.version(), false, topic, 0));
+                    e.send(new TransactionalClient(e, "unknown").addPartitionsRequest(e.version(), false, topic, 0));
+                    client.recordState();
                 }));
     }
 
     private static List<Scenario> verifications() {
-        return List.of(Scenario.of(ADD_PARTITIONS_TO_TXN, "only to be verified", e -> {
-                    var topic = e.topic("a", 2, java.util.Map.of());
-                    var client = TransactionalClient.ready(e);
-                    e.send(client.adding(e.version(), true, topic, 0));
-                    client.write(topic);
-                    e.send(client.adding(e.version(), true, topic, 0, 1));
-                    e.send(client.pretending(1).adding(e.version(), true, topic, 0));
-                    e.send(client.pretending(-1).adding(e.version(), true, topic, 0));
-                    e.send(client.withProducerId(123_456_789).adding(e.version(), true, topic, 0));
-                    e.send(new TransactionalClient(e, "unknown").adding(e.version(), true, topic, 0));
-                    client.note();
+        return List.of(Scenario.of(ADD_PARTITIONS_TO_TXN, "verify only", e -> {
+                    var topic = e.createTopic("a", 2, java.util.Map.of());
+                    var client = TransactionalClient.initialized(e);
+                    e.send(client.addPartitionsRequest(e.version(), true, topic, 0));
+                    client.addPartition(topic);
+                    e.send(client.addPartitionsRequest(e.version(), true, topic, 0, 1));
+                    e.send(client.withEpochPlus(1).addPartitionsRequest(e.version(), true, topic, 0));
+                    e.send(client.withEpochPlus(-1).addPartitionsRequest(e.version(), true, topic, 0));
+                    e.send(client.withProducerId(123_456_789).addPartitionsRequest(e.version(), true, topic, 0));
+                    e.send(new TransactionalClient(e, "unknown").addPartitionsRequest(e.version(), true, topic, 0));
+                    client.recordState();
                     client.end(true);
-                    e.send(client.adding(e.version(), true, topic, 0));
+                    e.send(client.addPartitionsRequest(e.version(), true, topic, 0));
                 })
                 .since(4));
     }
 
     private static List<Scenario> offsets() {
         return List.of(
-                Scenario.of(ADD_OFFSETS_TO_TXN, "first and again", e -> {
-                    var client = TransactionalClient.ready(e);
-                    e.send(client.addingOffsets("warm-up-1"));
-                    e.send(client.addingOffsets("warm-up-1"));
-                    client.note();
+                Scenario.of(ADD_OFFSETS_TO_TXN, "one group twice", e -> {
+                    var client = TransactionalClient.initialized(e);
+                    e.send(client.addOffsetsRequest("warm-up-1"));
+                    e.send(client.addOffsetsRequest("warm-up-1"));
+                    client.recordState();
                 }),
-                Scenario.of(ADD_OFFSETS_TO_TXN, "refused", e -> {
-                    var client = TransactionalClient.ready(e).begin(TransactionalClient.TIMEOUT_MS);
-                    e.send(client.pretending(-1).addingOffsets("warm-up-1"));
-                    e.send(client.withProducerId(123_456_789).addingOffsets("warm-up-1"));
-                    e.send(new TransactionalClient(e, "unknown").addingOffsets("warm-up-1"));
-                    e.send(client.addingOffsets(""));
-                    client.note();
+                Scenario.of(ADD_OFFSETS_TO_TXN, "wrong producer ids and epochs, empty group", e -> {
+                    var client = TransactionalClient.initialized(e).initProducerId(TransactionalClient.TIMEOUT_MS);
+                    e.send(client.withEpochPlus(-1).addOffsetsRequest("warm-up-1"));
+                    e.send(client.withProducerId(123_456_789).addOffsetsRequest("warm-up-1"));
+                    e.send(new TransactionalClient(e, "unknown").addOffsetsRequest("warm-up-1"));
+                    e.send(client.addOffsetsRequest(""));
+                    client.recordState();
                 }));
     }
 
@@ -229,90 +232,91 @@ final class TransactionScenarios {
         return List.of(
                 end(true),
                 end(false),
-                endOfNothing(true),
-                endOfNothing(false),
-                otherEnd(true),
-                otherEnd(false),
-                Scenario.of(END_TXN, "of others", e -> {
-                    var client = TransactionalClient.writing(e, e.topic("a"));
-                    e.send(client.withProducerId(123_456_789).ending(true));
-                    e.send(client.pretending(1).ending(true));
-                    e.send(client.pretending(-1).ending(true));
-                    e.send(new TransactionalClient(e, "unknown").ending(true));
-                    client.note();
+                endEmpty(true),
+                endEmpty(false),
+                contraryEnd(true),
+                contraryEnd(false),
+                Scenario.of(END_TXN, "wrong producer ids and epochs", e -> {
+                    var client = TransactionalClient.inTransaction(e, e.createTopic("a"));
+                    e.send(client.withProducerId(123_456_789).endRequest(true));
+                    e.send(client.withEpochPlus(1).endRequest(true));
+                    e.send(client.withEpochPlus(-1).endRequest(true));
+                    e.send(new TransactionalClient(e, "unknown").endRequest(true));
+                    client.recordState();
                 }),
-                Scenario.of(END_TXN, "after the time-out", e -> {
-                    var client = new TransactionalClient(e, "t").begin(300);
-                    client.write(e.topic("a"));
+                Scenario.of(END_TXN, "after the timeout", e -> {
+                    var client = new TransactionalClient(e, "t").initProducerId(300);
+                    client.addPartition(e.createTopic("a"));
                     client.awaitAborted();
-                    client.note();
-                    e.send(client.ending(true));
-                    e.send(client.ending(false));
-                    client.note();
+                    client.recordState();
+                    e.send(client.endRequest(true));
+                    e.send(client.endRequest(false));
+                    client.recordState();
                 }));
     }
 
-    /** Ends it, and sends the same again, as a client does that has not got the answer. */
+    /** Sends the same request twice, like a client that did not receive the response. */
     private static Scenario end(boolean committed) {
-        return Scenario.of(END_TXN, committed ? "commit and again" : "abort and again", e -> {
-            var client = TransactionalClient.writing(e, e.topic("a"));
-            e.send(client.ending(committed));
-            client.note();
-            e.send(client.ending(committed));
-            client.note();
+        return Scenario.of(END_TXN, committed ? "commit twice" : "abort twice", e -> {
+            var client = TransactionalClient.inTransaction(e, e.createTopic("a"));
+            e.send(client.endRequest(committed));
+            client.recordState();
+            e.send(client.endRequest(committed));
+            client.recordState();
         });
     }
 
-    private static Scenario otherEnd(boolean committed) {
+    private static Scenario contraryEnd(boolean committed) {
         return Scenario.of(END_TXN, committed ? "commit after an abort" : "abort after a commit", e -> {
-            var client = TransactionalClient.writing(e, e.topic("a"));
-            e.send(client.ending(!committed));
-            client.note();
-            e.send(client.ending(committed));
-            client.note();
-            e.send(client.pretending(1).ending(committed));
-            client.note();
+            var client = TransactionalClient.inTransaction(e, e.createTopic("a"));
+            e.send(client.endRequest(!committed));
+            client.recordState();
+            e.send(client.endRequest(committed));
+            client.recordState();
+            e.send(client.withEpochPlus(1).endRequest(committed));
+            client.recordState();
         });
     }
 
-    private static Scenario endOfNothing(boolean committed) {
-        return Scenario.of(END_TXN, committed ? "commit of nothing" : "abort of nothing", e -> {
-            var client = TransactionalClient.ready(e);
-            e.send(client.ending(committed));
-            client.note();
-            client.begin(TransactionalClient.TIMEOUT_MS).write(e.topic("a"));
-            client.end(committed);
-            client.note();
-            e.send(client.ending(committed));
-            client.note();
-        });
+    private static Scenario endEmpty(boolean committed) {
+        return Scenario.of(
+                END_TXN, committed ? "commit of an empty transaction" : "abort of an empty transaction", e -> {
+                    var client = TransactionalClient.initialized(e);
+                    e.send(client.endRequest(committed));
+                    client.recordState();
+                    client.initProducerId(TransactionalClient.TIMEOUT_MS).addPartition(e.createTopic("a"));
+                    client.end(committed);
+                    client.recordState();
+                    e.send(client.endRequest(committed));
+                    client.recordState();
+                });
     }
 
-    private static List<Scenario> views() {
+    private static List<Scenario> descriptions() {
         return List.of(
-                Scenario.of(DESCRIBE_TRANSACTIONS, "unknown, empty and none", e -> {
+                Scenario.of(DESCRIBE_TRANSACTIONS, "unknown id, empty id, no ids", e -> {
                     e.send(new DescribeTransactionsRequestData().setTransactionalIds(List.of(e.name("unknown"))));
                     e.send(new DescribeTransactionsRequestData().setTransactionalIds(List.of("")));
                     e.send(new DescribeTransactionsRequestData());
                 }),
                 list("all", r -> r),
                 list("by state", r -> r.setStateFilters(List.of("Ongoing", "Empty"))),
-                list("by states of which one is unknown", r -> r.setStateFilters(List.of("ongoing", "CompleteCommit"))),
+                list("by states, one of them unknown", r -> r.setStateFilters(List.of("ongoing", "CompleteCommit"))),
                 list("by producer id", r -> r.setProducerIdFilters(List.of(123_456_789L))),
                 list("by duration", r -> r.setDurationFilter(1_000_000)).since(1),
                 list("by pattern", r -> r.setTransactionalIdPattern(".*-o.*")).since(2),
-                list("by part of a name", r -> r.setTransactionalIdPattern("-o"))
+                list("by a partial match", r -> r.setTransactionalIdPattern("-o"))
                         .since(2),
                 list("by empty pattern", r -> r.setTransactionalIdPattern("")).since(2),
-                list("by a pattern that is none", r -> r.setTransactionalIdPattern("("))
+                list("by an invalid pattern", r -> r.setTransactionalIdPattern("("))
                         .since(2));
     }
 
     private static Scenario list(String name, UnaryOperator<ListTransactionsRequestData> change) {
         return Scenario.of(LIST_TRANSACTIONS, name, e -> {
-            new TransactionalClient(e, "empty").begin(TransactionalClient.TIMEOUT_MS);
-            var open = new TransactionalClient(e, "open").begin(TransactionalClient.TIMEOUT_MS);
-            open.write(e.topic("a"));
+            new TransactionalClient(e, "empty").initProducerId(TransactionalClient.TIMEOUT_MS);
+            var open = new TransactionalClient(e, "open").initProducerId(TransactionalClient.TIMEOUT_MS);
+            open.addPartition(e.createTopic("a"));
             e.sendAndRecordOwn(
                     change.apply(new ListTransactionsRequestData()),
                     ListTransactionsResponseData.class,

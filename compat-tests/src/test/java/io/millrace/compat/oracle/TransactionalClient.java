@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** A producer with a transactional id of the play's own, as raw requests. */
+/** A transactional producer that builds and sends single requests. Its transactional id is unique to the scenario. */
 final class TransactionalClient {
     static final int TIMEOUT_MS = 60_000;
 
@@ -28,9 +28,9 @@ final class TransactionalClient {
     private long producerId = -1;
     private short epoch = -1;
 
-    TransactionalClient(Exchange exchange, String stem) {
+    TransactionalClient(Exchange exchange, String suffix) {
         this.exchange = exchange;
-        this.id = exchange.name(stem);
+        this.id = exchange.name(suffix);
     }
 
     String id() {
@@ -45,23 +45,23 @@ final class TransactionalClient {
         return epoch;
     }
 
-    /** One that has its producer id. */
-    static TransactionalClient ready(Exchange exchange) throws IOException {
-        return new TransactionalClient(exchange, "t").begin(TIMEOUT_MS);
+    /** Returns a client that has a producer id. */
+    static TransactionalClient initialized(Exchange exchange) throws IOException {
+        return new TransactionalClient(exchange, "t").initProducerId(TIMEOUT_MS);
     }
 
-    /** One that writes to a partition of this topic. */
-    static TransactionalClient writing(Exchange exchange, String topic) throws IOException {
-        var client = ready(exchange);
-        client.write(topic);
+    /** Returns a client with an open transaction that contains partition 0 of the topic. */
+    static TransactionalClient inTransaction(Exchange exchange, String topic) throws IOException {
+        var client = initialized(exchange);
+        client.addPartition(topic);
         return client;
     }
 
-    /** Gets a producer id, as soon as what was open is over. */
-    TransactionalClient begin(int timeoutMs) throws IOException {
-        var answer = exchange.askUntil(
+    /** Gets a producer id and epoch. Retries while the coordinator completes an earlier transaction. */
+    TransactionalClient initProducerId(int timeoutMs) throws IOException {
+        var answer = exchange.sendUntil(
                 ApiKeys.INIT_PRODUCER_ID,
-                init().setTransactionTimeoutMs(timeoutMs),
+                initRequest().setTransactionTimeoutMs(timeoutMs),
                 InitProducerIdResponseData.class,
                 r -> r.errorCode() == 0);
         producerId = answer.producerId();
@@ -69,10 +69,11 @@ final class TransactionalClient {
         return this;
     }
 
-    void write(String topic) throws IOException {
-        exchange.askUntil(
+    /** Adds partition 0 of the topic to the transaction. */
+    void addPartition(String topic) throws IOException {
+        exchange.sendUntil(
                 ApiKeys.ADD_PARTITIONS_TO_TXN,
-                adding(ApiKeys.ADD_PARTITIONS_TO_TXN.latestVersion(), false, topic, 0),
+                addPartitionsRequest(ApiKeys.ADD_PARTITIONS_TO_TXN.latestVersion(), false, topic, 0),
                 AddPartitionsToTxnResponseData.class,
                 r -> r.resultsByTransaction().stream()
                         .flatMap(each -> each.topicResults().stream())
@@ -80,28 +81,33 @@ final class TransactionalClient {
                         .allMatch(each -> each.partitionErrorCode() == 0));
     }
 
-    /** Ends the transaction as clients of transactions version 2 do, and goes on with the id and epoch it gets. */
+    /**
+     * Ends the transaction as in transactions version 2: the client continues with the id and epoch of the response.
+     */
     void end(boolean committed) throws IOException {
-        var answer = exchange.askUntil(
-                ApiKeys.END_TXN, ending(committed), EndTxnResponseData.class, r -> r.errorCode() == 0);
+        var answer = exchange.sendUntil(
+                ApiKeys.END_TXN, endRequest(committed), EndTxnResponseData.class, r -> r.errorCode() == 0);
         producerId = answer.producerId();
         epoch = answer.producerEpoch();
-        settle();
+        awaitMarkers();
     }
 
-    InitProducerIdRequestData init() {
+    InitProducerIdRequestData initRequest() {
         return new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(TIMEOUT_MS);
     }
 
-    InitProducerIdRequestData initAgain() {
-        return init().setProducerId(producerId).setProducerEpoch(epoch);
+    /** Returns the request of a client that keeps its producer id and increases its epoch after an error (KIP-360). */
+    InitProducerIdRequestData recoveryRequest() {
+        return initRequest().setProducerId(producerId).setProducerEpoch(epoch);
     }
 
-    AddPartitionsToTxnRequestData adding(int version, boolean verifyOnly, String topic, Integer... partitions) {
-        return adding(version, verifyOnly, topics(topic, partitions));
+    AddPartitionsToTxnRequestData addPartitionsRequest(
+            int version, boolean verifyOnly, String topic, Integer... partitions) {
+        return addPartitionsRequest(version, verifyOnly, topics(topic, partitions));
     }
 
-    AddPartitionsToTxnRequestData adding(int version, boolean verifyOnly, AddPartitionsToTxnTopicCollection topics) {
+    AddPartitionsToTxnRequestData addPartitionsRequest(
+            int version, boolean verifyOnly, AddPartitionsToTxnTopicCollection topics) {
         if (version < 4) {
             return new AddPartitionsToTxnRequestData()
                     .setV3AndBelowTransactionalId(id)
@@ -125,7 +131,7 @@ final class TransactionalClient {
         return new AddPartitionsToTxnTopicCollection(List.of(asked).iterator());
     }
 
-    AddOffsetsToTxnRequestData addingOffsets(String group) {
+    AddOffsetsToTxnRequestData addOffsetsRequest(String group) {
         return new AddOffsetsToTxnRequestData()
                 .setTransactionalId(id)
                 .setProducerId(producerId)
@@ -133,7 +139,7 @@ final class TransactionalClient {
                 .setGroupId(group);
     }
 
-    EndTxnRequestData ending(boolean committed) {
+    EndTxnRequestData endRequest(boolean committed) {
         return new EndTxnRequestData()
                 .setTransactionalId(id)
                 .setProducerId(producerId)
@@ -141,42 +147,50 @@ final class TransactionalClient {
                 .setCommitted(committed);
     }
 
-    /** Another epoch than the one it was given. */
-    TransactionalClient pretending(int epochsMore) {
-        var other = new TransactionalClient(exchange, "t");
-        other.producerId = producerId;
-        other.epoch = (short) (epoch + epochsMore);
-        return other;
+    /** Returns a client with the current producer id and epoch, which do not change when this client's do. */
+    TransactionalClient copy() {
+        var copy = new TransactionalClient(exchange, "t");
+        copy.producerId = producerId;
+        copy.epoch = epoch;
+        return copy;
     }
 
+    /** Returns a copy whose epoch is higher or lower than the one that the coordinator assigned. */
+    TransactionalClient withEpochPlus(int difference) {
+        var copy = copy();
+        copy.epoch = (short) (epoch + difference);
+        return copy;
+    }
+
+    /** Returns a copy with a producer id that the coordinator has not assigned to it. */
     TransactionalClient withProducerId(long other) {
-        var client = pretending(0);
-        client.producerId = other;
-        return client;
+        var copy = copy();
+        copy.producerId = other;
+        return copy;
     }
 
-    /** Waits until all markers of a transaction that has ended are written. */
-    void settle() throws IOException {
-        exchange.askUntil(
+    /** Waits until the coordinator has written the markers of an ended transaction. */
+    void awaitMarkers() throws IOException {
+        exchange.sendUntil(
                 ApiKeys.DESCRIBE_TRANSACTIONS,
                 new DescribeTransactionsRequestData().setTransactionalIds(List.of(id)),
                 DescribeTransactionsResponseData.class,
                 r -> !r.transactionStates().getFirst().transactionState().startsWith("Prepare"));
     }
 
-    /** Waits until the coordinator has aborted it by itself. */
+    /** Waits until the coordinator has aborted the transaction because of its timeout. */
     void awaitAborted() throws IOException {
-        exchange.askUntil(
+        exchange.sendUntil(
                 ApiKeys.DESCRIBE_TRANSACTIONS,
                 new DescribeTransactionsRequestData().setTransactionalIds(List.of(id)),
                 DescribeTransactionsResponseData.class,
                 r -> r.transactionStates().getFirst().transactionState().equals("CompleteAbort"));
     }
 
-    /** Records what the coordinator knows of it, apart from its times. */
-    void note() throws IOException {
-        settle();
-        var answer = (DescribeTransactionsResponseData) exchange.ask(
+    /** Records the coordinator's description of the transactional id, without timestamps. */
+    void recordState() throws IOException {
+        awaitMarkers();
+        var answer = (DescribeTransactionsResponseData) exchange.sendUnrecorded(
                 ApiKeys.DESCRIBE_TRANSACTIONS, new DescribeTransactionsRequestData().setTransactionalIds(List.of(id)));
         var state = answer.transactionStates().getFirst();
         exchange.transcript()

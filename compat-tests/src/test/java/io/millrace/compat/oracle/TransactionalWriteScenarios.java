@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
@@ -31,74 +30,77 @@ import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMar
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** What transactions write, and how they end: in partitions, and in the offsets of groups. */
+/** Produce, TxnOffsetCommit and WriteTxnMarkers in transactions. */
 final class TransactionalWriteScenarios {
-    /** Produce that leaves it to the broker to add the partition. */
-    private static final int ADDING = 12;
+    /** From this Produce version on, the broker adds the partition to the transaction. */
+    private static final int IMPLICIT_ADD_VERSION = 12;
 
     private TransactionalWriteScenarios() {}
 
     static List<Scenario> all() {
-        return Stream.of(batches(), offsets(), refusedOffsets(), markers())
+        return Stream.of(batches(), offsets(), rejectedOffsets(), markers())
                 .flatMap(List::stream)
                 .toList();
     }
 
     private static List<Scenario> batches() {
         return List.of(
-                Scenario.of(PRODUCE, "transactions, one after the other", e -> {
-                    var topic = e.topic("t");
-                    var client = writing(e, topic);
+                Scenario.of(PRODUCE, "consecutive transactions", e -> {
+                    var topic = e.createTopic("t");
+                    var client = inTransaction(e, topic);
                     e.send(batch(e, client, topic, 0));
                     e.send(batch(e, client, topic, 1));
                     client.end(true);
-                    if (!e.atLeast(ADDING)) {
-                        client.write(topic);
+                    if (!e.atLeast(IMPLICIT_ADD_VERSION)) {
+                        client.addPartition(topic);
                     }
                     e.send(batch(e, client, topic, 0));
                     client.end(false);
-                    e.noteHeaders(topic, 0);
+                    e.recordBatches(topic, 0);
                 }),
-                Scenario.of(PRODUCE, "in a transaction that the partition is not part of", e -> {
-                    var topic = e.topic("t");
-                    var client = TransactionalClient.ready(e);
+                Scenario.of(PRODUCE, "transaction without the partition", e -> {
+                    var topic = e.createTopic("t");
+                    var client = TransactionalClient.initialized(e);
                     e.send(batch(e, client, topic, 0));
-                    client.note();
+                    client.recordState();
                 }),
-                Scenario.of(PRODUCE, "in a transaction that has ended", e -> {
-                    var topic = e.topic("t");
-                    var client = writing(e, topic);
+                Scenario.of(PRODUCE, "transaction that has ended", e -> {
+                    var topic = e.createTopic("t");
+                    var client = inTransaction(e, topic);
                     e.send(batch(e, client, topic, 0));
-                    var before = client.pretending(0);
+                    var before = client.copy();
                     client.end(true);
                     e.send(batch(e, before, topic, 1));
-                    client.note();
+                    client.recordState();
                 }),
-                Scenario.of(PRODUCE, "in somebody else's transaction", e -> {
-                    var topic = e.topic("t");
-                    var client = TransactionalClient.ready(e).begin(TransactionalClient.TIMEOUT_MS);
-                    if (!e.atLeast(ADDING)) {
-                        client.write(topic);
+                Scenario.of(PRODUCE, "transaction with a wrong producer id or epoch", e -> {
+                    var topic = e.createTopic("t");
+                    var client = TransactionalClient.initialized(e).initProducerId(TransactionalClient.TIMEOUT_MS);
+                    if (!e.atLeast(IMPLICIT_ADD_VERSION)) {
+                        client.addPartition(topic);
                     }
-                    e.send(batch(e, client.pretending(1), topic, 0));
-                    e.send(batch(e, client.pretending(-1), topic, 0));
+                    e.send(batch(e, client.withEpochPlus(1), topic, 0));
+                    e.send(batch(e, client.withEpochPlus(-1), topic, 0));
                     e.send(batch(e, client.withProducerId(123_456_789), topic, 0));
-                    client.note();
+                    client.recordState();
                 }),
-                Scenario.of(PRODUCE, "outside of the transaction that is open", e -> {
-                    var topic = e.topic("t");
-                    var client = writing(e, topic);
+                Scenario.of(PRODUCE, "non-transactional batch while a transaction is open", e -> {
+                    var topic = e.createTopic("t");
+                    var client = inTransaction(e, topic);
                     e.send(batch(e, client, topic, 0));
-                    e.send(request(e, client, topic, Batches.idempotent(client.producerId(), client.epoch(), 1, 1)));
+                    e.send(request(
+                            e, client, topic, OracleBatches.idempotent(client.producerId(), client.epoch(), 1, 1)));
                 }));
     }
 
-    private static TransactionalClient writing(Exchange e, String topic) throws IOException {
-        return e.atLeast(ADDING) ? TransactionalClient.ready(e) : TransactionalClient.writing(e, topic);
+    private static TransactionalClient inTransaction(Exchange e, String topic) throws IOException {
+        return e.atLeast(IMPLICIT_ADD_VERSION)
+                ? TransactionalClient.initialized(e)
+                : TransactionalClient.inTransaction(e, topic);
     }
 
     private static ProduceRequestData batch(Exchange e, TransactionalClient client, String topic, int sequence) {
-        return request(e, client, topic, Batches.transactional(client.producerId(), client.epoch(), sequence));
+        return request(e, client, topic, OracleBatches.transactional(client.producerId(), client.epoch(), sequence));
     }
 
     private static ProduceRequestData request(
@@ -117,56 +119,57 @@ final class TransactionalWriteScenarios {
         return List.of(
                 commit("committed", (e, client, topic) -> client.end(true)),
                 commit("aborted", (e, client, topic) -> client.end(false)),
-                commit("deleted before the end", (e, client, topic) -> {
+                commit("deleted before the commit", (e, client, topic) -> {
                     var deleted = new OffsetDeleteRequestTopic()
                             .setName(topic)
                             .setPartitions(List.of(new OffsetDeleteRequestPartition().setPartitionIndex(0)));
                     var request = new OffsetDeleteRequestData().setGroupId(e.name("g"));
                     request.topics().add(deleted);
-                    e.show(OFFSET_DELETE, request);
-                    fetch(e, topic);
+                    e.send(OFFSET_DELETE, request);
+                    recordOffsets(e, topic);
                     client.end(true);
                 }),
-                commit("twice, and twice again in the next", (e, client, topic) -> {
+                commit("twice in each of two transactions", (e, client, topic) -> {
                     e.send(offset(e, client, topic, 6));
                     client.end(true);
-                    fetch(e, topic);
-                    add(e, client);
+                    recordOffsets(e, topic);
+                    addGroup(e, client);
                     e.send(offset(e, client, topic, 7));
                     e.send(offset(e, client, topic, 8));
                     client.end(true);
                 }),
-                commit("while another commits the same", (e, client, topic) -> {
-                    var other = new TransactionalClient(e, "other").begin(TransactionalClient.TIMEOUT_MS);
-                    add(e, other);
+                commit("while another transaction commits the same partition", (e, client, topic) -> {
+                    var other = new TransactionalClient(e, "other").initProducerId(TransactionalClient.TIMEOUT_MS);
+                    addGroup(e, other);
                     e.send(offset(e, other, topic, 9));
                     other.end(true);
-                    fetch(e, topic);
+                    recordOffsets(e, topic);
                     client.end(true);
                 }));
     }
 
+    /** Ends the transaction of a scenario. */
     private interface Ending {
-        void on(Exchange e, TransactionalClient client, String topic) throws IOException;
+        void run(Exchange e, TransactionalClient client, String topic) throws IOException;
     }
 
     private static Scenario commit(String name, Ending ending) {
         return Scenario.of(TXN_OFFSET_COMMIT, name, e -> {
-            var topic = e.topic("t", 2, Map.of());
-            var client = TransactionalClient.ready(e);
-            add(e, client);
+            var topic = e.createTopic("t", 2, Map.of());
+            var client = TransactionalClient.initialized(e);
+            addGroup(e, client);
             e.send(offset(e, client, topic, 5));
-            fetch(e, topic);
-            ending.on(e, client, topic);
-            fetch(e, topic);
+            recordOffsets(e, topic);
+            ending.run(e, client, topic);
+            recordOffsets(e, topic);
         });
     }
 
-    private static void add(Exchange e, TransactionalClient client) throws IOException {
+    private static void addGroup(Exchange e, TransactionalClient client) throws IOException {
         if (!e.atLeast(5)) {
-            e.askUntil(
+            e.sendUntil(
                     ApiKeys.ADD_OFFSETS_TO_TXN,
-                    client.addingOffsets(e.name("g")),
+                    client.addOffsetsRequest(e.name("g")),
                     AddOffsetsToTxnResponseData.class,
                     r -> r.errorCode() == 0);
         }
@@ -184,17 +187,14 @@ final class TransactionalWriteScenarios {
                 .setProducerId(client.producerId())
                 .setProducerEpoch(client.epoch())
                 .setGroupId(e.name("g"))
-                .setTopics(List.of(
-                        e.atLeast(6)
-                                ? data.setTopicId(e.knows(topic) ? e.id(topic) : new Uuid(7, 7))
-                                : data.setName(topic)));
+                .setTopics(List.of(e.atLeast(6) ? data.setTopicId(e.idOrUnknown(topic)) : data.setName(topic)));
     }
 
-    /** What there is, and what is sure. */
-    private static void fetch(Exchange e, String topic) throws IOException {
+    /** Records the committed offsets, including and excluding those of open transactions. */
+    private static void recordOffsets(Exchange e, String topic) throws IOException {
         for (boolean stable : List.of(false, true)) {
             var asked = new OffsetFetchRequestTopics().setTopicId(e.id(topic)).setPartitionIndexes(List.of(0, 1));
-            e.show(
+            e.send(
                     OFFSET_FETCH,
                     new OffsetFetchRequestData()
                             .setRequireStable(stable)
@@ -204,35 +204,35 @@ final class TransactionalWriteScenarios {
         }
     }
 
-    private static List<Scenario> refusedOffsets() {
+    private static List<Scenario> rejectedOffsets() {
         return List.of(
-                Scenario.of(TXN_OFFSET_COMMIT, "in a transaction that the group is not part of", e -> {
-                    var topic = e.topic("t", 2, Map.of());
-                    var client = TransactionalClient.ready(e);
+                Scenario.of(TXN_OFFSET_COMMIT, "transaction without the group", e -> {
+                    var topic = e.createTopic("t", 2, Map.of());
+                    var client = TransactionalClient.initialized(e);
                     e.send(offset(e, client, topic, 5));
-                    client.note();
+                    client.recordState();
                 }),
-                Scenario.of(TXN_OFFSET_COMMIT, "in somebody else's transaction", e -> {
-                    var topic = e.topic("t", 2, Map.of());
-                    var client = TransactionalClient.ready(e);
-                    add(e, client);
-                    e.send(offset(e, client.pretending(1), topic, 5));
-                    e.send(offset(e, client.pretending(-1), topic, 5));
+                Scenario.of(TXN_OFFSET_COMMIT, "transaction with a wrong producer id or epoch", e -> {
+                    var topic = e.createTopic("t", 2, Map.of());
+                    var client = TransactionalClient.initialized(e);
+                    addGroup(e, client);
+                    e.send(offset(e, client.withEpochPlus(1), topic, 5));
+                    e.send(offset(e, client.withEpochPlus(-1), topic, 5));
                     e.send(offset(e, client.withProducerId(123_456_789), topic, 5));
                     e.send(offset(e, new TransactionalClient(e, "unknown"), topic, 5));
                 }),
-                refused("topic that is not there", r -> r, "none"),
-                refused("generation of a group that is not there", r -> r.setGenerationIdOrMemberEpoch(3), "t")
+                rejected("unknown topic", r -> r, "none"),
+                rejected("generation of an unknown group", r -> r.setGenerationIdOrMemberEpoch(3), "t")
                         .since(3),
-                refused("member of a group that is not there", r -> r.setMemberId("nobody"), "t")
+                rejected("member of an unknown group", r -> r.setMemberId("nobody"), "t")
                         .since(3),
-                refused("metadata that are too long", r -> longer(r), "t"),
-                refused("empty group", r -> r.setGroupId(""), "t"),
-                Scenario.of(TXN_OFFSET_COMMIT, "for members, and for others", e -> {
-                            var topic = e.topic("t", 2, Map.of());
-                            var client = TransactionalClient.ready(e);
-                            add(e, client);
-                            var member = Membership.stable(e, e.name("g"));
+                rejected("metadata too long", r -> withLongMetadata(r), "t"),
+                rejected("empty group", r -> r.setGroupId(""), "t"),
+                Scenario.of(TXN_OFFSET_COMMIT, "members and non-members", e -> {
+                            var topic = e.createTopic("t", 2, Map.of());
+                            var client = TransactionalClient.initialized(e);
+                            addGroup(e, client);
+                            var member = Membership.joinAndSync(e, e.name("g"));
                             e.send(offset(e, client, topic, 5));
                             e.send(offset(e, client, topic, 6).setMemberId("nobody"));
                             e.send(offset(e, client, topic, 7)
@@ -243,70 +243,70 @@ final class TransactionalWriteScenarios {
                                     .setGenerationIdOrMemberEpoch(member.generation() + 1));
                             e.send(offset(e, client, topic, 9).setGroupInstanceId("nobody"));
                             client.end(true);
-                            fetch(e, topic);
+                            recordOffsets(e, topic);
                         })
                         .since(3));
     }
 
-    private static TxnOffsetCommitRequestData longer(TxnOffsetCommitRequestData request) {
+    private static TxnOffsetCommitRequestData withLongMetadata(TxnOffsetCommitRequestData request) {
         request.topics().getFirst().partitions().getFirst().setCommittedMetadata("x".repeat(4097));
         return request;
     }
 
-    private static Scenario refused(String name, UnaryOperator<TxnOffsetCommitRequestData> change, String stem) {
+    private static Scenario rejected(String name, UnaryOperator<TxnOffsetCommitRequestData> change, String suffix) {
         return Scenario.of(TXN_OFFSET_COMMIT, name, e -> {
-            var topic = stem.equals("none") ? e.name(stem) : e.topic(stem, 2, Map.of());
-            var client = TransactionalClient.ready(e);
-            add(e, client);
+            var topic = suffix.equals("none") ? e.name(suffix) : e.createTopic(suffix, 2, Map.of());
+            var client = TransactionalClient.initialized(e);
+            addGroup(e, client);
             e.send(change.apply(offset(e, client, topic, 5)));
         });
     }
 
     private static List<Scenario> markers() {
         return List.of(
-                Scenario.of(WRITE_TXN_MARKERS, "end of an open transaction, and again", e -> {
-                    var topic = e.topic("t");
-                    var client = written(e, topic);
+                Scenario.of(WRITE_TXN_MARKERS, "marker for an open transaction, twice", e -> {
+                    var topic = e.createTopic("t");
+                    var client = withOpenTransaction(e, topic);
                     e.send(marker(client, topic, 0, 0));
                     e.send(marker(client, topic, 0, 0));
-                    e.noteHeaders(topic, 0);
+                    e.recordBatches(topic, 0);
                 }),
-                Scenario.of(WRITE_TXN_MARKERS, "of a producer that nobody knows", e -> {
-                    var topic = e.topic("t");
-                    e.send(marker(TransactionalClient.ready(e), topic, 0, 0));
-                    e.noteHeaders(topic, 0);
+                Scenario.of(WRITE_TXN_MARKERS, "unknown producer", e -> {
+                    var topic = e.createTopic("t");
+                    e.send(marker(TransactionalClient.initialized(e), topic, 0, 0));
+                    e.recordBatches(topic, 0);
                 }),
-                Scenario.of(WRITE_TXN_MARKERS, "where nothing is", e -> {
-                    var topic = e.topic("t");
-                    var client = TransactionalClient.ready(e);
+                Scenario.of(WRITE_TXN_MARKERS, "unknown partition, unknown topic, no markers", e -> {
+                    var topic = e.createTopic("t");
+                    var client = TransactionalClient.initialized(e);
                     e.send(marker(client, topic, 7, 0));
                     e.send(marker(client, "none", 0, 0));
                     e.send(new WriteTxnMarkersRequestData());
                 }),
-                Scenario.of(WRITE_TXN_MARKERS, "of an earlier coordinator, of an earlier producer", e -> {
-                    var topic = e.topic("t");
-                    var client = written(e, topic);
+                Scenario.of(WRITE_TXN_MARKERS, "earlier coordinator epoch, earlier and later producer epochs", e -> {
+                    var topic = e.createTopic("t");
+                    var client = withOpenTransaction(e, topic);
                     e.send(marker(client, topic, 0, 5));
                     e.send(marker(client, topic, 0, 4));
-                    e.send(marker(client.pretending(-1), topic, 0, 5));
-                    e.send(marker(client.pretending(1), topic, 0, 5));
+                    e.send(marker(client.withEpochPlus(-1), topic, 0, 5));
+                    e.send(marker(client.withEpochPlus(1), topic, 0, 5));
                 }));
     }
 
-    /** One with a record in an open transaction. */
-    private static TransactionalClient written(Exchange e, String topic) throws IOException {
-        var client = TransactionalClient.writing(e, topic);
+    /** Returns a client with an open transaction that contains a record. */
+    private static TransactionalClient withOpenTransaction(Exchange e, String topic) throws IOException {
+        var client = TransactionalClient.inTransaction(e, topic);
         var data = new TopicProduceData()
                 .setTopicId(e.id(topic))
                 .setPartitionData(List.of(new PartitionProduceData()
                         .setIndex(0)
-                        .setRecords(Batches.transactional(client.producerId(), client.epoch(), 0))));
+                        .setRecords(OracleBatches.transactional(client.producerId(), client.epoch(), 0))));
         var request = new ProduceRequestData()
                 .setAcks((short) -1)
                 .setTimeoutMs(30_000)
                 .setTransactionalId(client.id());
         request.topicData().add(data);
-        e.show(PRODUCE, request);
+        e.send(PRODUCE, request);
         return client;
     }
 

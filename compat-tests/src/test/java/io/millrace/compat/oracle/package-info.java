@@ -1,10 +1,11 @@
 /**
- * Apache Kafka beside the broker under test: the same raw requests, at every version of every key, to both, and their
- * answers compared field by field.
+ * Compares the broker under test with Apache Kafka: both get the same requests at every version of every API key, and
+ * their responses have to be equal field by field.
  *
- * <p>A {@link io.millrace.compat.oracle.Scenario} sends requests over an {@link io.millrace.compat.oracle.Exchange};
- * what it records becomes JSON, is freed of what may differ by {@link io.millrace.compat.oracle.PermittedDifferences},
- * and the two transcripts must be equal. The scenarios are tables, one class for each family of keys.
+ * <p>A {@link io.millrace.compat.oracle.Scenario} sends requests through an {@link io.millrace.compat.oracle.Exchange},
+ * which records the responses as JSON. {@link io.millrace.compat.oracle.PermittedDifferences} replaces values that may
+ * differ, such as generated ids, and lists the remaining differences. The classes {@code *Scenarios} define the
+ * scenarios of related API keys.
  */
 @NullMarked
 package io.millrace.compat.oracle;

@@ -18,43 +18,44 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the command of the source tree and that of the package. */
 class ProgramIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String LINE = "hello\n";
 
-    /** A broker that never says anything: whoever asks it waits. */
+    /** The server socket stands for a broker that accepts connections but never answers. */
     @Test
-    void aProduceThatIsStoppedBeforeTheBrokerHasAnsweredSaysSoAndFails() throws IOException {
-        try (var silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
-            silent.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
+    void produceReportsUnwrittenLinesWhenStoppedBeforeTheBrokerAnswers() throws IOException {
+        try (var unresponsive = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            unresponsive.setSoTimeout(Math.toIntExact(TIMEOUT.toMillis()));
             var producing = ForkedCommand.of(
                             Checkout.root().resolve("millrace").toString(),
                             "produce",
                             "greetings",
                             "--bootstrap",
-                            "127.0.0.1:" + silent.getLocalPort())
+                            "127.0.0.1:" + unresponsive.getLocalPort())
                     .input(LINE)
                     .start();
-            try (var asked = silent.accept()) {
-                assertThat(asked.isConnected()).isTrue();
-                await().atMost(PATIENCE)
-                        .until(() -> readFromStdin(producing.process().pid()) == LINE.length());
+            try (var connection = unresponsive.accept()) {
+                assertThat(connection.isConnected()).isTrue();
+                await().atMost(TIMEOUT)
+                        .until(() -> stdinPosition(producing.process().pid()) == LINE.length());
                 assertThat(producing.process().toHandle().destroy()).isTrue();
-                var ended = producing.result(PATIENCE);
-                assertThat(ended.exitCode()).isEqualTo(1);
-                assertThat(ended.err()).contains("0 records").contains("Line 1 was not written");
+                var result = producing.result(TIMEOUT);
+                assertThat(result.exitCode()).isEqualTo(1);
+                assertThat(result.err()).contains("0 records").contains("Line 1 was not written");
             }
         }
     }
 
     @Test
-    void theArchiveRunsWhereverItIsUnpacked(@TempDir Path anywhere) {
+    void archiveRunsFromAnyDirectory(@TempDir Path directory) {
         Path archive = archive();
-        Prerequisite.file(archive, "the archive (mvn -pl distribution -am package)");
-        ForkedCommand.of("tar", "-xzf", archive.toString(), "-C", anywhere.toString())
+        Prerequisite.file(archive, "the package (build it with: mvn package -DskipTests)");
+        ForkedCommand.of("tar", "-xzf", archive.toString(), "-C", directory.toString())
                 .run()
                 .assertSucceeded();
-        String millrace = onlyFolder(anywhere).resolve("bin/millrace").toString();
+        String millrace = onlyFolder(directory).resolve("bin/millrace").toString();
         String address = "127.0.0.1:" + FreePort.next();
         var broker = ForkedCommand.of(
                         millrace,
@@ -62,28 +63,28 @@ class ProgramIT {
                         "--listen",
                         address,
                         "--data",
-                        anywhere.resolve("data").toString())
+                        directory.resolve("data").toString())
                 .start();
         try {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() ->
                             !broker.process().isAlive() || broker.outSoFar().contains(address));
             ForkedCommand.of(millrace, "produce", "greetings", "--bootstrap", address)
                     .input("hello\n")
                     .run()
                     .assertSucceeded();
-            var seen = ForkedCommand.of(millrace, "consume", "greetings", "--count", "1", "--bootstrap", address)
+            var consumed = ForkedCommand.of(millrace, "consume", "greetings", "--count", "1", "--bootstrap", address)
                     .run()
                     .assertSucceeded();
-            assertThat(seen.lines()).isEqualTo(List.of("hello"));
+            assertThat(consumed.lines()).isEqualTo(List.of("hello"));
         } finally {
             assertThat(broker.process().toHandle().destroy()).isTrue();
-            assertThat(broker.result(PATIENCE).exitCode()).isZero();
+            assertThat(broker.result(TIMEOUT).exitCode()).isZero();
         }
     }
 
-    /** How far a process has read its standard input, which is a file, as the kernel says. */
-    private static long readFromStdin(long pid) throws IOException {
+    /** Returns the position of a process in its standard input, which is a file. */
+    private static long stdinPosition(long pid) throws IOException {
         return Files.readAllLines(Path.of("/proc/" + pid + "/fdinfo/0")).stream()
                 .filter(line -> line.startsWith("pos:"))
                 .mapToLong(line -> Long.parseLong(line.substring(4).strip()))

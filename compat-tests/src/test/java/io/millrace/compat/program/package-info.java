@@ -1,4 +1,4 @@
-/** Millrace's own command, as its users have it. */
+/** Tests of the {@code millrace} command as users run it: from the source tree, the package and README.md. */
 @NullMarked
 package io.millrace.compat.program;
 

@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -34,6 +35,7 @@ import org.springframework.kafka.listener.MessageListener;
 import org.springframework.kafka.transaction.KafkaTransactionManager;
 import org.springframework.util.backoff.FixedBackOff;
 
+/** Error handling and transactions of Spring Kafka's listener containers. */
 final class ListenerContainerIT {
     private static final int PARTITIONS = 3;
     private static final int COUNT = 300;
@@ -44,47 +46,49 @@ final class ListenerContainerIT {
     private final JavaClients clients = new JavaClients(BROKER.bootstrap());
 
     @Test
-    void recordThatListenerCannotHandleGoesToDeadLetterTopicAndTheOthersGoOn() {
-        var topic = filledTopic();
+    void failedRecordsGoToDeadLetterTopicAndOthersAreHandled() {
+        var topic = createTopicWithRecords();
         Queue<String> handled = new ConcurrentLinkedQueue<>();
-        var producers = producers();
+        var producerFactory = producerFactory();
         var container = container(topic, record -> {
             if (record.value().endsWith("7")) {
-                throw new IllegalStateException("cannot be handled");
+                throw new IllegalStateException("rejected by the listener");
             }
             handled.add(record.value());
         });
-        var recoverer = new DeadLetterPublishingRecoverer(new KafkaTemplate<>(producers));
+        var recoverer = new DeadLetterPublishingRecoverer(new KafkaTemplate<>(producerFactory));
         container.setCommonErrorHandler(new DefaultErrorHandler(recoverer, new FixedBackOff(0, 1)));
-        run(container, topic);
-        producers.destroy();
+        runUntilCommitted(container, topic);
+        producerFactory.destroy();
         assertThat(handled).containsExactlyInAnyOrderElementsOf(values(i -> i % 10 != 7));
-        assertThat(clients.everything(topic + "-dlt", 1))
+        assertThat(clients.readAll(topic + "-dlt", 1))
                 .extracting(ConsumerRecord::value)
                 .containsExactlyInAnyOrderElementsOf(values(i -> i % 10 == 7));
     }
 
     @Test
-    void whatListenerSendsIsThereOnceThoughItFailsAndTheBrokerDies() {
-        var topic = filledTopic();
-        var output = clients.topic("spring-output", PARTITIONS);
-        var producers = producers();
-        producers.setTransactionIdPrefix(topic + "-");
-        var template = new KafkaTemplate<>(producers);
-        Set<String> failed = ConcurrentHashMap.newKeySet();
+    void listenerProducesEachResultOnceDespiteFailuresAndBrokerKill() {
+        var topic = createTopicWithRecords();
+        var output = clients.createTopic("spring-output", PARTITIONS);
+        var producerFactory = producerFactory();
+        producerFactory.setTransactionIdPrefix(topic + "-");
+        var template = new KafkaTemplate<>(producerFactory);
+        Set<String> attempted = ConcurrentHashMap.newKeySet();
         var container = container(topic, record -> {
             var _ = template.send(output, record.partition(), record.key(), record.value());
-            if (record.value().endsWith("7") && failed.add(record.value())) {
-                throw new IllegalStateException("at the first time");
+            if (record.value().endsWith("7") && attempted.add(record.value())) {
+                throw new IllegalStateException("rejected at the first attempt");
             }
             if (record.value().equals("v150")) {
-                restartOnce(failed);
+                restartBrokerOnce(attempted);
             }
         });
-        container.getContainerProperties().setKafkaAwareTransactionManager(new KafkaTransactionManager<>(producers));
-        run(container, topic);
-        producers.destroy();
-        var results = clients.committed(output, PARTITIONS);
+        container
+                .getContainerProperties()
+                .setKafkaAwareTransactionManager(new KafkaTransactionManager<>(producerFactory));
+        runUntilCommitted(container, topic);
+        producerFactory.destroy();
+        var results = clients.readCommitted(output, PARTITIONS);
         assertThat(results).extracting(ConsumerRecord::value).containsExactlyInAnyOrderElementsOf(values(i -> true));
         for (int p = 0; p < PARTITIONS; p++) {
             int partition = p;
@@ -94,15 +98,15 @@ final class ListenerContainerIT {
         }
     }
 
-    private static void restartOnce(Set<String> done) {
-        if (done.add("restarted")) {
+    private static void restartBrokerOnce(Set<String> events) {
+        if (events.add("restarted")) {
             BROKER.broker().kill();
             BROKER.broker().startAgain();
         }
     }
 
-    private String filledTopic() {
-        var topic = clients.topic("spring", PARTITIONS);
+    private String createTopicWithRecords() {
+        var topic = clients.createTopic("spring", PARTITIONS);
         try (var producer = clients.producer()) {
             for (int i = 0; i < COUNT; i++) {
                 var _ = producer.send(new ProducerRecord<>(topic, i % PARTITIONS, "k", "v" + i));
@@ -111,11 +115,11 @@ final class ListenerContainerIT {
         return topic;
     }
 
-    private static List<String> values(java.util.function.IntPredicate which) {
-        return IntStream.range(0, COUNT).filter(which).mapToObj(i -> "v" + i).toList();
+    private static List<String> values(IntPredicate filter) {
+        return IntStream.range(0, COUNT).filter(filter).mapToObj(i -> "v" + i).toList();
     }
 
-    private static DefaultKafkaProducerFactory<String, String> producers() {
+    private static DefaultKafkaProducerFactory<String, String> producerFactory() {
         return new DefaultKafkaProducerFactory<>(
                 Map.of("bootstrap.servers", BROKER.bootstrap()), new StringSerializer(), new StringSerializer());
     }
@@ -128,19 +132,20 @@ final class ListenerContainerIT {
         config.put("auto.offset.reset", "earliest");
         config.put("isolation.level", "read_committed");
         config.put("max.poll.records", 20);
-        var consumers = new DefaultKafkaConsumerFactory<>(config, new StringDeserializer(), new StringDeserializer());
+        var consumerFactory =
+                new DefaultKafkaConsumerFactory<>(config, new StringDeserializer(), new StringDeserializer());
         var properties = new ContainerProperties(topic);
         properties.setMessageListener(listener);
-        var container = new ConcurrentMessageListenerContainer<>(consumers, properties);
+        var container = new ConcurrentMessageListenerContainer<>(consumerFactory, properties);
         container.setConcurrency(PARTITIONS);
         return container;
     }
 
-    /** Until the group has committed everything. */
-    private void run(ConcurrentMessageListenerContainer<String, String> container, String topic) {
+    /** Runs the container until its group has committed all records. */
+    private void runUntilCommitted(ConcurrentMessageListenerContainer<String, String> container, String topic) {
         container.start();
         try (var admin = clients.admin()) {
-            Awaitility.await("the group's commits")
+            Awaitility.await("the group to commit all records")
                     .atMost(Duration.ofMinutes(1))
                     .ignoreExceptions()
                     .untilAsserted(() -> {

@@ -1,4 +1,4 @@
-/** Spring Kafka's listener containers, as Spring applications consume. */
+/** Spring Kafka's listener containers. */
 @NullMarked
 package io.millrace.compat.spring;
 

@@ -14,19 +14,21 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A certificate that answers for itself, made by the JDK's keytool.
+ * A self-signed certificate, created with the JDK's keytool.
  *
- * @param pem the certificate and its key, as Kafka's PEM files have them
- * @param certificate without the key: what others trust
- * @param key alone, for clients that want it so
+ * @param pem file with the private key and the certificate, as Kafka expects it in a PEM key store
+ * @param certificate file with the certificate only, to be used as a trust store
+ * @param key file with the private key only, for clients that need it in a separate file
  */
 record Certificate(Path pem, Path certificate, Path key) {
     private static final String PASSWORD = "only-for-this-test";
-    private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
+    private static final Base64.Encoder BASE64 = Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
 
     /**
-     * @param name of its owner, and stem of the files' names
-     * @param addresses of hosts that it is good for, besides this one
+     * Creates a certificate and its files.
+     *
+     * @param name the common name and the prefix of the file names
+     * @param addresses IP addresses for which the certificate is valid, in addition to 127.0.0.1
      */
     static Certificate of(Path folder, String name, String... addresses) throws IOException, GeneralSecurityException {
         var hosts = new ArrayList<>(List.of("127.0.0.1"));
@@ -55,20 +57,20 @@ record Certificate(Path pem, Path certificate, Path key) {
                         store.toString())
                 .run()
                 .assertSucceeded();
-        KeyStore made = KeyStore.getInstance("PKCS12");
+        KeyStore loaded = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(store)) {
-            made.load(in, PASSWORD.toCharArray());
+            loaded.load(in, PASSWORD.toCharArray());
         }
-        Key key = made.getKey(name, PASSWORD.toCharArray());
-        String certificate = block("CERTIFICATE", made.getCertificate(name).getEncoded());
-        String secret = block("PRIVATE KEY", key.getEncoded());
+        Key key = loaded.getKey(name, PASSWORD.toCharArray());
+        String certificate = block("CERTIFICATE", loaded.getCertificate(name).getEncoded());
+        String privateKey = block("PRIVATE KEY", key.getEncoded());
         return new Certificate(
-                Files.writeString(folder.resolve(name + ".pem"), secret + certificate),
+                Files.writeString(folder.resolve(name + ".pem"), privateKey + certificate),
                 Files.writeString(folder.resolve(name + "-certificate.pem"), certificate),
-                Files.writeString(folder.resolve(name + "-key.pem"), secret));
+                Files.writeString(folder.resolve(name + "-key.pem"), privateKey));
     }
 
     private static String block(String kind, byte[] content) {
-        return "-----BEGIN " + kind + "-----\n" + LINES.encodeToString(content) + "\n-----END " + kind + "-----\n";
+        return "-----BEGIN " + kind + "-----\n" + BASE64.encodeToString(content) + "\n-----END " + kind + "-----\n";
     }
 }

@@ -12,54 +12,65 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker as it should be where others can reach it: what its start leaves is all that a client needs. */
+/** Tests a listener with SASL_SSL: clients can connect with the properties file that the broker creates. */
 final class LoginOverTlsIT {
     @TempDir
     Path folder = Path.of("");
 
     @Test
-    void theFirstEventNeedsNothingButTheFileThatTheStartNames() throws IOException, GeneralSecurityException {
+    void clientPropertiesFileIsSufficientToConnect() throws IOException, GeneralSecurityException {
         Prerequisite.command("kcat");
-        var server = Certificate.of(folder, "broker");
+        var certificate = Certificate.of(folder, "broker");
         var settings = Map.of(
                 "listener.security.protocol.map",
                 "PLAINTEXT:SASL_SSL",
                 "ssl.keystore.location",
-                server.pem().toString());
+                certificate.pem().toString());
         try (var broker = StartedBroker.start("logins-over-tls", settings)) {
-            var file = broker.home().resolve("data/client.properties");
-            assertThat(broker.log()).contains("--client-config " + file);
-            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+            var clientProperties = broker.home().resolve("data/client.properties");
+            assertThat(broker.log()).contains("--client-config " + clientProperties);
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(clientProperties)))
                     .isEqualTo("rw-------");
-            millrace("produce", "greetings", file).input("hello\n").run().assertSucceeded();
+            millrace("produce", "greetings", clientProperties)
+                    .input("hello\n")
+                    .run()
+                    .assertSucceeded();
 
-            assertThat(kcat(broker, server, file).run().assertSucceeded().lines())
+            assertThat(kcat(broker, certificate, clientProperties)
+                            .run()
+                            .assertSucceeded()
+                            .lines())
                     .containsExactly("hello");
             broker.stop();
             broker.startAgain();
-            assertThat(millrace("list", "user", file).run().assertSucceeded().out())
+            assertThat(millrace("user", "list", clientProperties)
+                            .run()
+                            .assertSucceeded()
+                            .out())
                     .contains("admin");
         }
     }
 
-    private static ForkedCommand millrace(String command, String about, Path file) {
-        var words = new ArrayList<>(List.of(Checkout.root().resolve("millrace").toString()));
-        words.addAll(about.equals("user") ? List.of(about, command) : List.of(command, about));
-        words.addAll(List.of("--client-config", file.toString()));
-        return ForkedCommand.of(words);
+    private static ForkedCommand millrace(String command, String argument, Path clientProperties) {
+        return ForkedCommand.of(
+                Checkout.root().resolve("millrace").toString(),
+                command,
+                argument,
+                "--client-config",
+                clientProperties.toString());
     }
 
-    private static ForkedCommand kcat(StartedBroker broker, Certificate server, Path file) throws IOException {
+    /** Runs kcat with the password of the properties file, because kcat cannot read the file. */
+    private static ForkedCommand kcat(StartedBroker broker, Certificate certificate, Path clientProperties)
+            throws IOException {
         var properties = new Properties();
-        try (Reader text = Files.newBufferedReader(file)) {
+        try (Reader text = Files.newBufferedReader(clientProperties)) {
             properties.load(text);
         }
         var login = Objects.requireNonNull(properties.getProperty("sasl.jaas.config"));
@@ -71,7 +82,7 @@ final class LoginOverTlsIT {
                 "-X",
                 "security.protocol=SASL_SSL",
                 "-X",
-                "ssl.ca.location=" + server.certificate(),
+                "ssl.ca.location=" + certificate.certificate(),
                 "-X",
                 "sasl.mechanism=SCRAM-SHA-512",
                 "-X",

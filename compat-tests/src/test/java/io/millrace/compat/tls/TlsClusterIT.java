@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Brokers at addresses that others can reach: without --insecure, with TLS and the cluster's key. */
+/** Tests a cluster whose brokers listen on other addresses than 127.0.0.1, with TLS and without {@code --insecure}. */
 final class TlsClusterIT {
     private static final String TOPIC = "over-tls";
     private static final int SIZE = 3;
@@ -38,69 +38,69 @@ final class TlsClusterIT {
     private final List<StartedBroker> brokers = new ArrayList<>();
     private final List<Host> hosts = new ArrayList<>();
     private final Map<String, String> settings = new HashMap<>();
-    private final Map<String, Object> client = new HashMap<>();
+    private final Map<String, Object> clientConfig = new HashMap<>();
     private AutoCloseable network = () -> {};
 
     @BeforeEach
-    void build() throws IOException, GeneralSecurityException {
+    void createNetworkAndCertificates() throws IOException, GeneralSecurityException {
         Network.prerequisite();
-        var built = Network.of(SIZE + 1);
-        network = built;
-        hosts.addAll(built.hosts());
+        var hostNetwork = Network.of(SIZE + 1);
+        network = hostNetwork;
+        hosts.addAll(hostNetwork.hosts());
         var addresses = hosts.stream().map(Host::address).toArray(String[]::new);
-        var server = Certificate.of(folder, "broker", addresses);
-        var alice = Certificate.of(folder, "alice");
+        var brokerCertificate = Certificate.of(folder, "broker", addresses);
+        var clientCertificate = Certificate.of(folder, "client");
         settings.putAll(Map.of(
                 "listener.security.protocol.map",
                 "PLAINTEXT:SSL",
                 "ssl.client.auth",
                 "required",
                 "ssl.keystore.location",
-                server.pem().toString(),
+                brokerCertificate.pem().toString(),
                 "ssl.truststore.location",
-                alice.certificate().toString()));
-        client.putAll(Map.of(
+                clientCertificate.certificate().toString()));
+        clientConfig.putAll(Map.of(
                 "security.protocol", "SSL",
                 "ssl.truststore.type", "PEM",
-                "ssl.truststore.location", server.certificate().toString(),
+                "ssl.truststore.location", brokerCertificate.certificate().toString(),
                 "ssl.keystore.type", "PEM",
-                "ssl.keystore.location", alice.pem().toString()));
+                "ssl.keystore.location", clientCertificate.pem().toString()));
     }
 
     @AfterEach
-    void end() throws Exception {
-        brokers.forEach(StartedBroker::abandon);
+    void stopBrokers() throws Exception {
+        brokers.forEach(StartedBroker::killIfAlive);
         network.close();
     }
 
-    private Map<String, String> joining(Path key) {
+    private Map<String, String> joinSettings(Path key) {
         var all = new HashMap<>(settings);
         all.put("--join", brokers.getFirst().bootstrap());
         all.put("join.key.file", key.toString());
         return all;
     }
 
-    private Map<String, Object> client() {
-        client.put(
+    private Map<String, Object> clientConfig() {
+        clientConfig.put(
                 "bootstrap.servers",
                 brokers.stream().map(StartedBroker::bootstrap).collect(Collectors.joining(",")));
-        return client;
+        return clientConfig;
     }
 
     @Test
-    void bearsARollingRestartAndTakesInNobodyWithAnotherKey() throws IOException {
+    void survivesRollingRestartAndRejectsBrokerWithWrongClusterKey() throws IOException {
         brokers.add(StartedBroker.start(hosts.getFirst(), "tls-0", settings));
-        var key = keyOf(brokers.getFirst());
+        var key = clusterKey(brokers.getFirst());
         while (brokers.size() < SIZE) {
-            brokers.add(StartedBroker.start(hosts.get(brokers.size()), "tls-" + brokers.size(), joining(key)));
+            brokers.add(StartedBroker.start(hosts.get(brokers.size()), "tls-" + brokers.size(), joinSettings(key)));
         }
-        try (var admin = Admin.create(client());
-                var producer = new JavaClients("").producer(client())) {
+        try (var admin = Admin.create(clientConfig());
+                var producer = new JavaClients("").producer(clientConfig())) {
             done(admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) SIZE)))
                     .all());
             awaitInSync(admin);
-            var other = Files.writeString(folder.resolve("other.key"), "A".repeat(43));
-            var stranger = StartedBroker.launch(hosts.getLast(), "stranger", joining(other));
+            var wrongKey = Files.writeString(folder.resolve("wrong.key"), "A".repeat(43));
+            var rejected = StartedBroker.launch(hosts.getLast(), "rejected", joinSettings(wrongKey));
             for (int i = 0; i < SIZE; i++) {
                 write(producer, i);
                 brokers.get(i).stop();
@@ -108,11 +108,11 @@ final class TlsClusterIT {
                 brokers.get(i).startAgain();
                 awaitInSync(admin);
             }
-            stranger.stop();
-            assertThat(stranger.log()).contains("another key").doesNotContain("is ready on");
+            rejected.stop();
+            assertThat(rejected.log()).contains("another key").doesNotContain("is ready on");
             assertThat(done(admin.describeCluster().nodes())).hasSize(SIZE);
         }
-        try (var consumer = new JavaClients("").consumer(client())) {
+        try (var consumer = new JavaClients("").consumer(clientConfig())) {
             consumer.assign(List.of(new TopicPartition(TOPIC, 0)));
             assertThat(JavaClients.poll(consumer, 2 * SIZE)).hasSize(2 * SIZE);
         }
@@ -137,7 +137,7 @@ final class TlsClusterIT {
                                 == SIZE);
     }
 
-    private static Path keyOf(StartedBroker broker) throws IOException {
+    private static Path clusterKey(StartedBroker broker) throws IOException {
         try (var files = Files.walk(broker.home())) {
             return files.filter(file -> file.endsWith("cluster.key"))
                     .findFirst()

@@ -33,41 +33,43 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A listener that wants its clients' certificates. */
+/** Tests a listener that requires client certificates, with Java, librdkafka and Python clients. */
 final class TlsIT {
     @TempDir
     static Path folder = Path.of("");
 
-    private static @Nullable Setting setting;
+    private static @Nullable Setup setup;
 
-    /** @param alice whom the broker lets in */
-    private record Setting(StartedBroker broker, Certificate server, Certificate alice) {}
+    /** @param client the only client certificate that the broker trusts */
+    private record Setup(StartedBroker broker, Certificate server, Certificate client) {}
 
     @BeforeAll
     static void start() throws IOException, GeneralSecurityException {
-        var alice = Certificate.of(folder, "alice");
+        var client = Certificate.of(folder, "client");
         var server = Certificate.of(folder, "broker");
         var broker = StartedBroker.start(
                 "tls",
                 Map.of(
                         "listener.security.protocol.map", "PLAINTEXT:SSL",
                         "ssl.client.auth", "required",
+                        "ssl.principal.mapping.rules", "RULE:^CN=([^,]+),O=Millrace$/$1/U,DEFAULT",
+                        "delegation.token.secret.key", "a secret of the test",
                         "ssl.keystore.location", server.pem().toString(),
-                        "ssl.truststore.location", alice.certificate().toString(),
+                        "ssl.truststore.location", client.certificate().toString(),
                         "group.initial.rebalance.delay.ms", "0"));
-        setting = new Setting(broker, server, alice);
+        setup = new Setup(broker, server, client);
     }
 
     @AfterAll
     static void stop() {
-        setting().broker.close();
+        setup().broker.close();
     }
 
-    private static Setting setting() {
-        return Objects.requireNonNull(setting, "before the class");
+    private static Setup setup() {
+        return Objects.requireNonNull(setup, "the broker starts before the first test");
     }
 
-    private static Map<String, Object> trusting(StartedBroker broker, Certificate server) {
+    private static Map<String, Object> trustConfig(StartedBroker broker, Certificate server) {
         return new HashMap<>(Map.of(
                 AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
                 broker.bootstrap(),
@@ -79,18 +81,18 @@ final class TlsIT {
                 server.certificate().toString()));
     }
 
-    private static Map<String, Object> alices() {
-        var config = trusting(setting().broker, setting().server);
+    private static Map<String, Object> clientConfig() {
+        var config = trustConfig(setup().broker, setup().server);
         config.put("ssl.keystore.type", "PEM");
-        config.put("ssl.keystore.location", setting().alice.pem().toString());
+        config.put("ssl.keystore.location", setup().client.pem().toString());
         return config;
     }
 
     @Test
-    void manyRecordsComeAsTheyWentAlsoInTransactions() {
-        var clients = new JavaClients(setting().broker.bootstrap());
+    void javaClientWritesTransactionAndReadsItBack() {
+        var clients = new JavaClients(setup().broker.bootstrap());
         var topic = BrokerUnderTest.unique("many");
-        var config = alices();
+        var config = clientConfig();
         config.put("transactional.id", topic);
         config.put("batch.size", 200_000);
         var padding = "x".repeat(10_000);
@@ -102,7 +104,7 @@ final class TlsIT {
             }
             producer.commitTransaction();
         }
-        var reader = alices();
+        var reader = clientConfig();
         reader.put("isolation.level", "read_committed");
         reader.put("group.id", topic);
         try (var consumer = clients.consumer(reader)) {
@@ -115,9 +117,18 @@ final class TlsIT {
     }
 
     @Test
-    void whoHasNoCertificateGetsNothingAndIsToldSo() {
-        try (var admin = Admin.create(trusting(setting().broker, setting().server))) {
+    void rejectsClientWithoutCertificate() {
+        try (var admin = Admin.create(trustConfig(setup().broker, setup().server))) {
             assertThatThrownBy(() -> done(admin.listTopics().names())).isInstanceOf(SslAuthenticationException.class);
+        }
+    }
+
+    /** A token shows the name of the user that the certificate stands for. */
+    @Test
+    void rulesMapCertificatesToUsers() {
+        try (var admin = Admin.create(clientConfig())) {
+            var token = done(admin.createDelegationToken().delegationToken());
+            assertThat(token.tokenInfo().owner().getName()).isEqualTo("CLIENT");
         }
     }
 
@@ -138,20 +149,20 @@ final class TlsIT {
         var command = new ArrayList<>(List.of(
                 "kcat",
                 "-b",
-                setting().broker.bootstrap(),
+                setup().broker.bootstrap(),
                 "-X",
                 "security.protocol=ssl",
                 "-X",
-                "ssl.ca.location=" + setting().server.certificate(),
+                "ssl.ca.location=" + setup().server.certificate(),
                 "-X",
-                "ssl.certificate.location=" + setting().alice.certificate(),
+                "ssl.certificate.location=" + setup().client.certificate(),
                 "-X",
-                "ssl.key.location=" + setting().alice.key()));
+                "ssl.key.location=" + setup().client.key()));
         command.addAll(List.of(options));
         return ForkedCommand.of(command).timeout(Duration.ofSeconds(40));
     }
 
-    /** With OpenSSL of its own, and one connection for all. */
+    /** The Python client uses OpenSSL. */
     @Test
     void pythonWritesAndReads() {
         Prerequisite.probe("python3-kafka", "/usr/bin/python3", "-c", "import kafka");
@@ -171,43 +182,44 @@ final class TlsIT {
                         "/usr/bin/python3",
                         "-c",
                         script,
-                        setting().broker.bootstrap(),
-                        setting().server.certificate().toString(),
-                        setting().alice.certificate().toString(),
-                        setting().alice.key().toString())
+                        setup().broker.bootstrap(),
+                        setup().server.certificate().toString(),
+                        setup().client.certificate().toString(),
+                        setup().client.key().toString())
                 .run()
                 .assertSucceeded();
     }
 
     @Test
-    void aNewCertificateHoldsWithoutARestart() throws IOException, GeneralSecurityException {
+    void reloadsCertificateWithoutRestart() throws IOException, GeneralSecurityException {
         var first = Certificate.of(folder, "first");
         var second = Certificate.of(folder, "second");
-        var file = Files.copy(first.pem(), folder.resolve("present.pem"));
+        var file = Files.copy(first.pem(), folder.resolve("broker-key-store.pem"));
         var settings =
                 Map.of("listener.security.protocol.map", "PLAINTEXT:SSL", "ssl.keystore.location", file.toString());
-        try (var broker = StartedBroker.start("renewed", settings)) {
-            requireServed(trusting(broker, first));
+        try (var broker = StartedBroker.start("certificate-reload", settings)) {
+            canListTopics(trustConfig(broker, first));
             Files.copy(second.pem(), file, StandardCopyOption.REPLACE_EXISTING);
             Awaitility.await()
                     .atMost(JavaClients.LIMIT)
                     .ignoreExceptionsInstanceOf(SslAuthenticationException.class)
-                    .until(() -> requireServed(trusting(broker, second)));
+                    .until(() -> canListTopics(trustConfig(broker, second)));
         }
     }
 
-    /** The cluster's own authority gives it one. */
+    /** The cluster's certificate authority issues the certificate. */
     @Test
-    void withoutACertificateOfItsOwnABrokerHasOneThatClientsCanCheck() throws IOException {
-        try (var broker = StartedBroker.start("own", Map.of("listener.security.protocol.map", "PLAINTEXT:SSL"))) {
+    void createsCertificateWhenNoneIsConfigured() throws IOException {
+        try (var broker =
+                StartedBroker.start("issued-certificate", Map.of("listener.security.protocol.map", "PLAINTEXT:SSL"))) {
             var authority = broker.home().resolve("data/meta/ca.pem");
-            requireServed(trusting(broker, new Certificate(authority, authority, authority)));
-            var secrets = Files.getPosixFilePermissions(broker.home().resolve("data/meta/broker.pem"));
-            assertThat(PosixFilePermissions.toString(secrets)).isEqualTo("rw-------");
+            canListTopics(trustConfig(broker, new Certificate(authority, authority, authority)));
+            var permissions = Files.getPosixFilePermissions(broker.home().resolve("data/meta/broker.pem"));
+            assertThat(PosixFilePermissions.toString(permissions)).isEqualTo("rw-------");
         }
     }
 
-    private static boolean requireServed(Map<String, Object> config) {
+    private static boolean canListTopics(Map<String, Object> config) {
         try (var admin = Admin.create(config)) {
             return done(admin.listTopics().names()).isEmpty();
         }

@@ -1,4 +1,4 @@
-/** Clients and brokers over TLS. */
+/** Tests of TLS between clients and brokers, and between brokers. */
 @NullMarked
 package io.millrace.compat.tls;
 

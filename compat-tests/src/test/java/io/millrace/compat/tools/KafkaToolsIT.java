@@ -21,10 +21,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Runs Apache Kafka's command line tools. Each call starts a JVM, as the scripts of the distribution do. */
 final class KafkaToolsIT {
     private static final String TOPICS = "org.apache.kafka.tools.TopicCommand";
+    private static final String ACLS = "org.apache.kafka.tools.AclCommand";
     private static final String CONFIGS = "kafka.admin.ConfigCommand";
     private static final String GROUPS = "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand";
+    private static final String SHARE_GROUPS = "org.apache.kafka.tools.consumer.group.ShareGroupCommand";
+    private static final String CLIENT_METRICS = "org.apache.kafka.tools.ClientMetricsCommand";
     private static final String ALL_GROUPS = "org.apache.kafka.tools.GroupsCommand";
     private static final String OFFSETS = "org.apache.kafka.tools.GetOffsetShell";
     private static final String DELETE_RECORDS = "org.apache.kafka.tools.DeleteRecordsCommand";
@@ -32,6 +36,7 @@ final class KafkaToolsIT {
     private static final String CONSUMER = "org.apache.kafka.tools.consumer.ConsoleConsumer";
     private static final String LOG_DIRS = "org.apache.kafka.tools.LogDirsCommand";
     private static final String API_VERSIONS = "org.apache.kafka.tools.BrokerApiVersionsCommand";
+    private static final String FEATURES = "org.apache.kafka.tools.FeatureCommand";
     private static final String CLUSTER = "org.apache.kafka.tools.ClusterTool";
 
     @RegisterExtension
@@ -65,13 +70,13 @@ final class KafkaToolsIT {
         return tool(mainClass, options).run().assertSucceeded().out();
     }
 
-    private static String fails(String mainClass, String... options) {
+    private static String runFailing(String mainClass, String... options) {
         var result = tool(mainClass, options).run().assertFailed();
         return result.out() + result.err();
     }
 
-    private static String filled(String stem, int partitions, int records) throws Exception {
-        var topic = clients().topic(stem, partitions);
+    private static String topicWithRecords(String prefix, int partitions, int records) throws Exception {
+        var topic = clients().createTopic(prefix, partitions);
         try (var producer = clients().producer()) {
             for (int i = 0; i < records; i++) {
                 producer.send(new ProducerRecord<>(topic, i % partitions, 1000L * i, "k" + i, "v" + i))
@@ -82,7 +87,7 @@ final class KafkaToolsIT {
     }
 
     @Test
-    void topicsAreCreatedDescribedGrownListedAndDeleted() {
+    void createsDescribesExtendsListsAndDeletesTopics() {
         var topic = BrokerUnderTest.unique("tool-topics");
         assertThat(run(
                         TOPICS,
@@ -96,7 +101,7 @@ final class KafkaToolsIT {
                         "--config",
                         "retention.ms=5000"))
                 .contains("Created topic " + topic);
-        assertThat(fails(TOPICS, "--create", "--topic", topic)).contains("TopicExistsException");
+        assertThat(runFailing(TOPICS, "--create", "--topic", topic)).contains("TopicExistsException");
         assertThat(run(TOPICS, "--create", "--topic", topic, "--if-not-exists")).doesNotContain("Created");
         assertThat(run(TOPICS, "--describe", "--topic", topic))
                 .contains("PartitionCount: 3")
@@ -107,18 +112,18 @@ final class KafkaToolsIT {
         assertThat(run(TOPICS, "--describe", "--topic", topic)).contains("PartitionCount: 5");
         assertThat(run(TOPICS, "--list")).contains(topic);
         run(TOPICS, "--delete", "--topic", topic);
-        assertThat(fails(TOPICS, "--describe", "--topic", topic)).contains("does not exist");
+        assertThat(runFailing(TOPICS, "--describe", "--topic", topic)).contains("does not exist");
     }
 
     @Test
-    void impossibleTopicIsRefusedWithAReason() {
-        assertThat(fails(TOPICS, "--create", "--topic", "tool-rf", "--replication-factor", "3"))
+    void reportsInvalidReplicationFactor() {
+        assertThat(runFailing(TOPICS, "--create", "--topic", "tool-rf", "--replication-factor", "3"))
                 .contains("InvalidReplicationFactorException");
     }
 
     @Test
-    void configsAreAlteredDescribedAndDeleted() {
-        var topic = clients().topic("tool-configs", 1);
+    void altersDescribesAndDeletesConfigs() {
+        var topic = clients().createTopic("tool-configs", 1);
         var entity = List.of("--entity-type", "topics", "--entity-name", topic);
         run(CONFIGS, with(entity, "--alter", "--add-config", "retention.ms=7000,cleanup.policy=[compact,delete]"));
         assertThat(run(CONFIGS, with(entity, "--describe")))
@@ -128,21 +133,41 @@ final class KafkaToolsIT {
         run(CONFIGS, with(entity, "--alter", "--delete-config", "retention.ms"));
         assertThat(run(CONFIGS, with(entity, "--describe"))).doesNotContain("retention.ms=");
         assertThat(run(CONFIGS, with(entity, "--describe", "--all"))).contains("retention.ms=-1");
-        assertThat(fails(CONFIGS, with(entity, "--alter", "--add-config", "retention.ms=soon")))
+        assertThat(runFailing(CONFIGS, with(entity, "--alter", "--add-config", "retention.ms=soon")))
                 .contains("InvalidConfigurationException");
         assertThat(run(CONFIGS, "--entity-type", "brokers", "--entity-name", "0", "--describe", "--all"))
                 .contains("num.partitions=1");
     }
 
-    private static String[] with(List<String> first, String... more) {
-        var all = new ArrayList<>(first);
-        all.addAll(List.of(more));
+    /** The first ACL makes its creator a super user, so that the other tests go on. */
+    @Test
+    void addsListsAndRemovesAcls() {
+        var rule = List.of(
+                "--allow-principal",
+                "User:ann",
+                "--operation",
+                "Read",
+                "--topic",
+                "orders",
+                "--resource-pattern-type",
+                "prefixed");
+        run(ACLS, with(rule, "--add"));
+        assertThat(run(ACLS, "--list", "--topic", "orders-2026", "--resource-pattern-type", "match"))
+                .contains("name=orders, patternType=PREFIXED")
+                .contains("principal=User:ann, host=*, operation=READ, permissionType=ALLOW");
+        run(ACLS, with(rule, "--remove", "--force"));
+        assertThat(run(ACLS, "--list")).doesNotContain("User:ann");
+    }
+
+    private static String[] with(List<String> common, String... options) {
+        var all = new ArrayList<>(common);
+        all.addAll(List.of(options));
         return all.toArray(String[]::new);
     }
 
     @Test
-    void consumerGroupsAreListedDescribedResetAndDeleted() throws Exception {
-        var topic = filled("tool-groups", 2, 20);
+    void listsDescribesResetsAndDeletesConsumerGroups() throws Exception {
+        var topic = topicWithRecords("tool-groups", 2, 20);
         var group = BrokerUnderTest.unique("tool-group");
         try (var consumer = clients().consumer(Map.of("group.id", group))) {
             consumer.commitSync(Map.of(
@@ -169,8 +194,8 @@ final class KafkaToolsIT {
     }
 
     @Test
-    void groupsOfTheNewProtocolAreShownAndConfigured() throws Exception {
-        var topic = filled("tool-consumers", 2, 20);
+    void describesAndConfiguresGroupsOfTheConsumerProtocol() throws Exception {
+        var topic = topicWithRecords("tool-consumers", 2, 20);
         var group = BrokerUnderTest.unique("tool-consumers");
         try (var consumer = clients().consumer(Map.of("group.id", group, "group.protocol", "consumer"))) {
             consumer.subscribe(List.of(topic));
@@ -193,8 +218,76 @@ final class KafkaToolsIT {
     }
 
     @Test
-    void offsetsAreQueried() throws Exception {
-        var topic = filled("tool-offsets", 2, 10);
+    void describesAndChangesFeatureLevels() {
+        assertThat(run(FEATURES, "describe").replaceAll("\\s+", " "))
+                .contains("metadata.version SupportedMinVersion: 3.3-IV3 SupportedMaxVersion: ")
+                .contains("share.version SupportedMinVersion: 0 SupportedMaxVersion: 2 FinalizedVersionLevel: 2")
+                .contains("kraft.version SupportedMinVersion: 0 SupportedMaxVersion: 1 FinalizedVersionLevel: 1");
+        assertThat(run(FEATURES, "downgrade", "--feature", "share.version=1")).contains("share.version was downgraded");
+        assertThat(run(FEATURES, "upgrade", "--feature", "share.version=2")).contains("share.version was upgraded");
+    }
+
+    @Test
+    void managesClientMetricsSubscriptions() {
+        var name = BrokerUnderTest.unique("tool-metrics");
+        run(
+                CLIENT_METRICS,
+                "--alter",
+                "--name",
+                name,
+                "--metrics",
+                "org.apache.kafka.producer.,org.apache.kafka.consumer.",
+                "--interval",
+                "30000",
+                "--match",
+                "client_id=orders");
+        assertThat(run(CLIENT_METRICS, "--list")).contains(name);
+        assertThat(run(CLIENT_METRICS, "--describe", "--name", name))
+                .contains("metrics=org.apache.kafka.producer.,org.apache.kafka.consumer.")
+                .contains("interval.ms=30000")
+                .contains("match=client_id=orders");
+        var entity = List.of("--entity-type", "client-metrics", "--entity-name", name);
+        run(CONFIGS, with(entity, "--alter", "--add-config", "interval.ms=40000"));
+        assertThat(run(CONFIGS, with(entity, "--describe"))).contains("interval.ms=40000");
+        assertThat(runFailing(CONFIGS, with(entity, "--alter", "--add-config", "interval.ms=5")))
+                .contains("InvalidRequestException");
+        run(CLIENT_METRICS, "--delete", "--name", name);
+        assertThat(run(CLIENT_METRICS, "--list")).doesNotContain(name);
+    }
+
+    @Test
+    void describesResetsAndDeletesShareGroups() throws Exception {
+        var topic = topicWithRecords("tool-share", 1, 10);
+        var group = BrokerUnderTest.unique("tool-share");
+        try (var admin = clients().admin()) {
+            JavaClients.done(admin.alterShareGroupOffsets(group, Map.of(new TopicPartition(topic, 0), 4L))
+                    .all());
+        }
+        assertThat(run(SHARE_GROUPS, "--list")).contains(group);
+        assertThat(run(SHARE_GROUPS, "--describe", "--group", group)).containsPattern(topic + "\\s+0\\s+4\\s");
+        assertThat(ForkedCommand.of(
+                                Checkout.root().resolve("millrace").toString(),
+                                "group",
+                                "describe",
+                                group,
+                                "--bootstrap",
+                                BROKER.bootstrap())
+                        .run()
+                        .assertSucceeded()
+                        .out())
+                .containsPattern(topic + "\\s+0\\s+4\\s+6\\s+0");
+        assertThat(run(SHARE_GROUPS, "--reset-offsets", "--group", group, "--topic", topic, "--to-latest", "--execute"))
+                .containsPattern(topic + "\\s+0\\s+10");
+        assertThat(run(SHARE_GROUPS, "--delete-offsets", "--group", group, "--topic", topic))
+                .contains(topic)
+                .doesNotContain("Error");
+        assertThat(run(SHARE_GROUPS, "--delete", "--group", group)).contains("successful");
+        assertThat(run(SHARE_GROUPS, "--list")).doesNotContain(group);
+    }
+
+    @Test
+    void queriesOffsets() throws Exception {
+        var topic = topicWithRecords("tool-offsets", 2, 10);
         assertThat(run(OFFSETS, "--topic", topic).lines()).contains(topic + ":0:5", topic + ":1:5");
         assertThat(run(OFFSETS, "--topic", topic, "--time", "earliest").lines())
                 .contains(topic + ":0:0", topic + ":1:0");
@@ -204,8 +297,8 @@ final class KafkaToolsIT {
     }
 
     @Test
-    void recordsAreDeleted() throws Exception {
-        var topic = filled("tool-delete", 1, 10);
+    void deletesRecords() throws Exception {
+        var topic = topicWithRecords("tool-delete", 1, 10);
         var file = folder.resolve("offsets.json");
         write(
                 file,
@@ -219,8 +312,8 @@ final class KafkaToolsIT {
     }
 
     @Test
-    void consoleProducerAndConsumerPassLinesWithKeys() {
-        var topic = clients().topic("tool-console", 1);
+    void consoleConsumerReadsKeysAndValuesOfConsoleProducer() {
+        var topic = clients().createTopic("tool-console", 1);
         tool(
                         PRODUCER,
                         "--topic",
@@ -264,8 +357,8 @@ final class KafkaToolsIT {
     }
 
     @Test
-    void clusterLogDirectoriesAndVersionsAreShown() throws Exception {
-        var topic = filled("tool-dirs", 1, 3);
+    void describesClusterLogDirectoriesAndApiVersions() throws Exception {
+        var topic = topicWithRecords("tool-dirs", 1, 3);
         assertThat(run(LOG_DIRS, "--describe", "--topic-list", topic)).contains("\"" + topic + "-0\"");
         assertThat(run(API_VERSIONS)).contains("Produce(0): 0 to 13").contains("JoinGroup(11): 0 to 9");
         var cluster = ForkedCommand.of(

@@ -29,7 +29,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** {@code millrace log} and Apache Kafka's dump tool look at the same files, of either broker: they say the same. */
+/** Compares the output of {@code millrace log} and Apache Kafka's DumpLogSegments for the log files of both brokers. */
 final class LogFilesIT {
     private static final Map<String, String> ONE_PARTITION =
             Map.of("offsets.topic.num.partitions", "1", "group.initial.rebalance.delay.ms", "0");
@@ -41,39 +41,39 @@ final class LogFilesIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @Test
-    void theCoordinatorsRecordsOfApacheKafkaSayTheSameToBothTools() throws Exception {
+    void toolsAgreeOnLogsOfApacheKafka() throws Exception {
         try (var kafka = StartedBroker.startOracle("log-files", with("transaction.state.log.num.partitions", "1"))) {
             var clients = new JavaClients(kafka.bootstrap());
-            var topic = clients.topic("files", 2);
-            transact(clients, topic);
+            var topic = clients.createTopic("files", 2);
+            writeTransactions(clients, topic);
             consume(clients, topic);
             kafka.stop();
             var data = kafka.home().resolve("data");
 
             assertThat(kafkaRecords(data.resolve("__consumer_offsets-0"), "--offsets-decoder"))
                     .hasSizeGreaterThan(3)
-                    .isEqualTo(ourRecords(data.resolve("__consumer_offsets-0")));
+                    .isEqualTo(millraceRecords(data.resolve("__consumer_offsets-0")));
             assertThat(kafkaRecords(data.resolve("__transaction_state-0"), "--transaction-log-decoder"))
                     .hasSizeGreaterThan(5)
-                    .isEqualTo(ourRecords(data.resolve("__transaction_state-0")));
+                    .isEqualTo(millraceRecords(data.resolve("__transaction_state-0")));
             var markers = kafkaMarkers(data.resolve(topic + "-0"));
-            assertThat(markers).hasSize(4).isEqualTo(ourMarkers(data.resolve(topic + "-0")));
-            assertThat(millrace("log", "verify", data.toString(), "--records")).contains("sound");
+            assertThat(markers).hasSize(4).isEqualTo(millraceMarkers(data.resolve(topic + "-0")));
+            assertThat(millrace("log", "verify", data.toString(), "--records")).contains("no damage found");
         }
     }
 
     @Test
-    void theCoordinatorsRecordsOfTheBrokerSayTheSameToBothTools() throws Exception {
+    void toolsAgreeOnLogsOfTheBrokerUnderTest() throws Exception {
         try (var broker = StartedBroker.start("log-files", ONE_PARTITION)) {
             var clients = new JavaClients(broker.bootstrap());
-            var topic = clients.topic("files", 2);
+            var topic = clients.createTopic("files", 2);
             consume(clients, topic);
             broker.stop();
             var offsets = broker.home().resolve("data/topics/__consumer_offsets-0");
 
             assertThat(kafkaRecords(offsets, "--offsets-decoder"))
                     .hasSizeGreaterThan(3)
-                    .isEqualTo(ourRecords(offsets));
+                    .isEqualTo(millraceRecords(offsets));
         }
     }
 
@@ -83,8 +83,8 @@ final class LogFilesIT {
         return all;
     }
 
-    /** Two transactions that are committed and two that are aborted. */
-    private static void transact(JavaClients clients, String topic) throws Exception {
+    /** Commits two transactions and aborts two. */
+    private static void writeTransactions(JavaClients clients, String topic) throws Exception {
         try (KafkaProducer<String, String> producer = clients.producer(Map.of("transactional.id", "files"))) {
             producer.initTransactions();
             for (int i = 0; i < 4; i++) {
@@ -100,7 +100,7 @@ final class LogFilesIT {
         }
     }
 
-    /** A classic group's life: a member comes, commits, and leaves. */
+    /** Makes a member join a classic group, commit and leave. */
     private static void consume(JavaClients clients, String topic) throws Exception {
         try (KafkaProducer<String, String> producer = clients.producer()) {
             producer.send(new ProducerRecord<>(topic, 0, "k", "last")).get(30, SECONDS);
@@ -108,12 +108,12 @@ final class LogFilesIT {
         try (KafkaConsumer<String, String> consumer = clients.consumer(
                 Map.of("group.id", "files", "group.protocol", "classic", "isolation.level", "read_committed"))) {
             consumer.subscribe(List.of(topic));
-            assertThat(consumed(consumer)).isTrue();
+            assertThat(hasRecords(consumer)).isTrue();
             consumer.commitSync();
         }
     }
 
-    private static boolean consumed(KafkaConsumer<String, String> consumer) {
+    private static boolean hasRecords(KafkaConsumer<String, String> consumer) {
         long deadline = System.nanoTime() + JavaClients.LIMIT.toNanos();
         while (System.nanoTime() < deadline) {
             if (!consumer.poll(Duration.ofMillis(100)).isEmpty()) {
@@ -124,26 +124,26 @@ final class LogFilesIT {
     }
 
     private static List<String> kafkaRecords(Path log, String decoder) throws IOException {
-        var facts = new ArrayList<String>();
+        var lines = new ArrayList<String>();
         for (String line : kafka(log, decoder).lines().toList()) {
             var record = RECORD.matcher(line);
             if (record.find()) {
                 var key = JSON.readTree(record.group(2)).path("data");
                 var payload = record.group(3);
                 var value = payload.startsWith("{") ? JSON.readTree(payload).path("data") : null;
-                facts.add(record.group(1) + ' ' + fact(key, value));
+                lines.add(record.group(1) + ' ' + describe(key, value));
             }
         }
-        return facts;
+        return lines;
     }
 
-    private static String fact(JsonNode key, @Nullable JsonNode value) {
+    private static String describe(JsonNode key, @Nullable JsonNode value) {
         if (key.has("transactionalId")) {
             return key.path("transactionalId").asText()
                     + ' '
                     + (value == null
-                            ? "gone"
-                            : texts(
+                            ? "deleted"
+                            : fieldValues(
                                             value,
                                             "producerId",
                                             "producerEpoch",
@@ -154,14 +154,15 @@ final class LogFilesIT {
                                     + partitions(value));
         }
         if (key.has("topic")) {
-            return texts(key, "group", "topic", "partition")
-                    + (value == null ? "gone" : texts(value, "offset", "leaderEpoch", "metadata", "commitTimestamp"));
+            return fieldValues(key, "group", "topic", "partition")
+                    + (value == null
+                            ? "deleted"
+                            : fieldValues(value, "offset", "leaderEpoch", "metadata", "commitTimestamp"));
         }
-        return texts(key, "group")
+        return fieldValues(key, "group")
                 + (value == null
-                        ? "gone"
-                        : texts(value, "protocolType", "generation", "protocol", "leader")
-                                + members(value, "groupInstanceId"));
+                        ? "deleted"
+                        : fieldValues(value, "protocolType", "generation", "protocol", "leader") + members(value));
     }
 
     private static String partitions(JsonNode value) {
@@ -172,10 +173,10 @@ final class LogFilesIT {
         return all.stream().sorted().toList().toString();
     }
 
-    private static String members(JsonNode value, String instance) {
+    private static String members(JsonNode value) {
         var all = new ArrayList<String>();
         value.path("members")
-                .forEach(member -> all.add(texts(member, "memberId", instance, "clientId", "clientHost")
+                .forEach(member -> all.add(fieldValues(member, "memberId", "groupInstanceId", "clientId", "clientHost")
                         + member.path("rebalanceTimeout")
                                 .asText(member.path("rebalanceTimeoutMs").asText())
                         + ' '
@@ -184,19 +185,19 @@ final class LogFilesIT {
         return all.toString();
     }
 
-    private static List<String> ourRecords(Path log) throws IOException {
-        var facts = new ArrayList<String>();
-        for (JsonNode record : ourDump(log)) {
+    private static List<String> millraceRecords(Path log) throws IOException {
+        var lines = new ArrayList<String>();
+        for (JsonNode record : millraceDump(log)) {
             var key = record.path("key");
             var value = record.path("value").isNull() ? null : record.path("value");
-            facts.add(record.path("offset").asText() + ' ' + ourFact(key, value));
+            lines.add(record.path("offset").asText() + ' ' + describeMillrace(key, value));
         }
-        return facts;
+        return lines;
     }
 
-    private static String ourFact(JsonNode key, @Nullable JsonNode value) {
+    private static String describeMillrace(JsonNode key, @Nullable JsonNode value) {
         if (!key.path("type").asText().equals("transaction")) {
-            return fact(key, value);
+            return describe(key, value);
         }
         var all = new ArrayList<String>();
         if (value != null) {
@@ -205,8 +206,8 @@ final class LogFilesIT {
         return key.path("transactionalId").asText()
                 + ' '
                 + (value == null
-                        ? "gone"
-                        : texts(
+                        ? "deleted"
+                        : fieldValues(
                                         value,
                                         "producerId",
                                         "producerEpoch",
@@ -217,10 +218,11 @@ final class LogFilesIT {
                                 + all.stream().sorted().toList());
     }
 
-    private static String texts(JsonNode of, String... fields) {
+    private static String fieldValues(JsonNode node, String... fields) {
         var text = new StringBuilder();
         for (String field : fields) {
-            text.append(of.path(field).isNull() ? "" : of.path(field).asText()).append(' ');
+            text.append(node.path(field).isNull() ? "" : node.path(field).asText())
+                    .append(' ');
         }
         return text.toString();
     }
@@ -234,9 +236,9 @@ final class LogFilesIT {
                 .toList();
     }
 
-    private static List<String> ourMarkers(Path log) throws IOException {
+    private static List<String> millraceMarkers(Path log) throws IOException {
         var markers = new ArrayList<String>();
-        for (JsonNode record : ourDump(log)) {
+        for (JsonNode record : millraceDump(log)) {
             var control = record.path("key").path("control");
             if (!control.isMissingNode()) {
                 markers.add(record.path("offset").asText()
@@ -249,7 +251,7 @@ final class LogFilesIT {
         return markers;
     }
 
-    private static List<JsonNode> ourDump(Path log) throws JsonProcessingException {
+    private static List<JsonNode> millraceDump(Path log) throws JsonProcessingException {
         var records = new ArrayList<JsonNode>();
         for (String line : millrace("log", "dump", log.toString(), "--records", "--json")
                 .lines()

@@ -17,16 +17,16 @@ import org.apache.kafka.common.KafkaException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Operators look at transactions and end them, with Kafka's tool and with ours. */
+/** Lists, describes and aborts transactions with Apache Kafka's tool and with {@code millrace transaction}. */
 final class TransactionToolsIT {
     @RegisterExtension
     static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
 
     private final JavaClients clients = new JavaClients(BROKER.bootstrap());
     private final String id = BrokerUnderTest.unique("tool");
-    private final String topic = clients.topic("tool-transactions", 1);
+    private final String topic = clients.createTopic("tool-transactions", 1);
 
-    private KafkaProducer<String, String> writing() throws Exception {
+    private KafkaProducer<String, String> openTransaction() throws Exception {
         var producer = clients.producer(Map.of("transactional.id", id));
         producer.initTransactions();
         producer.beginTransaction();
@@ -56,8 +56,8 @@ final class TransactionToolsIT {
     }
 
     @Test
-    void withKafkasTool() throws Exception {
-        try (var producer = writing()) {
+    void kafkaToolDescribesAndAbortsTransaction() throws Exception {
+        try (var producer = openTransaction()) {
             assertThat(kafka("list").out()).containsPattern(id + "\\s+0\\s+\\d+\\s+Ongoing");
             assertThat(kafka("describe", "--transactional-id", id).out())
                     .containsPattern("Ongoing")
@@ -72,11 +72,11 @@ final class TransactionToolsIT {
     }
 
     @Test
-    void withOurs() throws Exception {
-        try (var producer = writing()) {
+    void millraceDescribesAndAbortsTransaction() throws Exception {
+        try (var producer = openTransaction()) {
             assertThat(millrace("list")).containsPattern(id + "\\s+Ongoing");
             assertThat(millrace("list", "--open-for", "600")).doesNotContain(id);
-            assertThat(millrace("list", "--hung")).contains("No transaction hangs.");
+            assertThat(millrace("list", "--hung")).contains("There are no hanging transactions.");
             assertThat(millrace("describe", id, "--json"))
                     .contains("\"state\":\"Ongoing\"")
                     .contains("{\"topic\":\"" + topic + "\",\"partition\":0}");

@@ -1,4 +1,4 @@
-/** Kafka's own command line tools, each call a JVM of its own, as an operator runs them. */
+/** Tests with Apache Kafka's command line tools, and comparisons of their output with that of {@code millrace}. */
 @NullMarked
 package io.millrace.compat.tools;
 

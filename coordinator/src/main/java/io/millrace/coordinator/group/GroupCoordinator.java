@@ -1,11 +1,17 @@
 package io.millrace.coordinator.group;
 
-import io.millrace.coordinator.ShardLeadership;
+import io.millrace.coordinator.ShardElectionListener;
+import io.millrace.coordinator.group.record.ShareStateTopic;
+import io.millrace.coordinator.group.share.ShareGroupPartitions;
+import io.millrace.coordinator.group.streams.StreamsHeartbeat;
 import io.millrace.protocol.TransactionMarker;
-import io.millrace.storage.TransactionTerms;
+import io.millrace.storage.TransactionVerificationState;
 import io.millrace.storage.verification.Verification;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -25,32 +31,65 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumer groups whose shards this broker leads. Every method may be called by any thread, never blocks, and answers
- * failures inside the response (a group of another broker: NOT_COORDINATOR, a shard being loaded: COORDINATOR_LOAD_IN_PROGRESS);
- * a future fails only for bugs.
+ * Coordinates the groups whose shards this broker leads. All methods are safe for any thread and do not block.
+ *
+ * <p>Errors are part of the responses: NOT_COORDINATOR if another broker leads the group's shard,
+ * COORDINATOR_LOAD_IN_PROGRESS while the shard is loaded. Futures fail only because of bugs.
  */
-public interface GroupCoordinator extends ShardLeadership, AutoCloseable {
-    /** Partition of the offsets topic that holds this group. */
+public interface GroupCoordinator extends ShardElectionListener, AutoCloseable {
+    /** Returns the partition of {@code __consumer_offsets} that stores the group. */
     int partitionFor(String groupId);
 
-    /** Committed offsets of topics that are gone are removed from all groups. */
+    /** Removes the committed offsets of deleted topics from all groups. */
     void onTopicsDeleted(List<String> topics);
 
-    /** Topics were made or deleted, have more partitions, or replicas elsewhere: consumer groups may need another assignment. */
+    /**
+     * Lets consumer groups check whether they need a new assignment, after topics were created or deleted, or got other
+     * partitions or replicas.
+     */
     void onTopicsChanged(List<String> topics);
 
     CompletableFuture<ConsumerGroupHeartbeatResponseData> consumerGroupHeartbeat(
             GroupClient client, ConsumerGroupHeartbeatRequestData request);
 
-    /** In the order of the ids. */
+    /** Returns one entry for each ID, in the same order. */
     CompletableFuture<List<ConsumerGroupDescribeResponseData.DescribedGroup>> describeConsumerGroups(
             List<String> groupIds);
+
+    CompletableFuture<ShareGroupHeartbeatResponseData> shareGroupHeartbeat(
+            GroupClient client, ShareGroupHeartbeatRequestData request);
+
+    /** Returns one entry for each ID, in the same order. */
+    CompletableFuture<List<ShareGroupDescribeResponseData.DescribedGroup>> describeShareGroups(List<String> groupIds);
+
+    /** Returns the response, and the internal topics that the application lacks. The caller should create them. */
+    CompletableFuture<StreamsHeartbeat> streamsGroupHeartbeat(
+            GroupClient client, StreamsGroupHeartbeatRequestData request);
+
+    /** Returns one entry for each ID, in the same order. */
+    CompletableFuture<List<StreamsGroupDescribeResponseData.DescribedGroup>> describeStreamsGroups(
+            List<String> groupIds);
+
+    /** Returns the partitions of a share group that have delivery state. */
+    CompletableFuture<ShareGroupPartitions> sharePartitions(String groupId);
+
+    /**
+     * Changes which partitions of a share group have delivery state, and returns all of them. Fails with NON_EMPTY_GROUP
+     * if the group has members. Creates the group if it does not exist and partitions are added.
+     */
+    CompletableFuture<ShareGroupPartitions> changeSharePartitions(
+            String groupId, List<ShareStateTopic> added, Set<Uuid> removedTopics);
 
     CompletableFuture<JoinGroupResponseData> joinGroup(GroupClient client, JoinGroupRequestData request);
 
@@ -60,53 +99,67 @@ public interface GroupCoordinator extends ShardLeadership, AutoCloseable {
 
     CompletableFuture<LeaveGroupResponseData> leaveGroup(GroupClient client, LeaveGroupRequestData request);
 
-    /** Topics must exist and be known to the caller: it answers the others itself. */
+    /** Commits offsets. The caller must have removed topics that do not exist or that the client may not read. */
     CompletableFuture<OffsetCommitResponseData> commitOffsets(GroupClient client, OffsetCommitRequestData request);
 
     /**
-     * As {@link #commitOffsets}, inside a transaction: the offsets count when that is committed. A TxnOffsetCommit in the terms of an
-     * OffsetCommit; the client's version is that of the former.
+     * Commits offsets as part of a transaction. They take effect when the transaction is committed.
+     *
+     * @param client with the version of the TxnOffsetCommit request
+     * @param request the TxnOffsetCommit request, converted to an OffsetCommit request
      */
     CompletableFuture<OffsetCommitResponseData> commitInTransaction(
             GroupClient client, TransactionalProducer producer, OffsetCommitRequestData request);
 
-    /** One group of an OffsetFetch; {@code topics() == null} asks for all. */
+    /** Returns the committed offsets of one group. Returns all of them if the topics of the request are null. */
     CompletableFuture<OffsetFetchResponseGroup> fetchOffsets(
             GroupClient client, OffsetFetchRequestGroup request, boolean requireStable);
 
     CompletableFuture<OffsetDeleteResponseData> deleteOffsets(GroupClient client, OffsetDeleteRequestData request);
 
-    /** In the order of the ids. */
+    /** Returns one entry for each ID, in the same order. */
     CompletableFuture<List<DescribedGroup>> describeGroups(GroupClient client, List<String> groupIds);
 
     CompletableFuture<ListGroupsResponseData> listGroups(GroupClient client, ListGroupsRequestData request);
 
+    /** Returns one entry for each ID, in the same order. */
     CompletableFuture<List<DeletableGroupResult>> deleteGroups(GroupClient client, List<String> groupIds);
 
     /**
-     * Ends a producer's transaction in a partition of the offsets topic, and with it decides about the offsets that it has committed
-     * to groups there (KIP-98).
+     * Writes a transaction marker to a partition of {@code __consumer_offsets}, and with it commits or discards the
+     * offsets of the transaction (KIP-98).
      *
-     * @return NONE when the marker is committed and the groups' offsets are those of after the transaction
+     * @return NONE when the marker is committed to the log and the offsets have taken effect
      */
     CompletableFuture<Errors> completeTransaction(
-            int partition, long producerId, short producerEpoch, TransactionMarker marker, TransactionTerms terms);
+            int partition,
+            long producerId,
+            short producerEpoch,
+            TransactionMarker marker,
+            TransactionVerificationState terms);
 
     @Override
     void close();
 
     /**
-     * Who asks.
+     * The client that sent a request.
      *
-     * @param apiVersion version of the request, on which the protocol's rules depend
-     * @param clientHost as Kafka shows it: a slash and the address
+     * @param apiVersion version of the request, on which the rules of the protocol depend
+     * @param clientHost a slash and the IP address, as Kafka shows it
+     * @param visibleTopics the topics that the client may see. Its regular expressions match no others
      */
-    record GroupClient(short apiVersion, String clientId, String clientHost) {}
+    record GroupClient(short apiVersion, String clientId, String clientHost, Predicate<String> visibleTopics) {
+        /** A client that may see all topics. */
+        public GroupClient(short apiVersion, String clientId, String clientHost) {
+            this(apiVersion, clientId, clientHost, _ -> true);
+        }
+    }
 
     /**
-     * Whose transaction it is.
+     * The producer of a transaction.
      *
-     * @param verification to which the transaction's coordinator has said yes; null if the transaction is open in the group's partition
+     * @param verification the transaction coordinator's confirmation that the partition belongs to the transaction
+     *     (KIP-890); null if the transaction is already open in the log of the partition
      */
     record TransactionalProducer(
             long id, short epoch, @Nullable Verification verification) {}

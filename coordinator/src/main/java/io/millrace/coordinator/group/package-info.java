@@ -1,18 +1,25 @@
 /**
- * Consumer groups on {@code __consumer_offsets}: the classic protocol (KIP-62, 345, 394, 429, 814), committed offsets, and the way into
- * groups of the new protocol (KIP-848), which are in {@code consumer}.
+ * The group coordinator: groups and their committed offsets, which are stored in {@code __consumer_offsets}.
  *
  * <pre>
- * {@link io.millrace.coordinator.group.GroupCoordinator}  the facade, made by {@link io.millrace.coordinator.group.Groups}
- *   GroupShards       checks what needs no group, finds the shard
- *   GroupMachine      one partition: finds the group, has one of these decide
- *     Joins, Syncs, Heartbeats, Leaves, Rebalance       the protocol; ClassicGroup, Member, GroupState are values
- *     OffsetCommits, OffsetFetches, Removals            offsets
- *     ConsumerGroups, Migration                         groups of the new protocol; groups that change theirs
- *     Descriptions                                      for tools
- *   Step              a decision in the making
- *   GroupStore        the state, changed by replay alone
+ * GroupCoordinator     the interface for request handlers; group.shard has the implementation
+ * GroupShardCommand    a request or event, decided by one shard
+ * group.type           one handler per group type, on top of group.classic and group.consumer
+ * group.offsets        committed offsets
+ * group.state          the state of a shard, which consists of the records in group.record
  * </pre>
+ *
+ * <p>A new group type plugs in here:
+ *
+ * <ol>
+ *   <li>{@code GroupRecord} permits its records, {@code Group} its state. {@code GroupStore} applies the records.
+ *   <li>{@link GroupShardCommand} permits its requests and timers. {@link GroupCoordinator} gets a method per request.
+ *   <li>{@code GroupTypeHandler} has an implementation for it, which {@code GroupCoordinatorShard} creates.
+ *   <li>{@code OffsetRequestValidation} decides which of its members may commit and fetch offsets.
+ * </ol>
+ *
+ * <p>The first two steps extend sealed interfaces. The compiler then reports each switch that lacks the new type. A
+ * coordinator with a topic of its own, such as Kafka's share coordinator, is a new {@code CoordinatorShardFactory}.
  */
 @NullMarked
 package io.millrace.coordinator.group;

@@ -1,6 +1,6 @@
 package io.millrace.coordinator.record;
 
-/** A record in the log that is not what its version says: the shard cannot be loaded from it. */
+/** Thrown for a record that does not have the format of its version. Its shard cannot be loaded. */
 public final class MalformedRecordException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

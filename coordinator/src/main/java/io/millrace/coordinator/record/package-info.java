@@ -1,9 +1,6 @@
 /**
- * The field types of Kafka's message formats, of which the coordinators' records are made.
- *
- * <pre>
- * group.record, transaction.record -> FieldReader, FieldWriter -> bytes
- * </pre>
+ * Reads and writes the field types of Kafka's message formats. {@code group.record} and {@code transaction.record} build the records of the
+ * internal topics from them.
  */
 @NullMarked
 package io.millrace.coordinator.record;

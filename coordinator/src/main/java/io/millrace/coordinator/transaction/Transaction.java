@@ -1,32 +1,32 @@
 package io.millrace.coordinator.transaction;
 
-import io.millrace.coordinator.Moment;
+import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.transaction.record.TransactionRecord;
 import io.millrace.coordinator.transaction.record.TransactionStatus;
 import io.millrace.coordinator.transaction.record.TransactionValue;
-import io.millrace.coordinator.transaction.record.TransactionValue.Neighbours;
 import io.millrace.coordinator.transaction.record.TransactionValue.Producer;
+import io.millrace.coordinator.transaction.record.TransactionValue.TaggedFields;
 import java.util.List;
 import java.util.SortedMap;
 
 /**
- * A transactional id with its producer and its transaction, the last one or the one that is open. Immutable: what happens to it gives
- * the next one.
+ * The state of one transactional id: its producer and its current or last transaction. Immutable. Each transition is a method that returns
+ * the next state.
  *
- * @param producer who may write; while a transaction is being ended, with the epoch that its markers have
- * @param before what the client had before it was given this producer: one that has not got the answer comes again with it.
- *     {@link #NOBODY} if a client that asks with it must be another one
- * @param nextProducerId that takes over when the transaction has ended, since this one's epochs are used up; or -1
- * @param partitions that take part; while the transaction is being ended, those without a marker
- * @param startMs wall clock; -1 if none has begun
- * @param deadlineMs steady clock, of the open transaction
- * @param version of transactions that the client speaks (KIP-890)
+ * @param producer the producer that may write; while a transaction is ending, with the epoch of its markers
+ * @param previousProducer what the client had before it was given {@code producer}. A client that names it repeats a request whose reply
+ *     was lost. {@link #NO_PRODUCER} if such a request can only come from another client
+ * @param nextProducerId the id that replaces the current one after this transaction, because its epochs are exhausted; or -1
+ * @param partitions partitions of the transaction; while it is ending, those without a marker
+ * @param startMs start of the transaction on the wall clock; -1 if there was none yet
+ * @param deadlineMs when an ongoing transaction times out, on the steady clock
+ * @param version transactions version of the client (KIP-890)
  */
 record Transaction(
         String id,
         TransactionStatus status,
         Producer producer,
-        Producer before,
+        Producer previousProducer,
         long nextProducerId,
         int timeoutMs,
         SortedMap<String, List<Integer>> partitions,
@@ -34,68 +34,70 @@ record Transaction(
         long updatedMs,
         long deadlineMs,
         short version) {
-    static final short EPOCH_PER_END = 2;
-    static final long NO_ID = -1;
-    static final Producer NOBODY = new Producer(NO_ID, (short) -1);
+    /** The transactions version from which on every transaction has its own epoch. */
+    static final short EPOCH_PER_TRANSACTION = 2;
 
-    /** The last epoch a client is given. The one above is for fencing it. */
+    static final long NO_ID = -1;
+    static final Producer NO_PRODUCER = new Producer(NO_ID, (short) -1);
+
+    /** The last epoch that clients get. The one above is reserved to fence it. */
     static final short LAST_EPOCH = Short.MAX_VALUE - 1;
 
-    private static final long NOT_BEGUN = -1;
+    private static final long NOT_STARTED = -1;
 
-    // ---- how it comes to be
-
-    static Transaction created(String id, long producerId, int timeoutMs, Moment now) {
+    static Transaction created(String id, long producerId, int timeoutMs, Timestamps now) {
         return new Transaction(
                 id,
                 TransactionStatus.EMPTY,
                 new Producer(producerId, (short) 0),
-                NOBODY,
+                NO_PRODUCER,
                 NO_ID,
                 timeoutMs,
-                Partitions.NONE,
-                NOT_BEGUN,
+                TopicPartitions.NONE,
+                NOT_STARTED,
                 now.wallMs(),
                 0,
                 (short) 0);
     }
 
-    /** As the log has it. Its deadline is not known yet. */
-    static Transaction read(String id, TransactionValue value) {
-        Neighbours ids = value.ids();
+    // ---- Records
+
+    /** The state that a record describes, without the deadline, which records do not have. */
+    static Transaction fromRecord(String id, TransactionValue value) {
+        TaggedFields tagged = value.taggedFields();
         return new Transaction(
                 id,
                 value.status() == TransactionStatus.PREPARE_EPOCH_FENCE
                         ? TransactionStatus.PREPARE_ABORT
                         : value.status(),
                 value.producer(),
-                before(value),
-                ids.nextProducerId(),
+                previousProducer(value),
+                tagged.nextProducerId(),
                 value.timeoutMs(),
-                Partitions.plus(Partitions.NONE, value.partitions()),
+                TopicPartitions.plus(TopicPartitions.NONE, value.partitions()),
                 value.startTimestampMs(),
                 value.lastUpdateTimestampMs(),
                 0,
-                ids.clientTransactionVersion());
+                tagged.clientTransactionVersion());
     }
 
-    /** Where every end has an epoch of its own, the one before it is known without having been written. */
-    private static Producer before(TransactionValue value) {
-        boolean ended = switch (value.status()) {
+    /** If every transaction has its own epoch, the previous one follows from the current one. */
+    private static Producer previousProducer(TransactionValue value) {
+        boolean hasEnded = switch (value.status()) {
             case PREPARE_COMMIT, PREPARE_ABORT, COMPLETE_COMMIT, COMPLETE_ABORT -> true;
             case EMPTY, ONGOING, DEAD, PREPARE_EPOCH_FENCE -> false;
         };
-        Producer now = value.producer();
-        if (!ended || value.ids().clientTransactionVersion() < EPOCH_PER_END) {
-            return NOBODY;
+        if (!hasEnded || value.taggedFields().clientTransactionVersion() < EPOCH_PER_TRANSACTION) {
+            return NO_PRODUCER;
         }
-        return now.epoch() > 0
-                ? new Producer(now.id(), (short) (now.epoch() - 1))
-                : new Producer(value.ids().previousProducerId(), LAST_EPOCH);
+        Producer current = value.producer();
+        return current.epoch() > 0
+                ? new Producer(current.id(), (short) (current.epoch() - 1))
+                : new Producer(value.taggedFields().previousProducerId(), LAST_EPOCH);
     }
 
     TransactionRecord toRecord() {
-        long previousId = before.id() == producer.id() ? NO_ID : before.id();
+        long previousId = previousProducer.id() == producer.id() ? NO_ID : previousProducer.id();
         return new TransactionRecord(
                 id,
                 new TransactionValue(
@@ -105,11 +107,12 @@ record Transaction(
                         partitions,
                         updatedMs,
                         startMs,
-                        new Neighbours(previousId, nextProducerId, (short) -1, version)));
+                        new TaggedFields(previousId, nextProducerId, (short) -1, version)));
     }
 
-    // ---- what it is
+    // ---- Queries
 
+    /** No transaction is ongoing or ending. */
     boolean isIdle() {
         return switch (status) {
             case EMPTY, COMPLETE_COMMIT, COMPLETE_ABORT -> true;
@@ -117,12 +120,11 @@ record Transaction(
         };
     }
 
-    /** Decided, and not all partitions know. */
+    /** The outcome is decided, but some partitions have no marker yet. */
     boolean isEnding() {
         return status == TransactionStatus.PREPARE_COMMIT || status == TransactionStatus.PREPARE_ABORT;
     }
 
-    /** Ended, and nothing came after it. */
     boolean isComplete() {
         return status == TransactionStatus.COMPLETE_COMMIT || status == TransactionStatus.COMPLETE_ABORT;
     }
@@ -131,84 +133,86 @@ record Transaction(
         return status == TransactionStatus.ONGOING;
     }
 
-    /** A next epoch would not be one for clients. */
-    boolean isUsedUp() {
+    /** Clients cannot get another epoch of this producer id. */
+    boolean isEpochExhausted() {
         return producer.epoch() >= LAST_EPOCH;
     }
 
-    /** What the client goes on with: while the end is under way, the producer that will take over. */
-    Producer successor() {
+    /** The producer with which the client continues after this transaction. */
+    Producer nextProducer() {
         return nextProducerId == NO_ID ? producer : new Producer(nextProducerId, (short) 0);
     }
 
-    // ---- what happens to it
+    // ---- Transitions
 
-    /** Another client, or the same again, begins: epochs before its own are fenced. */
-    Transaction renewed(Producer next, Producer asked, int newTimeoutMs, Moment now) {
-        return to(TransactionStatus.EMPTY, next, asked, Partitions.NONE, now)
-                .with(newTimeoutMs, NOT_BEGUN, 0, (short) 0);
+    /**
+     * A client has initialized the producer; earlier epochs are fenced.
+     *
+     * @param clientProducer the id and epoch that the client had before
+     */
+    Transaction withProducer(Producer next, Producer clientProducer, int newTimeoutMs, Timestamps now) {
+        return transition(TransactionStatus.EMPTY, next, clientProducer, TopicPartitions.NONE, now)
+                .with(newTimeoutMs, NOT_STARTED, 0, (short) 0);
     }
 
-    Transaction joined(SortedMap<String, List<Integer>> more, short clientVersion, Moment now) {
-        // Who writes with this epoch has got it.
-        Transaction next = to(TransactionStatus.ONGOING, producer, NOBODY, Partitions.plus(partitions, more), now);
+    Transaction withPartitions(SortedMap<String, List<Integer>> added, short clientVersion, Timestamps now) {
+        SortedMap<String, List<Integer>> all = TopicPartitions.plus(partitions, added);
+        // A client that uses the current epoch has received it, so the previous one is no longer needed.
+        Transaction next = transition(TransactionStatus.ONGOING, producer, NO_PRODUCER, all, now);
         return isOngoing()
                 ? next.with(timeoutMs, startMs, deadlineMs, clientVersion)
                 : next.with(timeoutMs, now.wallMs(), now.steadyMs() + timeoutMs, clientVersion);
     }
 
-    /** The producer may not go on: it hears of it at its next request. */
-    Transaction fenced(Moment now) {
-        return to(TransactionStatus.PREPARE_EPOCH_FENCE, nextEpoch(), producer, partitions, now);
+    /** The producer is fenced, and learns it with its next request. */
+    Transaction fenced(Timestamps now) {
+        return transition(TransactionStatus.PREPARE_EPOCH_FENCE, producerWithNextEpoch(), producer, partitions, now);
     }
 
-    /** Decided, without a new epoch. */
-    Transaction decided(boolean commit, short clientVersion, Moment now) {
-        return to(prepared(commit), producer, before, partitions, now)
+    /** The outcome is decided; the producer keeps its epoch. */
+    Transaction prepared(boolean commit, short clientVersion, Timestamps now) {
+        return transition(prepareStatus(commit), producer, previousProducer, partitions, now)
                 .with(timeoutMs, startMs, deadlineMs, clientVersion);
     }
 
     /**
-     * Decided by a client that gets a new epoch for each transaction.
+     * The outcome is decided; the producer continues with the next epoch.
      *
-     * @param freshId to go on with if the epochs are used up
+     * @param newProducerId the id to continue with if the epochs are exhausted
      */
-    Transaction decidedWithNextEpoch(boolean commit, long freshId, Moment now) {
-        Transaction decided = to(prepared(commit), nextEpoch(), producer, partitions, now);
+    Transaction preparedWithNextEpoch(boolean commit, long newProducerId, Timestamps now) {
+        Transaction next = transition(prepareStatus(commit), producerWithNextEpoch(), producer, partitions, now);
         long start = isOngoing() ? startMs : now.wallMs();
-        return decided.withNextId(isUsedUp() ? freshId : NO_ID).with(timeoutMs, start, 0, EPOCH_PER_END);
+        return next.withNextId(isEpochExhausted() ? newProducerId : NO_ID)
+                .with(timeoutMs, start, 0, EPOCH_PER_TRANSACTION);
     }
 
-    private static TransactionStatus prepared(boolean commit) {
+    private static TransactionStatus prepareStatus(boolean commit) {
         return commit ? TransactionStatus.PREPARE_COMMIT : TransactionStatus.PREPARE_ABORT;
     }
 
-    /** These partitions have their marker. */
-    Transaction marked(SortedMap<String, List<Integer>> some) {
+    /** Removes partitions that have their marker. */
+    Transaction withoutPartitions(SortedMap<String, List<Integer>> marked) {
         return new Transaction(
                 id,
                 status,
                 producer,
-                before,
+                previousProducer,
                 nextProducerId,
                 timeoutMs,
-                Partitions.minus(partitions, some),
+                TopicPartitions.minus(partitions, marked),
                 startMs,
                 updatedMs,
                 deadlineMs,
                 version);
     }
 
-    /** All have theirs. */
-    Transaction completed(Moment now) {
-        return to(
-                        status == TransactionStatus.PREPARE_COMMIT
-                                ? TransactionStatus.COMPLETE_COMMIT
-                                : TransactionStatus.COMPLETE_ABORT,
-                        successor(),
-                        before,
-                        Partitions.NONE,
-                        now)
+    /** All partitions have their marker. */
+    Transaction completed(Timestamps now) {
+        TransactionStatus complete = status == TransactionStatus.PREPARE_COMMIT
+                ? TransactionStatus.COMPLETE_COMMIT
+                : TransactionStatus.COMPLETE_ABORT;
+        return transition(complete, nextProducer(), previousProducer, TopicPartitions.NONE, now)
                 .withNextId(NO_ID);
     }
 
@@ -216,24 +220,25 @@ record Transaction(
         return with(timeoutMs, startMs, steadyMs, version);
     }
 
-    private Producer nextEpoch() {
+    private Producer producerWithNextEpoch() {
         return new Producer(producer.id(), (short) (producer.epoch() + 1));
     }
 
-    private Transaction to(
-            TransactionStatus next,
+    private Transaction transition(
+            TransactionStatus nextStatus,
             Producer nextProducer,
-            Producer nextBefore,
+            Producer nextPreviousProducer,
             SortedMap<String, List<Integer>> nextPartitions,
-            Moment now) {
-        if (!Transitions.allowed(status, next)) {
-            throw new IllegalStateException(id + " cannot come from " + status + " to " + next);
+            Timestamps now) {
+        if (!TransactionTransitions.isValid(status, nextStatus)) {
+            throw new IllegalStateException(
+                    "Transactional id " + id + " cannot change from " + status + " to " + nextStatus);
         }
         return new Transaction(
                 id,
-                next,
+                nextStatus,
                 nextProducer,
-                nextBefore,
+                nextPreviousProducer,
                 nextProducerId,
                 timeoutMs,
                 nextPartitions,
@@ -248,7 +253,7 @@ record Transaction(
                 id,
                 status,
                 producer,
-                before,
+                previousProducer,
                 nextProducerId,
                 newTimeoutMs,
                 partitions,
@@ -258,8 +263,18 @@ record Transaction(
                 newVersion);
     }
 
-    private Transaction withNextId(long id) {
+    private Transaction withNextId(long newNextProducerId) {
         return new Transaction(
-                this.id, status, producer, before, id, timeoutMs, partitions, startMs, updatedMs, deadlineMs, version);
+                id,
+                status,
+                producer,
+                previousProducer,
+                newNextProducerId,
+                timeoutMs,
+                partitions,
+                startMs,
+                updatedMs,
+                deadlineMs,
+                version);
     }
 }

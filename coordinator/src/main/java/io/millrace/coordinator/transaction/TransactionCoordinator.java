@@ -1,6 +1,6 @@
 package io.millrace.coordinator.transaction;
 
-import io.millrace.coordinator.ShardLeadership;
+import io.millrace.coordinator.ShardElectionListener;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -14,32 +14,34 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The transactional ids whose shards this broker leads. Every method may be called by any thread, never blocks, and answers failures
- * inside the response (an id of another broker: NOT_COORDINATOR, a shard being loaded: COORDINATOR_LOAD_IN_PROGRESS); a future fails
- * only for bugs. Errors are those of the latest versions: who answers an older one translates them.
+ * The transaction coordinator of this broker. It serves the transactional ids whose partition of {@code __transaction_state} this broker
+ * leads. Safe for any thread; no method blocks.
+ *
+ * <p>Responses contain the errors: NOT_COORDINATOR for an id of another broker, COORDINATOR_LOAD_IN_PROGRESS while the shard is being
+ * loaded. A future fails only because of a bug. Errors are those of the latest API versions; request handlers map them for older versions.
  */
-public interface TransactionCoordinator extends ShardLeadership, AutoCloseable {
-    /** Partition of {@code __transaction_state} that holds this id. */
+public interface TransactionCoordinator extends ShardElectionListener, AutoCloseable {
+    /** The partition of {@code __transaction_state} that holds this id. */
     int partitionFor(String transactionalId);
 
-    /** For requests with a transactional id. */
+    /** Handles an InitProducerId request that has a transactional id. */
     CompletableFuture<InitProducerIdResponseData> initProducerId(InitProducerIdRequestData request);
 
     /**
-     * Partitions that exist join the producer's transaction, all or none.
+     * Adds existing partitions to the producer's transaction, all or none.
      *
-     * @param clientVersion of transactions that the client speaks: 2 if its partitions join when it writes to them (KIP-890)
+     * @param clientVersion transactions version of the client; with version 2, writing to a partition adds it (KIP-890)
      */
     CompletableFuture<Errors> add(
             TransactionalProducer producer, SortedMap<String, List<Integer>> partitions, short clientVersion);
 
-    /** Whether partitions have joined the producer's transaction. */
+    /** Verifies that partitions belong to the producer's transaction. */
     CompletableFuture<Verified> verify(TransactionalProducer producer, SortedMap<String, List<Integer>> partitions);
 
-    /** Answers when the decision is committed; partitions learn of it afterwards. */
+    /** Ends a transaction. Completes when the outcome is committed; the markers are written afterwards. */
     CompletableFuture<EndTxnResponseData> end(EndTxnRequestData request, short clientVersion);
 
-    /** In the order of the ids. */
+    /** Describes transactions, in the order of the ids. */
     CompletableFuture<List<TransactionState>> describe(List<String> transactionalIds);
 
     CompletableFuture<ListTransactionsResponseData> list(ListTransactionsRequestData request);
@@ -47,12 +49,14 @@ public interface TransactionCoordinator extends ShardLeadership, AutoCloseable {
     @Override
     void close();
 
-    /** Who asks. */
+    /** The producer that sends a request. */
     record TransactionalProducer(String transactionalId, long producerId, short epoch) {}
 
     /**
-     * @param error of all of them, or NONE
-     * @param missing those that have not joined
+     * The result of {@link #verify}.
+     *
+     * @param error error for all partitions, or NONE
+     * @param missing partitions that do not belong to the transaction
      */
     record Verified(Errors error, SortedMap<String, List<Integer>> missing) {}
 }

@@ -1,18 +1,19 @@
 /**
- * The transaction coordinator: who may write under a transactional id, and whether what was written counts (KIP-98, 360, 588, 890).
+ * The transaction coordinator (KIP-98, KIP-360, KIP-588, KIP-890): assigns transactional ids to producers, and decides whether a
+ * transaction is committed or aborted.
  *
  * <pre>
- * {@link io.millrace.coordinator.transaction.TransactionCoordinator}   the facade; one shard per partition of __transaction_state
- *   TransactionMachine     a command against the transactions of a shard: finds the transaction and has the right class decide
- *     ProducerInits        InitProducerId: who comes new fences who was there
- *     Additions            partitions join a transaction, or are found in it
- *     Ends                 commit, abort, time-out
- *     Transaction          one transactional id; every change of it is a method that gives the next, checked against {@code Transitions}
- * {@link io.millrace.coordinator.transaction.MarkerWriter}   brings a decision that is committed into the partitions' logs
+ * {@link io.millrace.coordinator.transaction.TransactionCoordinator}   one shard per partition of __transaction_state
+ * TransactionCoordinatorShard   finds the transaction of a command
+ *   InitProducerId              new producers, which fence the previous one
+ *   AddPartitionsToTxn          partitions of a transaction
+ *   EndTxn                      commit, abort, timeout
+ *   Transaction                 state of one transactional id, with its transitions
+ * {@link io.millrace.coordinator.transaction.TransactionMarkerWriter}  writes committed outcomes to the partitions
  * </pre>
  *
- * <p>A transaction's end has two records: the decision, and that all partitions have their markers. Nobody hears of a decision, client or
- * partition, before it is committed; from then on it can only be carried out, by whoever leads the shard.
+ * <p>The end of a transaction has two records: first its outcome, then that all partitions have their markers. Clients and partitions learn
+ * the outcome only after its record is committed. From then on it cannot change, and every later leader of the shard completes it.
  */
 @NullMarked
 package io.millrace.coordinator.transaction;

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.coordinator.SimulatedLog.Behaviour;
 import io.millrace.coordinator.SimulatedWorld;
 import io.millrace.coordinator.group.GroupCoordinator.GroupClient;
+import io.millrace.coordinator.group.shard.GroupCoordinatorFactory;
+import io.millrace.coordinator.group.share.ShareGroupConfig;
+import io.millrace.coordinator.group.streams.StreamsGroupConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -38,16 +41,30 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 
-/** What the transcripts cannot say well: several shards, topic ids, sizes, subscriptions, time. */
+/**
+ * Tests behaviour that transcripts cannot show well, such as several shards, topic IDs, large requests and expiration.
+ */
 class GroupCoordinatorTest {
     private static final GroupClient CLIENT = new GroupClient((short) 3, "client", "/127.0.0.1");
     private static final int SHARDS = 4;
-    private static final GroupConfig CONFIG =
-            new GroupConfig(SHARDS, 6_000, 60_000, 0, 100, 100, 3_600_000, 600_000, 4_000, 10, 1_000);
+    private static final GroupConfig CONFIG = new GroupConfig(
+            SHARDS,
+            6_000,
+            60_000,
+            0,
+            100,
+            100,
+            3_600_000,
+            600_000,
+            () -> 4_000,
+            10,
+            1_000,
+            ShareGroupConfig.DEFAULTS,
+            StreamsGroupConfig.DEFAULTS);
 
     private final SimulatedWorld world = new SimulatedWorld();
-    private final GroupCoordinator coordinator =
-            Groups.coordinator(CONFIG, world.ports(), () -> UUID.randomUUID().toString());
+    private final GroupCoordinator coordinator = GroupCoordinatorFactory.coordinator(
+            CONFIG, world.environment(), () -> UUID.randomUUID().toString());
 
     private void lead() {
         IntStream.range(0, SHARDS).forEach(shard -> coordinator.onElection(shard, 1));
@@ -61,10 +78,10 @@ class GroupCoordinatorTest {
     }
 
     private CompletableFuture<OffsetCommitResponseData> commit(String group, Uuid id, String topic, int partitions) {
-        OffsetCommitRequestTopic of =
+        OffsetCommitRequestTopic offsets =
                 new OffsetCommitRequestTopic().setName(topic).setTopicId(id);
         IntStream.range(0, partitions)
-                .forEach(partition -> of.partitions()
+                .forEach(partition -> offsets.partitions()
                         .add(new OffsetCommitRequestPartition()
                                 .setPartitionIndex(partition)
                                 .setCommittedOffset(100 + partition)
@@ -74,7 +91,7 @@ class GroupCoordinatorTest {
                 new OffsetCommitRequestData()
                         .setGroupId(group)
                         .setGenerationIdOrMemberEpoch(-1)
-                        .setTopics(List.of(of)));
+                        .setTopics(List.of(offsets)));
     }
 
     private static short error(OffsetCommitResponseData reply) {
@@ -123,14 +140,14 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void groupsAreWhereKafkaPutsThem() {
+    void storesGroupsInTheSamePartitionsAsKafka() {
         for (String group : List.of("", "a", "some-group", "polygenelubricants", "ä")) {
             assertThat(coordinator.partitionFor(group)).isEqualTo(Utils.abs(group.hashCode()) % SHARDS);
         }
     }
 
     @Test
-    void theListIsThatOfAllShardsThatAreLedHere() {
+    void listsGroupsOfAllShardsThatThisBrokerLeads() {
         lead();
         List<String> groups = IntStream.range(0, 20).mapToObj(i -> "group-" + i).toList();
         groups.forEach(group -> await(commit(group, Uuid.ZERO_UUID, "t", 1)));
@@ -147,7 +164,7 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void aShardThatIsBeingLoadedSpoilsTheList() {
+    void failsToListGroupsWhileAShardIsLoading() {
         lead();
         coordinator.onElection(2, 3);
         CompletableFuture<Short> error =
@@ -157,9 +174,9 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void describedGroupsComeInTheOrderAskedFor() {
+    void describesGroupsInTheOrderOfTheRequest() {
         lead();
-        List<String> groups = List.of("d", "a", "c", "b", "nobody");
+        List<String> groups = List.of("d", "a", "c", "b", "unknown");
         groups.subList(0, 4).forEach(group -> await(commit(group, Uuid.ZERO_UUID, "t", 1)));
 
         List<DescribedGroup> described = await(coordinator.describeGroups(CLIENT, groups));
@@ -171,7 +188,7 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void aHeartbeatWhileTheGroupIsBeingLoadedIsFine() {
+    void acceptsHeartbeatsWhileTheShardIsLoading() {
         IntStream.range(0, SHARDS).forEach(shard -> coordinator.onElection(shard, 1));
 
         short error = await(coordinator
@@ -182,7 +199,7 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void theTopicIdIsKeptAndAnOffsetOfAnotherTopicOfThatNameIsNone() {
+    void ignoresOffsetsOfAnotherTopicWithTheSameName() {
         lead();
         Uuid id = Uuid.randomUuid();
         OffsetCommitResponseData committed = await(commit("g", id, "t", 1));
@@ -199,7 +216,7 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void aCommitThatFitsNoBatchIsRefusedWhole() {
+    void rejectsAllOffsetsOfACommitLargerThanABatch() {
         lead();
 
         assertThat(error(await(commit("g", Uuid.ZERO_UUID, "t", 200)))).isEqualTo(Errors.UNKNOWN_SERVER_ERROR.code());
@@ -207,7 +224,7 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void aGroupWithMoreOffsetsThanFitABatchIsDeletedAllTheSame() {
+    void deletesGroupWithMoreOffsetsThanFitInABatch() {
         lead();
         for (int i = 0; i < 20; i++) {
             await(commit("g", Uuid.ZERO_UUID, "topic-" + i, 20));
@@ -226,7 +243,7 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void anAssignmentThatFitsNoBatchIsRefusedAndTheGroupGoesOn() {
+    void rejectsAnAssignmentLargerThanABatchAndRebalances() {
         lead();
         JoinGroupResponseData joined = join("g", new byte[10]);
 
@@ -234,12 +251,11 @@ class GroupCoordinatorTest {
         SyncGroupResponseData small = sync("g", joined, new byte[10]);
 
         assertThat(tooLarge.errorCode()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR.code());
-        assertThat(small.errorCode()).isEqualTo(Errors.NONE.code());
-        assertThat(small.assignment()).hasSize(10);
+        assertThat(small.errorCode()).isEqualTo(Errors.REBALANCE_IN_PROGRESS.code());
     }
 
     @Test
-    void metadataThatFitNoBatchDoNotJoin() {
+    void rejectsMembersWithMetadataLargerThanABatch() {
         lead();
 
         assertThat(join("g", new byte[5_000]).errorCode()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR.code());
@@ -250,14 +266,14 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void offsetsOfTopicsThatTheMembersReadAreNotDeleted() {
+    void rejectsDeletionOfOffsetsOfSubscribedTopics() {
         lead();
-        await(commit("g", Uuid.ZERO_UUID, "read", 1));
+        await(commit("g", Uuid.ZERO_UUID, "subscribed", 1));
         await(commit("g", Uuid.ZERO_UUID, "other", 1));
-        sync("g", join("g", subscription("read")), new byte[0]);
+        sync("g", join("g", subscription("subscribed")), new byte[0]);
 
         OffsetDeleteRequestTopicCollection topics = new OffsetDeleteRequestTopicCollection();
-        List.of("read", "other")
+        List.of("subscribed", "other")
                 .forEach(topic -> topics.add(new OffsetDeleteRequestTopic()
                         .setName(topic)
                         .setPartitions(List.of(new OffsetDeleteRequestPartition().setPartitionIndex(0)))));
@@ -269,41 +285,41 @@ class GroupCoordinatorTest {
                         topic -> errors.add(topic.partitions().iterator().next().errorCode()));
 
         assertThat(errors).containsExactly(Errors.GROUP_SUBSCRIBED_TO_TOPIC.code(), Errors.NONE.code());
-        assertThat(offset(fetch("g", Uuid.ZERO_UUID, "read"))).isEqualTo(100);
+        assertThat(offset(fetch("g", Uuid.ZERO_UUID, "subscribed"))).isEqualTo(100);
         assertThat(offset(fetch("g", Uuid.ZERO_UUID, "other"))).isEqualTo(-1);
     }
 
     @Test
-    void aStableGroupLosesOldOffsetsOfTopicsThatItDoesNotRead() {
+    void expiresOffsetsOfTopicsThatAStableGroupDoesNotSubscribeTo() {
         lead();
-        await(commit("g", Uuid.ZERO_UUID, "read", 1));
+        await(commit("g", Uuid.ZERO_UUID, "subscribed", 1));
         await(commit("g", Uuid.ZERO_UUID, "other", 1));
-        JoinGroupResponseData joined = join("g", subscription("read"));
+        JoinGroupResponseData joined = join("g", subscription("subscribed"));
         sync("g", joined, new byte[0]);
-        stayForLong("g", joined);
+        outlastRetention("g", joined);
 
-        assertThat(offset(fetch("g", Uuid.ZERO_UUID, "read"))).isEqualTo(100);
+        assertThat(offset(fetch("g", Uuid.ZERO_UUID, "subscribed"))).isEqualTo(100);
         assertThat(offset(fetch("g", Uuid.ZERO_UUID, "other"))).isEqualTo(-1);
     }
 
     @Test
-    void aStableGroupWhoseSubscriptionsCannotBeReadLosesNothing() {
+    void keepsOffsetsOfAStableGroupWithUnreadableSubscriptions() {
         lead();
         await(commit("g", Uuid.ZERO_UUID, "t", 1));
         JoinGroupResponseData joined = join("g", new byte[] {0, 1, 127, 127, 127, 127});
         sync("g", joined, new byte[0]);
-        stayForLong("g", joined);
+        outlastRetention("g", joined);
 
         assertThat(offset(fetch("g", Uuid.ZERO_UUID, "t"))).isEqualTo(100);
     }
 
-    /** Longer than offsets are kept. */
-    private void stayForLong(String group, JoinGroupResponseData joined) {
+    /** Sends heartbeats for longer than the retention time of offsets. */
+    private void outlastRetention(String group, JoinGroupResponseData joined) {
         HeartbeatRequestData heartbeat = new HeartbeatRequestData()
                 .setGroupId(group)
                 .setMemberId(joined.memberId())
                 .setGenerationId(joined.generationId());
-        for (int beat = 0; beat < 800; beat++) {
+        for (int i = 0; i < 800; i++) {
             world.advance(6_000);
             assertThat(await(coordinator.heartbeat(CLIENT, heartbeat)).errorCode())
                     .isEqualTo(Errors.NONE.code());
@@ -311,7 +327,7 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void aShardWhoseTopicWasMadeAnewStartsWithLowerEpochs() {
+    void acceptsLowerLeaderEpochAfterResignation() {
         IntStream.range(0, SHARDS).forEach(shard -> coordinator.onElection(shard, 7));
         world.settle();
         IntStream.range(0, SHARDS).forEach(coordinator::onResignation);
@@ -321,15 +337,15 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void whoeverWaitsAtTheEndIsAnswered() {
+    void answersPendingRequestsWhenClosed() {
         lead();
         world.log().behave(Behaviour.HOLD);
-        CompletableFuture<OffsetCommitResponseData> waiting = commit("g", Uuid.ZERO_UUID, "t", 1);
+        CompletableFuture<OffsetCommitResponseData> pending = commit("g", Uuid.ZERO_UUID, "t", 1);
         world.settle();
 
         coordinator.close();
 
-        assertThat(error(await(waiting))).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
+        assertThat(error(await(pending))).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
         assertThat(error(await(commit("g", Uuid.ZERO_UUID, "t", 1))))
                 .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
     }

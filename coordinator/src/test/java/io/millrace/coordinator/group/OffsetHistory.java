@@ -2,15 +2,16 @@ package io.millrace.coordinator.group;
 
 import io.millrace.coordinator.group.record.GroupRecord;
 import io.millrace.coordinator.group.record.OffsetCommitKey;
+import io.millrace.coordinator.group.record.OffsetCommitValue;
 import io.millrace.protocol.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
@@ -18,24 +19,26 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log of a shard says of its groups' offsets, read in the plainest way there is: all commits by their places in the log, and
- * how the transactions ended that they are part of.
+ * The offset commits in the log of a shard, in the order of the log, with the outcomes of their transactions. A simple
+ * implementation to compare the coordinator with.
  */
 final class OffsetHistory {
     enum Outcome {
         COMMITTED,
         ABORTED,
-        OPEN
+        /** The transaction is still open. */
+        PENDING
     }
 
     /** @param offset null for a deletion */
     record Commit(OffsetCommitKey key, @Nullable Long offset, long producerId, Outcome outcome) {
-        Commit ended(boolean commit) {
-            return new Commit(key, offset, producerId, commit ? Outcome.COMMITTED : Outcome.ABORTED);
+        Commit withOutcome(Outcome newOutcome) {
+            return new Commit(key, offset, producerId, newOutcome);
         }
     }
 
     private final List<Commit> commits = new ArrayList<>();
+    /** Number of transaction markers by producer ID. */
     private final Map<Long, Integer> markers = new HashMap<>();
 
     OffsetHistory(List<ByteBuffer> batches) {
@@ -43,70 +46,69 @@ final class OffsetHistory {
             for (MutableRecordBatch batch :
                     MemoryRecords.readableRecords(bytes.duplicate()).batches()) {
                 if (batch.isControlBatch()) {
-                    end(batch.producerId(), Objects.requireNonNull(TransactionMarker.read(bytes, 0)));
+                    addMarker(batch.producerId(), Objects.requireNonNull(TransactionMarker.read(bytes, 0)));
                 } else {
-                    batch.forEach(record -> add(batch, record));
+                    batch.forEach(record -> addCommit(batch, record));
                 }
             }
         }
     }
 
-    private void end(long producerId, TransactionMarker marker) {
+    private void addMarker(long producerId, TransactionMarker marker) {
         markers.merge(producerId, 1, Integer::sum);
-        commits.replaceAll(commit -> commit.producerId() == producerId && commit.outcome() == Outcome.OPEN
-                ? commit.ended(marker.commit())
+        commits.replaceAll(commit -> commit.producerId() == producerId && commit.outcome() == Outcome.PENDING
+                ? commit.withOutcome(marker.commit() ? Outcome.COMMITTED : Outcome.ABORTED)
                 : commit);
     }
 
-    private void add(RecordBatch batch, Record record) {
-        if (GroupRecord.read(record.key(), record.value()).orElseThrow() instanceof GroupRecord.Offset offset) {
-            Long value = offset.value() == null ? null : offset.value().offset();
+    private void addCommit(RecordBatch batch, Record record) {
+        if (GroupRecord.read(record.key(), record.value()).orElseThrow()
+                instanceof GroupRecord.CommittedOffset(OffsetCommitKey key, OffsetCommitValue value)) {
             commits.add(new Commit(
-                    offset.key(),
-                    value,
+                    key,
+                    value == null ? null : value.offset(),
                     batch.producerId(),
-                    batch.isTransactional() ? Outcome.OPEN : Outcome.COMMITTED));
+                    batch.isTransactional() ? Outcome.PENDING : Outcome.COMMITTED));
         }
     }
 
-    /** How many transactions of the producer have ended. */
-    int markers(long producerId) {
+    /** The number of completed transactions of a producer. */
+    int completedTransactions(long producerId) {
         return markers.getOrDefault(producerId, 0);
     }
 
+    /** All offsets that were ever committed. */
     Set<Long> offsets() {
-        Set<Long> offsets = new HashSet<>();
-        commits.forEach(commit -> offsets.add(commit.offset() == null ? -1 : commit.offset()));
-        return offsets;
+        return commits.stream().map(Commit::offset).filter(Objects::nonNull).collect(Collectors.toSet());
     }
 
-    /** What stands since the offset was deleted for the last time. */
-    private List<Commit> standing(OffsetCommitKey key) {
-        List<Commit> standing = new ArrayList<>();
+    /** The commits of an offset since its last deletion. */
+    private List<Commit> commits(OffsetCommitKey key) {
+        List<Commit> current = new ArrayList<>();
         for (Commit commit : commits) {
             if (commit.key().equals(key) && commit.offset() == null) {
-                standing.clear();
+                current.clear();
             } else if (commit.key().equals(key)) {
-                standing.add(commit);
+                current.add(commit);
             }
         }
-        return standing;
+        return current;
     }
 
-    /** The last in the log of those that count; -1 without one. */
-    long committed(OffsetCommitKey key) {
-        return standing(key).stream()
+    /** The last committed offset in the order of the log; -1 if there is none. */
+    long committedOffset(OffsetCommitKey key) {
+        return commits(key).stream()
                 .filter(commit -> commit.outcome() == Outcome.COMMITTED)
                 .mapToLong(commit -> Objects.requireNonNull(commit.offset()))
                 .reduce(-1, (earlier, later) -> later);
     }
 
-    /** A transaction may still change it. */
+    /** Whether an open transaction has committed this offset. */
     boolean isPending(OffsetCommitKey key) {
-        return standing(key).stream().anyMatch(commit -> commit.outcome() == Outcome.OPEN);
+        return commits(key).stream().anyMatch(commit -> commit.outcome() == Outcome.PENDING);
     }
 
-    /** How an offset came out that is given to a commit once only. */
+    /** The outcome of the commit with this offset, which must be unique; null if there is none. */
     @Nullable
     Outcome outcome(long offset) {
         return commits.stream()
@@ -116,7 +118,7 @@ final class OffsetHistory {
                 .orElse(null);
     }
 
-    long inTransactions(Outcome outcome) {
+    long countTransactional(Outcome outcome) {
         return commits.stream()
                 .filter(commit -> commit.producerId() >= 0 && commit.outcome() == outcome)
                 .count();

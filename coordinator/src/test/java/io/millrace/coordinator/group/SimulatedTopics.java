@@ -1,15 +1,15 @@
 package io.millrace.coordinator.group;
 
 import io.millrace.coordinator.group.consumer.ConsumerGroupConfig;
-import io.millrace.coordinator.group.consumer.GroupCluster;
+import io.millrace.coordinator.group.consumer.GroupContextSource;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -18,74 +18,74 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 import org.pcollections.TreePVector;
 
-/** The topics of a cluster that exists in a test only: partition i lies on broker i modulo their number, each in a rack of its own. */
-final class SimulatedTopics {
+/**
+ * The topics and brokers of a simulated cluster. Partition i of a topic has one replica, on broker i modulo the number
+ * of brokers. Each broker has a rack.
+ */
+public final class SimulatedTopics {
     private final Map<String, TopicImage> topics = new TreeMap<>();
     private final List<BrokerRegistration> brokers = new ArrayList<>();
     private PMap<ConfigResource, PMap<String, String>> configs = HashTreePMap.empty();
     private ClusterImage image = ClusterImage.EMPTY;
-    private long made;
+    private long lastTopicId;
 
-    /** @param racks of the brokers, one each */
-    SimulatedTopics(String... racks) {
+    /** @param racks one for each broker */
+    public SimulatedTopics(String... racks) {
         for (int id = 0; id < racks.length; id++) {
             brokers.add(new BrokerRegistration(id, Uuid.ONE_UUID, id, List.of(), racks[id], false));
         }
     }
 
-    GroupCluster cluster(ConsumerGroupConfig config) {
-        return new GroupCluster(() -> image, () -> config);
+    public GroupContextSource context(ConsumerGroupConfig config) {
+        return new GroupContextSource(() -> image, () -> config);
     }
 
-    /** Makes a topic, or gives it more partitions. */
-    void make(String name, int partitions) {
-        TopicImage known = topics.get(name);
-        Uuid id = known == null ? new Uuid(++made, name.hashCode()) : known.id();
-        List<PartitionImage> placed = IntStream.range(0, partitions)
+    /** Creates a topic, or changes its number of partitions. */
+    public void create(String name, int partitions) {
+        TopicImage existing = topics.get(name);
+        Uuid id = existing == null ? new Uuid(++lastTopicId, name.hashCode()) : existing.id();
+        List<PartitionImage> partitionImages = IntStream.range(0, partitions)
                 .map(index -> brokers.isEmpty() ? 0 : index % brokers.size())
                 .mapToObj(broker -> new PartitionImage(List.of(broker), List.of(broker), broker, 0, 0))
                 .toList();
-        topics.put(name, new TopicImage(name, id, TreePVector.from(placed)));
-        publish();
+        topics.put(name, new TopicImage(name, id, TreePVector.from(partitionImages)));
+        updateImage();
     }
 
-    void delete(String name) {
+    public void delete(String name) {
         topics.remove(name);
-        publish();
+        updateImage();
     }
 
+    /** Sets a configuration value of a group. */
     void configure(String group, String key, String value) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);
         configs = configs.plus(
                 resource, configs.getOrDefault(resource, HashTreePMap.empty()).plus(key, value));
-        publish();
+        updateImage();
     }
 
-    private void publish() {
-        image = ClusterImage.of(
-                image.version() + 1, new ClusterImage.Founding(Uuid.ONE_UUID, 0), brokers, topics.values(), configs, 0);
+    private void updateImage() {
+        image = ClusterImage.of(image.version() + 1, Uuid.ONE_UUID, 0, brokers, topics.values(), configs, 0);
     }
 
-    Collection<TopicImage> all() {
-        return topics.values();
+    public Set<String> names() {
+        return Set.copyOf(topics.keySet());
     }
 
-    boolean has(String name) {
-        return topics.containsKey(name);
-    }
-
-    int partitions(String name) {
+    /** 0 if the topic does not exist. */
+    public int partitions(String name) {
         TopicImage topic = topics.get(name);
         return topic == null ? 0 : topic.partitions().size();
     }
 
-    /** A partition as people write it; the topic may be gone. */
+    /** Topic name and partition index, as in {@code t-0}; {@code deleted-0} for a deleted topic. */
     String name(Uuid topicId, int index) {
-        String name = image.topicNames().get(topicId);
-        return (name == null ? "gone" : name) + "-" + index;
+        return image.topicNames().getOrDefault(topicId, "deleted") + "-" + index;
     }
 
-    Uuid id(String name) {
+    /** The zero UUID if the topic does not exist. */
+    public Uuid id(String name) {
         TopicImage topic = topics.get(name);
         return topic == null ? Uuid.ZERO_UUID : topic.id();
     }

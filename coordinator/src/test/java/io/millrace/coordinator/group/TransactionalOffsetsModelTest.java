@@ -9,6 +9,9 @@ import io.millrace.coordinator.group.GroupCoordinator.GroupClient;
 import io.millrace.coordinator.group.GroupCoordinator.TransactionalProducer;
 import io.millrace.coordinator.group.OffsetHistory.Outcome;
 import io.millrace.coordinator.group.record.OffsetCommitKey;
+import io.millrace.coordinator.group.shard.GroupCoordinatorFactory;
+import io.millrace.coordinator.group.share.ShareGroupConfig;
+import io.millrace.coordinator.group.streams.StreamsGroupConfig;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -30,149 +33,167 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Offsets committed inside and outside of transactions, deleted, expired, on a log that fails and a shard that moves. The invariants:
- * no pending offset is visible, none is lost at a commit, none is left after an abort, and what is committed is what comes last in the
- * log.
+ * Random histories of offsets that are committed with and without transactions, deleted and expired, while appends fail
+ * and the shard moves to other leaders. Compares the coordinator with {@link OffsetHistory}: pending offsets are not
+ * visible, and of the committed ones the last in the log is.
  *
- * <p>One seed again: {@code -Dmodel.seed=N}.
+ * <p>To repeat a run, set its seed: {@code -Dmodel.seed=N}.
  */
 class TransactionalOffsetsModelTest {
     private static final int STEPS = 1_000;
     private static final int PARTITIONS = 3;
     private static final long RETENTION_MS = 100_000;
-    private static final GroupConfig CONFIG =
-            new GroupConfig(1, 6_000, 60_000, 500, 6, 100, RETENTION_MS, 30_000, 100_000, 5, 1_000);
+    private static final GroupConfig CONFIG = new GroupConfig(
+            1,
+            6_000,
+            60_000,
+            500,
+            6,
+            100,
+            RETENTION_MS,
+            30_000,
+            () -> 100_000,
+            5,
+            1_000,
+            ShareGroupConfig.DEFAULTS,
+            StreamsGroupConfig.DEFAULTS);
     private static final List<String> GROUPS = List.of("g", "h");
     private static final GroupClient CLIENT = new GroupClient((short) 9, "client", "/10.0.0.2");
 
     static List<Long> seeds() {
-        return GroupModelTest.seeds();
+        return ModelSeeds.of(40);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void invariantsHold(long seed) {
+    void keepsInvariants(long seed) {
         Run run = new Run(seed);
         ModelSeeds.play(seed, run::play, () -> run.step);
     }
 
     @Test
-    void theModelReachesWhatItIsAbout() {
+    void coversCommitsAbortsAndReloads() {
         Run run = new Run(7);
         run.play();
 
         OffsetHistory history = new OffsetHistory(run.world.log().contents(0));
-        assertThat(history.inTransactions(Outcome.COMMITTED)).isGreaterThan(20);
-        assertThat(history.inTransactions(Outcome.ABORTED)).isGreaterThan(20);
-        assertThat(run.pending).isGreaterThan(20);
+        assertThat(history.countTransactional(Outcome.COMMITTED)).isGreaterThan(20);
+        assertThat(history.countTransactional(Outcome.ABORTED)).isGreaterThan(20);
+        assertThat(run.pendingOffsets).isGreaterThan(20);
         assertThat(run.world.log().loads()).isGreaterThan(5);
     }
 
     @Test
-    void whatIsRefusedForItsTransactionIsNoReasonToRefuseWhatCameBehindIt() {
+    void returnsRetriableErrorForCommitsBehindARejectedTransactionalCommit() {
         SimulatedWorld world = new SimulatedWorld();
-        GroupCoordinator groups = Groups.coordinator(CONFIG, world.ports());
+        GroupCoordinator groups = GroupCoordinatorFactory.coordinator(CONFIG, world.environment());
         groups.onElection(0, 1);
         world.settle();
         world.log().behave(Behaviour.HOLD);
-        var late = groups.commitInTransaction(
-                CLIENT, new TransactionalProducer(7, (short) 0, null), ModelProducer.offsets("g", 0, 1));
+        var rejected = groups.commitInTransaction(
+                CLIENT, new TransactionalProducer(7, (short) 0, null), SimulatedProducer.offsets("g", 0, 1));
         world.settle();
-        var behind = groups.commitOffsets(CLIENT, ModelProducer.offsets("h", 0, 2));
+        var behind = groups.commitOffsets(CLIENT, SimulatedProducer.offsets("h", 0, 2));
         world.settle();
         world.log().release(Behaviour.REFUSE_LATE);
         world.settle();
 
-        assertThat(error(late.join())).isEqualTo(Errors.INVALID_TXN_STATE);
+        assertThat(error(rejected.join())).isEqualTo(Errors.INVALID_TXN_STATE);
         assertThat(error(behind.join()).exception()).isInstanceOf(RetriableException.class);
     }
 
-    private static Errors error(OffsetCommitResponseData reply) {
-        return Errors.forCode(reply.topics().getFirst().partitions().getFirst().errorCode());
+    private static Errors error(OffsetCommitResponseData response) {
+        return Errors.forCode(
+                response.topics().getFirst().partitions().getFirst().errorCode());
     }
 
     private static final class Run {
         private final Random random;
         private final SimulatedWorld world = new SimulatedWorld();
-        private final ModelChecks checks = new ModelChecks();
+        private final ReplyTracker replies = new ReplyTracker();
         private final GroupCoordinator groups;
-        private final List<ModelProducer> producers;
-        private final Set<Long> acknowledged = new HashSet<>();
-        private long offsets;
-        private int epoch;
+        private final List<SimulatedProducer> producers;
+        /** Offsets that were successfully committed without a transaction. */
+        private final Set<Long> acknowledgedOffsets = new HashSet<>();
+        /** Each commit gets a new offset, so that the offset identifies the commit. */
+        private long lastOffset;
+
+        private int leaderEpoch;
         private int step;
-        private int pending;
+        /** How often a checked offset was pending. */
+        private int pendingOffsets;
 
         Run(long seed) {
             random = new Random(seed);
-            groups = Groups.coordinator(
-                    CONFIG, world.ports(), () -> new UUID(random.nextLong(), random.nextLong()).toString());
+            groups = GroupCoordinatorFactory.coordinator(
+                    CONFIG, world.environment(), () -> new UUID(random.nextLong(), random.nextLong()).toString());
             producers = LongStream.range(0, 4)
-                    .mapToObj(id -> new ModelProducer(groups, checks, random, id))
+                    .mapToObj(id -> new SimulatedProducer(groups, replies, random, id))
                     .toList();
         }
 
         void play() {
-            groups.onElection(0, ++epoch);
+            groups.onElection(0, ++leaderEpoch);
             for (step = 0; step < STEPS; step++) {
                 act(GROUPS.get(random.nextInt(GROUPS.size())), random.nextInt(PARTITIONS));
                 if (random.nextInt(4) > 0) {
                     world.settle();
-                    checks.assertNoViolation();
+                    replies.assertNoViolations();
                 }
                 if (step % 10 == 0) {
-                    calmDown();
+                    completeAppends();
                     check();
                 }
             }
             groups.onResignation(0);
             world.settle();
-            checks.assertAllAnswered();
+            replies.assertAllAnswered();
         }
 
         private void act(String group, int partition) {
-            int dice = random.nextInt(1_000);
-            if (dice < 600) {
-                producers.get(random.nextInt(producers.size())).act(group, partition, () -> ++offsets);
-            } else if (dice < 800) {
+            int choice = random.nextInt(1_000);
+            if (choice < 600) {
+                producers.get(random.nextInt(producers.size())).act(group, partition, () -> ++lastOffset);
+            } else if (choice < 800) {
                 commit(group, partition);
-            } else if (dice < 900) {
-                world.log().behave(behaviour());
-            } else if (dice < 950) {
-                world.log().release(behaviour());
-            } else if (dice < 970) {
+            } else if (choice < 900) {
+                world.log().behave(randomBehaviour());
+            } else if (choice < 950) {
+                world.log().release(randomBehaviour());
+            } else if (choice < 970) {
                 world.advance(random.nextInt(40_000));
-            } else if (dice < 985) {
-                move();
-            } else if (dice < 995) {
-                delete(group, partition);
+            } else if (choice < 985) {
+                changeLeader();
+            } else if (choice < 995) {
+                deleteOffset(group, partition);
             } else {
-                checks.expect(groups.deleteGroups(CLIENT, List.of(group)), reply -> {});
+                replies.expect(groups.deleteGroups(CLIENT, List.of(group)), response -> {});
             }
         }
 
         private void commit(String group, int partition) {
-            long offset = ++offsets;
-            checks.expect(groups.commitOffsets(CLIENT, ModelProducer.offsets(group, partition, offset)), reply -> {
-                if (error(reply) == Errors.NONE) {
-                    acknowledged.add(offset);
-                }
-            });
+            long offset = ++lastOffset;
+            replies.expect(
+                    groups.commitOffsets(CLIENT, SimulatedProducer.offsets(group, partition, offset)), response -> {
+                        if (error(response) == Errors.NONE) {
+                            acknowledgedOffsets.add(offset);
+                        }
+                    });
         }
 
-        private void delete(String group, int partition) {
+        private void deleteOffset(String group, int partition) {
             var topics = new OffsetDeleteRequestTopicCollection();
             topics.add(new OffsetDeleteRequestTopic()
                     .setName("t")
                     .setPartitions(List.of(new OffsetDeleteRequestPartition().setPartitionIndex(partition))));
-            checks.expect(
+            replies.expect(
                     groups.deleteOffsets(
                             CLIENT,
                             new OffsetDeleteRequestData().setGroupId(group).setTopics(topics)),
-                    reply -> {});
+                    response -> {});
         }
 
-        private Behaviour behaviour() {
+        private Behaviour randomBehaviour() {
             return switch (random.nextInt(8)) {
                 case 0, 1 -> Behaviour.HOLD;
                 case 2 -> random.nextBoolean() ? Behaviour.REFUSE : Behaviour.REFUSE_LATE;
@@ -181,32 +202,30 @@ class TransactionalOffsetsModelTest {
             };
         }
 
-        private void move() {
+        private void changeLeader() {
             groups.onResignation(0);
             world.settle();
             world.log().release(random.nextBoolean() ? Behaviour.COMMIT : Behaviour.LOSE_BATCH);
             world.settle();
-            groups.onElection(0, ++epoch);
+            groups.onElection(0, ++leaderEpoch);
         }
 
-        private void calmDown() {
+        private void completeAppends() {
             world.log().behave(Behaviour.COMMIT);
             do {
                 world.log().release(Behaviour.COMMIT);
                 world.settle();
                 world.awaitCertainty();
             } while (world.log().held() > 0);
-            checks.assertNoViolation();
+            replies.assertNoViolations();
         }
 
         private void check() {
             OffsetHistory history = new OffsetHistory(world.log().contents(0));
-            assertThat(history.offsets())
-                    .as("acknowledged offsets are in the log")
-                    .containsAll(acknowledged);
-            producers.forEach(producer -> assertThat(history.markers(producer.id()))
-                    .as("transactions that have ended are in the log")
-                    .isGreaterThanOrEqualTo(producer.ended()));
+            assertThat(history.offsets()).as("offsets in the log").containsAll(acknowledgedOffsets);
+            producers.forEach(producer -> assertThat(history.completedTransactions(producer.id()))
+                    .as("completed transactions in the log")
+                    .isGreaterThanOrEqualTo(producer.completedTransactions()));
             for (String group : GROUPS) {
                 for (int partition = 0; partition < PARTITIONS; partition++) {
                     check(new OffsetCommitKey(group, "t", partition), history);
@@ -215,23 +234,22 @@ class TransactionalOffsetsModelTest {
         }
 
         private void check(OffsetCommitKey key, OffsetHistory history) {
-            OffsetFetchResponsePartitions any = fetch(key, false);
+            OffsetFetchResponsePartitions committed = fetch(key, false);
             OffsetFetchResponsePartitions stable = fetch(key, true);
-            Outcome outcome = history.outcome(any.committedOffset());
-            assertThat(outcome)
-                    .as("no pending offset is visible, none is left after an abort: %s", key)
-                    .isNotIn(Outcome.OPEN, Outcome.ABORTED);
-            assertThat(any.committedOffset())
-                    .as("none is lost at a commit, committed ones never go back: %s", key)
-                    .isEqualTo(history.committed(key));
+            assertThat(history.outcome(committed.committedOffset()))
+                    .as("outcome of the transaction of a visible offset, %s", key)
+                    .isNotIn(Outcome.PENDING, Outcome.ABORTED);
+            assertThat(committed.committedOffset())
+                    .as("committed offset, %s", key)
+                    .isEqualTo(history.committedOffset(key));
             assertThat(Errors.forCode(stable.errorCode()))
-                    .as("who wants it stable waits for transactions: %s", key)
+                    .as("error if the client requires a stable offset, %s", key)
                     .isEqualTo(history.isPending(key) ? Errors.UNSTABLE_OFFSET_COMMIT : Errors.NONE);
-            pending += history.isPending(key) ? 1 : 0;
+            pendingOffsets += history.isPending(key) ? 1 : 0;
         }
 
         private OffsetFetchResponsePartitions fetch(OffsetCommitKey key, boolean requireStable) {
-            var reply = groups.fetchOffsets(
+            var response = groups.fetchOffsets(
                     CLIENT,
                     new OffsetFetchRequestGroup()
                             .setGroupId(key.group())
@@ -240,9 +258,9 @@ class TransactionalOffsetsModelTest {
                                     .setPartitionIndexes(List.of(key.partition())))),
                     requireStable);
             world.settle();
-            assertThat(reply).isDone();
-            assertThat(reply.join().errorCode()).isZero();
-            return reply.join().topics().getFirst().partitions().getFirst();
+            assertThat(response).isDone();
+            assertThat(response.join().errorCode()).isZero();
+            return response.join().topics().getFirst().partitions().getFirst();
         }
     }
 }

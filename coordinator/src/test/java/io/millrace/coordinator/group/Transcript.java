@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
@@ -36,29 +37,35 @@ import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssi
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Plays a script of requests to a coordinator and writes down what comes back.
+ * Sends requests to a coordinator, one per line of text, and returns the responses as text.
  *
  * <pre>
  * join a [v=9] [instance=i] [session=10000] [rebalance=20000] [type=consumer] [protocols=range:x,sticky:y] [member=-]
- * sync a [v=5] [assign=a:x,b:y] [gen=n] [type=t] [protocol=p]         beat a [gen=n]         leave a [v=5] | leave - members=@a,/i
- * commit a at=t:0:5,t:1:6 [gen=n] [metadata=m]    fetch g [of=t:0,t:1]    describe g    list    delete g    forget g of=t:0
+ * sync a [v=5] [assign=a:x,b:y] [gen=n] [type=t] [protocol=p]
+ * heartbeat a [gen=n]
+ * leave a [v=5]                         leave - members=@a,/i     removes member a and the static member with instance ID i
+ * commit a offsets=t:0:5,t:1:6 [gen=n] [metadata=m]
+ * fetch g [partitions=t:0,t:1]          delete-offsets g partitions=t:0
+ * describe g                            list                      delete g
  * </pre>
  *
- * Metadata and assignments are words, or what consumers write: @t/t-0/t-1 reads t and has those, @/t-0 is assigned that.
- * A member is called by its client id; it remembers the member id and the generation it was last told. Unless said otherwise
- * the group is g. Member ids appear as client id and a number. Lines of one step come in alphabetical order.
+ * Members are identified by their client IDs. The transcript remembers the member ID and generation of the last
+ * response. The group is g, unless there is an option {@code group}. For the text of subscriptions and assignments, see
+ * {@link ConsumerProtocolText}. In responses, member IDs are shortened to the client ID and a number.
  */
 public final class Transcript {
     private static final Pattern MEMBER_ID = Pattern.compile("(.*)-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
     private final GroupCoordinator coordinator;
-    private final Map<String, Known> known = new HashMap<>();
-    private final Map<String, String> aliases = new LinkedHashMap<>();
-    private final ConcurrentLinkedQueue<String> replies = new ConcurrentLinkedQueue<>();
-
     private final ConsumerTranscript consumers;
+    /** By client ID. */
+    private final Map<String, Member> members = new HashMap<>();
+    /** By member ID. */
+    private final Map<String, String> aliases = new LinkedHashMap<>();
 
-    private record Known(String memberId, int generation) {}
+    private final ConcurrentLinkedQueue<String> responses = new ConcurrentLinkedQueue<>();
+
+    private record Member(String memberId, int generation) {}
 
     public Transcript(GroupCoordinator coordinator) {
         this(coordinator, new SimulatedTopics());
@@ -66,119 +73,123 @@ public final class Transcript {
 
     Transcript(GroupCoordinator coordinator, SimulatedTopics topics) {
         this.coordinator = coordinator;
-        this.consumers = new ConsumerTranscript(coordinator, topics, (who, reply) -> replies.add(who + " " + reply));
+        this.consumers = new ConsumerTranscript(
+                coordinator, topics, (request, response) -> responses.add(request + " " + response));
     }
 
-    /** What came back since the last call. */
-    public List<String> replies() {
+    /** Removes and returns the responses since the last call, sorted. */
+    public List<String> responses() {
         List<String> lines = new ArrayList<>();
-        for (String line = replies.poll(); line != null; line = replies.poll()) {
+        for (String line = responses.poll(); line != null; line = responses.poll()) {
             lines.add(line);
         }
         Collections.sort(lines);
         return lines;
     }
 
-    /** Sends one request. */
-    public void play(String line) {
+    /** Sends the request that the line describes. */
+    public void send(String line) {
         String[] words = line.trim().split(" +");
-        String who = words.length > 1 && !words[1].contains("=") ? words[1] : "-";
+        String subject = words.length > 1 && !words[1].contains("=") ? words[1] : "-";
         Map<String, String> options = Arrays.stream(words)
                 .skip(1)
                 .filter(word -> word.contains("="))
                 .map(word -> word.split("=", 2))
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
-        Call call = new Call(who, options);
+        Call call = new Call(subject, options);
         switch (words[0]) {
-            case "consume" -> consumers.consume(who, options);
-            case "inspect" -> consumers.inspect(who);
+            case "consumer-heartbeat" -> consumers.heartbeat(subject, options);
+            case "describe-consumer" -> consumers.describeGroup(subject);
             case "join" -> join(call);
             case "sync" -> sync(call);
-            case "beat" -> beat(call);
+            case "heartbeat" -> heartbeat(call);
             case "leave" -> leave(call);
             case "commit" -> commit(call);
             case "fetch" -> fetch(call);
             case "describe" -> describe(call);
             case "list" -> list(call);
             case "delete" -> delete(call);
-            case "forget" -> forget(call);
-            default -> throw new IllegalArgumentException(line);
+            case "delete-offsets" -> deleteOffsets(call);
+            default -> throw new IllegalArgumentException("Unknown request in transcript: " + line);
         }
     }
 
-    private record Call(String who, Map<String, String> options) {
-        String text(String key, String otherwise) {
-            return options.getOrDefault(key, otherwise);
+    /** @param subject client ID or group ID */
+    private record Call(String subject, Map<String, String> options) {
+        String text(String key, String defaultValue) {
+            return options.getOrDefault(key, defaultValue);
         }
 
-        int number(String key, int otherwise) {
-            return options.containsKey(key) ? Integer.parseInt(text(key, "")) : otherwise;
+        int number(String key, int defaultValue) {
+            return options.containsKey(key) ? Integer.parseInt(text(key, "")) : defaultValue;
         }
 
         String group() {
             return text("group", "g").replace("''", "");
         }
 
-        GroupClient client(int version) {
-            return new GroupClient((short) number("v", version), who, "/127.0.0.1");
+        GroupClient client(int defaultVersion) {
+            return new GroupClient((short) number("v", defaultVersion), subject, "/127.0.0.1");
         }
 
+        /** The elements of a list, each split at its colons. */
         List<String[]> list(String key) {
             return options.containsKey(key)
                     ? Arrays.stream(text(key, "").split(","))
-                            .map(one -> one.split(":"))
+                            .map(element -> element.split(":"))
                             .toList()
                     : List.of();
         }
     }
 
-    private <T> void expect(String what, CompletableFuture<T> reply, Function<T, String> text) {
-        CompletableFuture<Void> unusedStage = reply.handle((value, failure) -> {
-            replies.add(what + " " + (failure == null ? text.apply(value) : failure.toString()));
-            return null;
-        });
+    private <T> void expect(String request, CompletableFuture<T> response, Function<T, String> text) {
+        var _ = response.handle((value, failure) ->
+                responses.add(request + " " + (failure == null ? text.apply(value) : failure.toString())));
     }
 
-    private Known known(Call call) {
-        Known found = known.getOrDefault(call.who(), new Known("", -1));
+    private Member member(Call call) {
+        Member known = members.getOrDefault(call.subject(), new Member("", -1));
         String memberId = switch (call.text("member", "")) {
-            case "" -> found.memberId();
+            case "" -> known.memberId();
             case "-" -> "";
             case String other
             when other.startsWith("@") ->
-                known.getOrDefault(other.substring(1), new Known("?", -1)).memberId();
+                members.getOrDefault(other.substring(1), new Member("?", -1)).memberId();
             case String other -> other;
         };
-        return new Known(memberId, call.number("gen", found.generation()));
+        return new Member(memberId, call.number("gen", known.generation()));
     }
 
     private void join(Call call) {
         JoinGroupRequestProtocolCollection protocols = new JoinGroupRequestProtocolCollection();
         Call withDefault = call.options().containsKey("protocols")
                 ? call
-                : new Call(call.who(), Map.of("protocols", "range:" + call.who()));
+                : new Call(call.subject(), Map.of("protocols", "range:" + call.subject()));
         withDefault
                 .list("protocols")
-                .forEach(one -> protocols.add(new JoinGroupRequestProtocol()
-                        .setName(one[0])
-                        .setMetadata(bytes(one.length > 1 ? one[1] : ""))));
+                .forEach(protocol -> protocols.add(new JoinGroupRequestProtocol()
+                        .setName(protocol[0])
+                        .setMetadata(ConsumerProtocolText.toBytes(protocol.length > 1 ? protocol[1] : ""))));
         JoinGroupRequestData request = new JoinGroupRequestData()
                 .setGroupId(call.group())
-                .setMemberId(known(call).memberId())
+                .setMemberId(member(call).memberId())
                 .setGroupInstanceId(call.options().get("instance"))
                 .setSessionTimeoutMs(call.number("session", 10_000))
                 .setRebalanceTimeoutMs(call.number("rebalance", 20_000))
                 .setProtocolType(call.text("type", "consumer"))
                 .setProtocols(protocols);
-        expect(call.who() + " join", coordinator.joinGroup(call.client(9), request), reply -> joined(call, reply));
+        expect(
+                call.subject() + " join",
+                coordinator.joinGroup(call.client(9), request),
+                response -> joined(call, response));
     }
 
-    private String joined(Call call, JoinGroupResponseData reply) {
-        Errors error = Errors.forCode(reply.errorCode());
+    private String joined(Call call, JoinGroupResponseData response) {
+        Errors error = Errors.forCode(response.errorCode());
         if (error == Errors.NONE || error == Errors.MEMBER_ID_REQUIRED) {
-            known.put(call.who(), new Known(reply.memberId(), reply.generationId()));
+            members.put(call.subject(), new Member(response.memberId(), response.generationId()));
         }
-        String members = reply.members().stream()
+        String subscriptions = response.members().stream()
                 .map(member -> alias(member.memberId())
                         + (member.groupInstanceId() == null ? "" : "/" + member.groupInstanceId())
                         + ":"
@@ -186,111 +197,116 @@ public final class Transcript {
                 .sorted()
                 .collect(Collectors.joining(" "));
         return error == Errors.NONE
-                ? "NONE me=%s gen=%d %s/%s leader=%s%s%s"
+                ? "NONE member=%s gen=%d %s/%s leader=%s%s%s"
                         .formatted(
-                                alias(reply.memberId()),
-                                reply.generationId(),
-                                reply.protocolType(),
-                                reply.protocolName(),
-                                alias(reply.leader()),
-                                members.isEmpty() ? "" : " members=[" + members + "]",
-                                reply.skipAssignment() ? " skip" : "")
-                : "%s me=%s gen=%d protocol=%s"
-                        .formatted(error, alias(reply.memberId()), reply.generationId(), reply.protocolName());
+                                alias(response.memberId()),
+                                response.generationId(),
+                                response.protocolType(),
+                                response.protocolName(),
+                                alias(response.leader()),
+                                subscriptions.isEmpty() ? "" : " members=[" + subscriptions + "]",
+                                response.skipAssignment() ? " skip-assignment" : "")
+                : "%s member=%s gen=%d protocol=%s"
+                        .formatted(error, alias(response.memberId()), response.generationId(), response.protocolName());
     }
 
     private void sync(Call call) {
-        Known me = known(call);
+        Member member = member(call);
         SyncGroupRequestData request = new SyncGroupRequestData()
                 .setGroupId(call.group())
-                .setMemberId(me.memberId())
-                .setGenerationId(me.generation())
+                .setMemberId(member.memberId())
+                .setGenerationId(member.generation())
                 .setGroupInstanceId(call.options().get("instance"))
                 .setProtocolType(call.text("type", "consumer"))
                 .setProtocolName(call.text("protocol", "range"))
                 .setAssignments(call.list("assign").stream()
-                        .map(one -> new SyncGroupRequestAssignment()
-                                .setMemberId(known.getOrDefault(one[0], me).memberId())
-                                .setAssignment(bytes(one[1])))
+                        .map(assignment -> new SyncGroupRequestAssignment()
+                                .setMemberId(members.getOrDefault(assignment[0], member)
+                                        .memberId())
+                                .setAssignment(ConsumerProtocolText.toBytes(assignment[1])))
                         .toList());
         expect(
-                call.who() + " sync",
+                call.subject() + " sync",
                 coordinator.syncGroup(call.client(5), request),
-                reply -> "%s %s/%s [%s]"
+                response -> "%s %s/%s [%s]"
                         .formatted(
-                                Errors.forCode(reply.errorCode()),
-                                reply.protocolType(),
-                                reply.protocolName(),
-                                text(reply.assignment())));
+                                error(response.errorCode()),
+                                response.protocolType(),
+                                response.protocolName(),
+                                text(response.assignment())));
     }
 
-    private void beat(Call call) {
-        Known me = known(call);
+    private void heartbeat(Call call) {
+        Member member = member(call);
         HeartbeatRequestData request = new HeartbeatRequestData()
                 .setGroupId(call.group())
-                .setMemberId(me.memberId())
-                .setGenerationId(me.generation())
+                .setMemberId(member.memberId())
+                .setGenerationId(member.generation())
                 .setGroupInstanceId(call.options().get("instance"));
-        expect(call.who() + " beat", coordinator.heartbeat(call.client(4), request), reply -> error(reply.errorCode()));
+        expect(
+                call.subject() + " heartbeat",
+                coordinator.heartbeat(call.client(4), request),
+                response -> error(response.errorCode()));
     }
 
     private void leave(Call call) {
         LeaveGroupRequestData request = new LeaveGroupRequestData().setGroupId(call.group());
         if (call.options().containsKey("members")) {
-            call.list("members").forEach(one -> request.members().add(identity(one[0])));
+            call.list("members").forEach(member -> request.members().add(identity(member[0])));
         } else if (call.number("v", 5) < 3) {
-            request.setMemberId(known(call).memberId());
+            request.setMemberId(member(call).memberId());
         } else {
             request.members()
                     .add(new MemberIdentity()
-                            .setMemberId(known(call).memberId())
+                            .setMemberId(member(call).memberId())
                             .setGroupInstanceId(call.options().get("instance"))
                             .setReason("done"));
         }
         expect(
-                call.who() + " leave",
+                call.subject() + " leave",
                 coordinator.leaveGroup(call.client(5), request),
-                reply -> error(reply.errorCode())
-                        + reply.members().stream()
-                                .map(one -> " "
-                                        + alias(one.memberId())
-                                        + (one.groupInstanceId() == null ? "" : "/" + one.groupInstanceId())
+                response -> error(response.errorCode())
+                        + response.members().stream()
+                                .map(member -> " "
+                                        + alias(member.memberId())
+                                        + (member.groupInstanceId() == null ? "" : "/" + member.groupInstanceId())
                                         + ":"
-                                        + error(one.errorCode()))
+                                        + error(member.errorCode()))
                                 .collect(Collectors.joining()));
     }
 
-    private MemberIdentity identity(String who) {
-        return who.startsWith("/")
-                ? new MemberIdentity().setMemberId("").setGroupInstanceId(who.substring(1))
+    /** @param word a slash and an instance ID, or an at sign and a client ID */
+    private MemberIdentity identity(String word) {
+        return word.startsWith("/")
+                ? new MemberIdentity().setMemberId("").setGroupInstanceId(word.substring(1))
                 : new MemberIdentity()
-                        .setMemberId(known.getOrDefault(who.substring(1), new Known(who, -1))
+                        .setMemberId(members.getOrDefault(word.substring(1), new Member(word, -1))
                                 .memberId());
     }
 
     private void commit(Call call) {
-        Known me = known(call);
+        Member member = member(call);
         OffsetCommitRequestData request = new OffsetCommitRequestData()
                 .setGroupId(call.group())
-                .setMemberId(me.memberId())
-                .setGenerationIdOrMemberEpoch(me.generation())
+                .setMemberId(member.memberId())
+                .setGenerationIdOrMemberEpoch(member.generation())
                 .setGroupInstanceId(call.options().get("instance"));
         if (call.options().containsKey("retention")) {
             request.setRetentionTimeMs(call.number("retention", -1));
         }
-        call.list("at")
-                .forEach(one -> request.topics()
+        call.list("offsets")
+                .forEach(offset -> request.topics()
                         .add(new OffsetCommitRequestTopic()
-                                .setName(one[0])
+                                .setName(offset[0])
                                 .setPartitions(List.of(new OffsetCommitRequestPartition()
-                                        .setPartitionIndex(Integer.parseInt(one[1]))
-                                        .setCommittedOffset(Long.parseLong(one[2]))
+                                        .setPartitionIndex(Integer.parseInt(offset[1]))
+                                        .setCommittedOffset(Long.parseLong(offset[2]))
                                         .setCommittedLeaderEpoch(call.number("epoch", -1))
                                         .setCommittedMetadata(call.options().get("metadata"))))));
         expect(
-                call.who() + " commit",
+                call.subject() + " commit",
                 coordinator.commitOffsets(call.client(9), request),
-                reply -> reply.topics().stream()
+                response -> response.topics().stream()
                         .flatMap(topic -> topic.partitions().stream()
                                 .map(partition -> topic.name() + "-" + partition.partitionIndex() + ":"
                                         + error(partition.errorCode())))
@@ -298,69 +314,70 @@ public final class Transcript {
     }
 
     private void fetch(Call call) {
-        OffsetFetchRequestGroup request = new OffsetFetchRequestGroup().setGroupId(call.who());
+        OffsetFetchRequestGroup request = new OffsetFetchRequestGroup().setGroupId(call.subject());
         request.setTopics(
-                call.options().containsKey("of")
-                        ? call.list("of").stream()
-                                .map(one -> new OffsetFetchRequestTopics()
-                                        .setName(one[0])
-                                        .setPartitionIndexes(List.of(Integer.parseInt(one[1]))))
+                call.options().containsKey("partitions")
+                        ? call.list("partitions").stream()
+                                .map(partition -> new OffsetFetchRequestTopics()
+                                        .setName(partition[0])
+                                        .setPartitionIndexes(List.of(Integer.parseInt(partition[1]))))
                                 .toList()
                         : null);
         expect(
-                call.who() + " fetch",
+                call.subject() + " fetch",
                 coordinator.fetchOffsets(call.client(9), request, false),
-                reply -> error(reply.errorCode())
-                        + reply.topics().stream()
+                response -> error(response.errorCode())
+                        + response.topics().stream()
                                 .flatMap(topic -> topic.partitions().stream()
-                                        .map(one -> " %s-%d:%d@%d'%s'%s"
+                                        .map(partition -> " %s-%d:%d@%d'%s'%s"
                                                 .formatted(
                                                         topic.name(),
-                                                        one.partitionIndex(),
-                                                        one.committedOffset(),
-                                                        one.committedLeaderEpoch(),
-                                                        one.metadata(),
-                                                        one.errorCode() == 0 ? "" : error(one.errorCode()))))
+                                                        partition.partitionIndex(),
+                                                        partition.committedOffset(),
+                                                        partition.committedLeaderEpoch(),
+                                                        partition.metadata(),
+                                                        partition.errorCode() == 0
+                                                                ? ""
+                                                                : error(partition.errorCode()))))
                                 .collect(Collectors.joining()));
     }
 
     private void describe(Call call) {
         expect(
-                call.who() + " describe",
-                coordinator.describeGroups(call.client(6), List.of(call.who())),
-                replies -> replies.stream()
-                        .map(group -> "%s %s %s/%s [%s]%s"
-                                .formatted(
-                                        error(group.errorCode()),
-                                        group.groupState(),
-                                        group.protocolType(),
-                                        group.protocolData(),
-                                        group.members().stream()
-                                                .map(member -> alias(member.memberId())
-                                                        + (member.groupInstanceId() == null
-                                                                ? ""
-                                                                : "/" + member.groupInstanceId())
-                                                        + ":"
-                                                        + member.clientId()
-                                                        + ":"
-                                                        + text(member.memberMetadata())
-                                                        + ":"
-                                                        + text(member.memberAssignment()))
-                                                .sorted()
-                                                .collect(Collectors.joining(" ")),
-                                        group.errorMessage() == null ? "" : " " + group.errorMessage()))
-                        .collect(Collectors.joining("; ")));
+                call.subject() + " describe",
+                coordinator.describeGroups(call.client(6), List.of(call.subject())),
+                groups -> groups.stream().map(this::describe).collect(Collectors.joining("; ")));
+    }
+
+    private String describe(DescribedGroup group) {
+        String members = group.members().stream()
+                .map(member -> alias(member.memberId())
+                        + (member.groupInstanceId() == null ? "" : "/" + member.groupInstanceId())
+                        + ":" + member.clientId()
+                        + ":" + text(member.memberMetadata())
+                        + ":" + text(member.memberAssignment()))
+                .sorted()
+                .collect(Collectors.joining(" "));
+        return "%s %s %s/%s [%s]%s"
+                .formatted(
+                        error(group.errorCode()),
+                        group.groupState(),
+                        group.protocolType(),
+                        group.protocolData(),
+                        members,
+                        group.errorMessage() == null ? "" : " " + group.errorMessage());
     }
 
     private void list(Call call) {
         ListGroupsRequestData request = new ListGroupsRequestData()
-                .setStatesFilter(call.list("states").stream().map(one -> one[0]).toList())
-                .setTypesFilter(call.list("types").stream().map(one -> one[0]).toList());
+                .setStatesFilter(
+                        call.list("states").stream().map(state -> state[0]).toList())
+                .setTypesFilter(call.list("types").stream().map(type -> type[0]).toList());
         expect(
                 "list",
                 coordinator.listGroups(call.client(5), request),
-                reply -> error(reply.errorCode())
-                        + reply.groups().stream()
+                response -> error(response.errorCode())
+                        + response.groups().stream()
                                 .map(group -> " %s(%s %s %s)"
                                         .formatted(
                                                 group.groupId(),
@@ -373,28 +390,28 @@ public final class Transcript {
 
     private void delete(Call call) {
         expect(
-                call.who() + " delete",
-                coordinator.deleteGroups(call.client(2), List.of(call.who())),
-                replies -> replies.stream().map(one -> error(one.errorCode())).collect(Collectors.joining()));
+                call.subject() + " delete",
+                coordinator.deleteGroups(call.client(2), List.of(call.subject())),
+                groups -> groups.stream().map(group -> error(group.errorCode())).collect(Collectors.joining()));
     }
 
-    private void forget(Call call) {
+    private void deleteOffsets(Call call) {
         OffsetDeleteRequestTopicCollection topics = new OffsetDeleteRequestTopicCollection();
-        call.list("of")
-                .forEach(one -> topics.add(new OffsetDeleteRequestTopic()
-                        .setName(one[0])
-                        .setPartitions(List.of(
-                                new OffsetDeleteRequestPartition().setPartitionIndex(Integer.parseInt(one[1]))))));
+        call.list("partitions")
+                .forEach(partition -> topics.add(new OffsetDeleteRequestTopic()
+                        .setName(partition[0])
+                        .setPartitions(List.of(new OffsetDeleteRequestPartition()
+                                .setPartitionIndex(Integer.parseInt(partition[1]))))));
         expect(
-                call.who() + " forget",
+                call.subject() + " delete-offsets",
                 coordinator.deleteOffsets(
                         call.client(0),
-                        new OffsetDeleteRequestData().setGroupId(call.who()).setTopics(topics)),
-                reply -> error(reply.errorCode())
-                        + reply.topics().stream()
+                        new OffsetDeleteRequestData().setGroupId(call.subject()).setTopics(topics)),
+                response -> error(response.errorCode())
+                        + response.topics().stream()
                                 .flatMap(topic -> topic.partitions().stream()
-                                        .map(one -> " " + topic.name() + "-" + one.partitionIndex() + ":"
-                                                + error(one.errorCode())))
+                                        .map(partition -> " " + topic.name() + "-" + partition.partitionIndex() + ":"
+                                                + error(partition.errorCode())))
                                 .collect(Collectors.joining()));
     }
 
@@ -402,20 +419,16 @@ public final class Transcript {
         return Errors.forCode(code).toString();
     }
 
-    /** Client id and number in place of client id and random. */
+    private static String text(byte[] bytes) {
+        return ConsumerProtocolText.toText(bytes);
+    }
+
+    /** Replaces the random part of a member ID by a number. */
     String alias(String memberId) {
         Matcher matcher = MEMBER_ID.matcher(memberId);
         if (!matcher.matches()) {
             return memberId.isEmpty() ? "-" : memberId;
         }
         return aliases.computeIfAbsent(memberId, id -> matcher.group(1) + (aliases.size() + 1));
-    }
-
-    private static byte[] bytes(String text) {
-        return ConsumerBytes.of(text);
-    }
-
-    static String text(byte[] bytes) {
-        return ConsumerBytes.text(bytes);
     }
 }

@@ -1,4 +1,6 @@
-/** Tests of consumer groups: by API, as transcripts, and as a seeded model. */
+/**
+ * Tests of the group coordinator: transcripts of its behaviour, randomized model tests, and tests of single requests.
+ */
 @NullMarked
 package io.millrace.coordinator.group;
 

@@ -18,11 +18,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transactional producer, one request at a time. It does not get every answer, asks again then, and sometimes dies and comes back
- * without knowing anything.
+ * A transactional producer of {@link TransactionModelTest}, with one request at a time. It loses some replies and repeats the requests, and
+ * it restarts without any memory of its previous run.
  */
 final class ModelClient {
-    private static final Set<Errors> AGAIN = Set.of(
+    private static final Set<Errors> RETRIABLE = Set.of(
             Errors.CONCURRENT_TRANSACTIONS,
             Errors.NOT_COORDINATOR,
             Errors.COORDINATOR_LOAD_IN_PROGRESS,
@@ -31,17 +31,21 @@ final class ModelClient {
     private final String id;
     private final TransactionCoordinator coordinator;
     private final ModelPartitions partitions;
-    /** Who was given which producer. */
+
+    /** The run of a client that was given a producer, shared by all clients. */
     private final Map<Producer, Integer> owners;
 
     private final Random random;
-    private int life;
+    private int run;
     private short version;
-    private boolean asking;
+    private boolean isWaiting;
     private @Nullable Producer producer;
     private @Nullable Attempt attempt;
-    private @Nullable Boolean ending;
-    private int finished;
+
+    /** Whether to commit or to abort; null until the client has decided. */
+    private @Nullable Boolean outcome;
+
+    private int finishedTransactions;
 
     ModelClient(
             String id,
@@ -54,46 +58,46 @@ final class ModelClient {
         this.partitions = partitions;
         this.owners = owners;
         this.random = random;
-        begin();
+        restart();
     }
 
-    int finished() {
-        return finished;
+    int finishedTransactions() {
+        return finishedTransactions;
     }
 
-    /** Forgets all; answers to what it had asked before go nowhere. */
-    void begin() {
-        life = owners.size() * 1_000 + random.nextInt(1_000);
-        version = random.nextBoolean() ? Transaction.EPOCH_PER_END : 0;
-        asking = false;
+    /** Forgets everything, and ignores replies to earlier requests. */
+    void restart() {
+        run = owners.size() * 1_000 + random.nextInt(1_000);
+        version = random.nextBoolean() ? Transaction.EPOCH_PER_TRANSACTION : 0;
+        isWaiting = false;
         producer = null;
         attempt = null;
-        ending = null;
+        outcome = null;
     }
 
     void step() {
-        if (asking) {
+        if (isWaiting) {
             return;
         }
-        Producer own = producer;
-        if (own == null) {
+        Producer current = producer;
+        if (current == null) {
             init();
-        } else if (ending != null) {
-            end(own, ending);
+        } else if (outcome != null) {
+            end(current, outcome);
         } else if (attempt == null || random.nextInt(3) > 0) {
-            write(own);
+            write(current);
         } else {
-            ending = random.nextInt(3) > 0;
+            outcome = random.nextInt(3) > 0;
         }
     }
 
-    /** Has the answer handled in this life, unless it is lost. */
-    private <T> void ask(CompletableFuture<T> answer, Consumer<T> handler) {
-        int now = life;
-        asking = true;
-        var _ = answer.thenAccept(reply -> {
-            if (life == now) {
-                asking = false;
+    /** Passes the reply to the handler, unless the reply is lost or the client has restarted. */
+    private <T> void await(CompletableFuture<T> future, Consumer<T> handler) {
+        int requestRun = run;
+        isWaiting = true;
+        var _ = future.thenAccept(reply -> {
+            if (run == requestRun) {
+                isWaiting = false;
                 if (random.nextInt(10) > 0) {
                     handler.accept(reply);
                 }
@@ -104,69 +108,68 @@ final class ModelClient {
     private void init() {
         InitProducerIdRequestData request =
                 new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(2_000);
-        ask(coordinator.initProducerId(request), reply -> {
-            if (reply.errorCode() == Errors.NONE.code()) {
-                own(new Producer(reply.producerId(), reply.producerEpoch()));
+        await(coordinator.initProducerId(request), response -> {
+            if (response.errorCode() == Errors.NONE.code()) {
+                setProducer(new Producer(response.producerId(), response.producerEpoch()));
             } else {
-                assertThat(AGAIN).contains(Errors.forCode(reply.errorCode()));
+                assertThat(RETRIABLE).contains(Errors.forCode(response.errorCode()));
             }
         });
     }
 
-    /** Invariant "nobody else has it". */
-    private void own(Producer given) {
-        producer = given;
-        assertThat(owners.merge(given, life, (first, second) -> first))
-                .as("owner of %s", given)
-                .isEqualTo(life);
+    /** Checks that no other client was given the same producer. */
+    private void setProducer(Producer assigned) {
+        producer = assigned;
+        assertThat(owners.merge(assigned, run, (first, second) -> first))
+                .as("owner of %s", assigned)
+                .isEqualTo(run);
     }
 
-    private void write(Producer own) {
+    private void write(Producer current) {
         int partition = random.nextInt(ModelPartitions.COUNT);
-        Attempt current = attempt == null ? new Attempt(own) : attempt;
-        attempt = current;
-        var joined = coordinator.add(
-                new TransactionalProducer(id, own.id(), own.epoch()),
+        Attempt written = attempt == null ? new Attempt(current) : attempt;
+        attempt = written;
+        var added = coordinator.add(
+                new TransactionalProducer(id, current.id(), current.epoch()),
                 new TreeMap<>(Map.of(ModelPartitions.TOPIC, List.of(partition))),
                 version);
-        // The partition's leader has the answer, whether the client ever gets it or not.
-        var _ = joined.thenAccept(error -> {
+        // The partition's leader gets the reply, even if the client does not.
+        var _ = added.thenAccept(error -> {
             if (error == Errors.NONE) {
-                partitions.write(partition, current);
+                partitions.write(partition, written);
             }
         });
-        ask(joined, this::settle);
+        await(added, this::restartIfFatal);
     }
 
-    private void end(Producer own, boolean commit) {
+    private void end(Producer current, boolean commit) {
         EndTxnRequestData request = new EndTxnRequestData()
                 .setTransactionalId(id)
-                .setProducerId(own.id())
-                .setProducerEpoch(own.epoch())
+                .setProducerId(current.id())
+                .setProducerEpoch(current.epoch())
                 .setCommitted(commit);
         Attempt ended = attempt;
-        ask(coordinator.end(request, version), reply -> {
-            Errors error = Errors.forCode(reply.errorCode());
+        await(coordinator.end(request, version), response -> {
+            Errors error = Errors.forCode(response.errorCode());
             if (error == Errors.NONE) {
                 if (ended != null) {
-                    ended.told = commit;
+                    ended.confirmedOutcome = commit;
                     ended.check();
                 }
-                finished++;
+                finishedTransactions++;
                 attempt = null;
-                ending = null;
-                if (version >= Transaction.EPOCH_PER_END) {
-                    own(new Producer(reply.producerId(), reply.producerEpoch()));
+                outcome = null;
+                if (version >= Transaction.EPOCH_PER_TRANSACTION) {
+                    setProducer(new Producer(response.producerId(), response.producerEpoch()));
                 }
             }
-            settle(error);
+            restartIfFatal(error);
         });
     }
 
-    /** Anything that is not to be tried again ends this producer. */
-    private void settle(Errors error) {
-        if (error != Errors.NONE && !AGAIN.contains(error)) {
-            begin();
+    private void restartIfFatal(Errors error) {
+        if (error != Errors.NONE && !RETRIABLE.contains(error)) {
+            restart();
         }
     }
 }

@@ -20,25 +20,26 @@ import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Partitions that transactions write to, and the markers on their way there: late, lost, twice. Checks what a marker must be when it
- * comes.
+ * The partitions to which the transactions of {@link TransactionModelTest} write. Markers reach them late, lost and retried, or twice.
+ * Checks every marker.
  */
-final class ModelPartitions implements MarkerWriter {
+final class ModelPartitions implements TransactionMarkerWriter {
     static final String TOPIC = "topic";
     static final int COUNT = 3;
 
     private final SimulatedWorld world;
     private final Random random;
-    /** Transactions with records that are undecided, by partition and producer id. */
+
+    /** Open transactions by producer id, for each partition. */
     private final List<Map<Long, Attempt>> open = new ArrayList<>();
 
-    private final Map<Producer, Boolean> decisions = new HashMap<>();
-    /** What was last asked for, by producer id. */
-    private final Map<Long, Integer> latest = new HashMap<>();
+    private final Map<Producer, Boolean> outcomes = new HashMap<>();
 
-    private int orders;
+    /** Number of the latest {@link #write} call for each producer id. */
+    private final Map<Long, Integer> latestCalls = new HashMap<>();
 
-    private int markers;
+    private int calls;
+    private int receivedMarkers;
 
     ModelPartitions(SimulatedWorld world, Random random) {
         this.world = world;
@@ -48,71 +49,73 @@ final class ModelPartitions implements MarkerWriter {
         }
     }
 
-    /** A transaction as its client began it. */
+    /** One transaction of a client. */
     static final class Attempt {
         private final Producer producer;
-        private final Map<Integer, Boolean> ends = new TreeMap<>();
+        private final Map<Integer, Boolean> outcomes = new TreeMap<>();
         private final List<Integer> written = new ArrayList<>();
-        /** What the client was told; null if it does not know. */
+
+        /** The outcome that the client was told; null if it does not know. */
         @Nullable
-        Boolean told;
+        Boolean confirmedOutcome;
 
         Attempt(Producer producer) {
             this.producer = producer;
         }
 
-        /** Invariants "one end for all partitions" and "as its client was told". */
+        /** Checks that all partitions have the same outcome, and the one that the client was told. */
         void check() {
-            assertThat(ends.values().stream().distinct())
-                    .as("ends of %s", producer)
+            assertThat(outcomes.values().stream().distinct())
+                    .as("outcomes of %s", producer)
                     .hasSizeLessThanOrEqualTo(1);
-            if (told != null) {
-                assertThat(ends.values()).as("%s was told", producer).allMatch(told::equals);
+            if (confirmedOutcome != null) {
+                assertThat(outcomes.values())
+                        .as("outcomes of %s, as confirmed to its client", producer)
+                        .allMatch(confirmedOutcome::equals);
             }
         }
 
         boolean isDecided() {
-            return ends.keySet().containsAll(written);
+            return outcomes.keySet().containsAll(written);
         }
     }
 
     void write(int partition, Attempt attempt) {
         Attempt before = open.get(partition).put(attempt.producer.id(), attempt);
         assertThat(before == null || before.equals(attempt))
-                .as("no two transactions of %s open at once in %d", attempt.producer, partition)
+                .as("%s has one open transaction in partition %d", attempt.producer, partition)
                 .isTrue();
         attempt.written.add(partition);
     }
 
-    boolean isQuiet() {
+    boolean hasNoOpenTransactions() {
         return open.stream().allMatch(Map::isEmpty);
     }
 
-    int markers() {
-        return markers;
+    int receivedMarkers() {
+        return receivedMarkers;
     }
 
     @Override
     public void write(Markers markers, Written written) {
-        checkIsInTheLog(markers);
-        int order = ++orders;
-        latest.put(markers.producer().id(), order);
-        markers.partitions()
-                .forEach((topic, indexes) -> indexes.forEach(index -> send(markers, order, index, written)));
+        checkIsLogged(markers);
+        int call = ++calls;
+        latestCalls.put(markers.producer().id(), call);
+        markers.partitions().forEach((topic, indexes) -> indexes.forEach(index -> send(markers, call, index, written)));
     }
 
-    private void send(Markers wanted, int order, int partition, Written written) {
-        var _ = world.ports().timer().schedule(random.nextInt(80), () -> {
-            if (isOldHat(wanted, order)) {
+    private void send(Markers markers, int call, int partition, Written written) {
+        var _ = world.environment().timer().schedule(random.nextInt(80), () -> {
+            if (isObsolete(markers, call)) {
                 return;
             }
             if (random.nextInt(4) == 0) {
-                send(wanted, order, partition, written);
+                send(markers, call, partition, written);
                 return;
             }
-            arrive(wanted, partition);
+            receive(markers, partition);
             if (random.nextInt(8) == 0) {
-                send(wanted, order, partition, written);
+                send(markers, call, partition, written);
             } else {
                 SortedMap<String, List<Integer>> done = new TreeMap<>(Map.of(TOPIC, List.of(partition)));
                 written.written(done);
@@ -120,43 +123,39 @@ final class ModelPartitions implements MarkerWriter {
         });
     }
 
-    /**
-     * Where transactions share an epoch, a marker must not come late: it would end the next transaction. So these are sent one after the
-     * other.
-     */
-    private boolean isOldHat(Markers wanted, int order) {
-        return wanted.transactionVersion() < Transaction.EPOCH_PER_END
-                && order != latest.getOrDefault(wanted.producer().id(), order);
+    /** If transactions share an epoch, a late marker would end the next transaction, so only the latest call sends its markers. */
+    private boolean isObsolete(Markers markers, int call) {
+        return markers.transactionVersion() < Transaction.EPOCH_PER_TRANSACTION
+                && call != latestCalls.getOrDefault(markers.producer().id(), call);
     }
 
-    private void arrive(Markers marker, int partition) {
-        markers++;
+    private void receive(Markers marker, int partition) {
+        receivedMarkers++;
         Attempt attempt = open.get(partition).get(marker.producer().id());
-        int least = marker.transactionVersion() < Transaction.EPOCH_PER_END ? 0 : 1;
+        int minDifference = marker.transactionVersion() < Transaction.EPOCH_PER_TRANSACTION ? 0 : 1;
         if (attempt != null
-                && attempt.producer.epoch() + least <= marker.producer().epoch()) {
+                && attempt.producer.epoch() + minDifference <= marker.producer().epoch()) {
             open.get(partition).remove(marker.producer().id());
-            attempt.ends.put(partition, marker.commit());
+            attempt.outcomes.put(partition, marker.commit());
             attempt.check();
         }
     }
 
-    /** Invariants "decided before told" and "decided once". */
-    private void checkIsInTheLog(Markers markers) {
+    /** Checks that the outcome is in the log before its markers are written, and that it never changes. */
+    private void checkIsLogged(Markers markers) {
         TransactionStatus status =
                 markers.commit() ? TransactionStatus.PREPARE_COMMIT : TransactionStatus.PREPARE_ABORT;
-        assertThat(isInTheLog(markers.shard(), status, markers.producer()))
-                .as("the decision is in the log before %s", markers)
+        assertThat(isLogged(markers.shard(), status, markers.producer()))
+                .as("the outcome is in the log before %s", markers)
                 .isTrue();
-        if (markers.transactionVersion() >= Transaction.EPOCH_PER_END) {
-            assertThat(decisions.merge(markers.producer(), markers.commit(), (first, second) -> first))
-                    .as("one decision for %s", markers.producer())
+        if (markers.transactionVersion() >= Transaction.EPOCH_PER_TRANSACTION) {
+            assertThat(outcomes.merge(markers.producer(), markers.commit(), (first, second) -> first))
+                    .as("outcome of %s", markers.producer())
                     .isEqualTo(markers.commit());
         }
     }
 
-    /** The latest batches first. */
-    private boolean isInTheLog(int shard, TransactionStatus status, Producer producer) {
+    private boolean isLogged(int shard, TransactionStatus status, Producer producer) {
         for (ByteBuffer batch : world.log().contents(shard).reversed()) {
             for (Record record :
                     MemoryRecords.readableRecords(batch.duplicate()).records()) {
@@ -179,6 +178,6 @@ final class ModelPartitions implements MarkerWriter {
 
     @Override
     public void forget(int shard) {
-        // What is under way may still arrive.
+        // Markers that were already sent may still arrive.
     }
 }

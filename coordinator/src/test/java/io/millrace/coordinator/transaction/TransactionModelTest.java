@@ -18,25 +18,25 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Producers that share transactional ids, write, end, die and take over at random, on a log that fails, a shard that moves and markers
- * that come late, twice or not at first. Invariants, checked where they could first be broken:
+ * Runs random transactions of producers that share transactional ids, restart and fence each other. Appends fail, the shard changes its
+ * leader, and markers are late, lost or duplicated. Invariants, each checked as early as possible:
  *
  * <ul>
- *   <li>decided before told: no marker is sent for what is not in the log
- *   <li>decided once: an epoch of its own has one end
- *   <li>one end for all partitions of a transaction
- *   <li>as its client was told
- *   <li>nobody else has the producer that a client was given
- *   <li>no two transactions of a producer open at once in a partition
- *   <li>all comes to an end, when clients are gone
+ *   <li>no marker is sent before the outcome is in the log
+ *   <li>an outcome never changes
+ *   <li>all partitions of a transaction have the same outcome
+ *   <li>the outcome is the one that the client was told
+ *   <li>no two clients get the same producer id and epoch
+ *   <li>a producer has at most one open transaction in a partition
+ *   <li>all transactions end after the clients have stopped
  * </ul>
  *
- * <p>One seed again: {@code -Dmodel.seed=N}.
+ * <p>{@code -Dmodel.seed=N} repeats one run.
  */
 class TransactionModelTest {
     private static final int STEPS = 1_000;
     private static final TransactionConfig CONFIG =
-            new TransactionConfig(1, 10_000, 60 * 60 * 1000L, 600_000, 100_000, 1_000);
+            new TransactionConfig(1, 10_000, 60 * 60 * 1000L, 600_000, () -> 100_000, 1_000);
 
     static List<Long> seeds() {
         return ModelSeeds.of(30);
@@ -50,12 +50,15 @@ class TransactionModelTest {
     }
 
     @Test
-    void theModelReachesWhatItIsAbout() {
+    void modelFinishesTransactionsAndReloadsTheShard() {
         Run run = new Run(7);
         run.play();
 
-        assertThat(run.clients.stream().mapToInt(ModelClient::finished).sum()).isGreaterThan(25);
-        assertThat(run.partitions.markers()).isGreaterThan(100);
+        assertThat(run.clients.stream()
+                        .mapToInt(ModelClient::finishedTransactions)
+                        .sum())
+                .isGreaterThan(25);
+        assertThat(run.partitions.receivedMarkers()).isGreaterThan(100);
         assertThat(run.world.log().loads()).isGreaterThan(5);
     }
 
@@ -66,22 +69,22 @@ class TransactionModelTest {
         private final TransactionCoordinator coordinator;
         private final List<ModelClient> clients = new ArrayList<>();
         private final Map<Producer, Integer> owners = new HashMap<>();
-        private long producerIds = 1_000;
-        private int epoch;
+        private long nextProducerId = 1_000;
+        private int leaderEpoch;
         private int step;
 
         Run(long seed) {
             random = new Random(seed);
             partitions = new ModelPartitions(world, random);
-            coordinator = Transactions.coordinator(
-                    CONFIG, world.ports(), () -> CompletableFuture.completedFuture(producerIds++), partitions);
+            coordinator = TransactionCoordinatorFactory.coordinator(
+                    CONFIG, world.environment(), () -> CompletableFuture.completedFuture(nextProducerId++), partitions);
             for (String id : List.of("a", "a", "b", "b", "c")) {
                 clients.add(new ModelClient(id, coordinator, partitions, owners, random));
             }
         }
 
         void play() {
-            coordinator.onElection(0, epoch);
+            coordinator.onElection(0, leaderEpoch);
             for (step = 0; step < STEPS; step++) {
                 world.log().behave(random.nextInt(20) == 0 ? failure() : Behaviour.COMMIT);
                 act();
@@ -90,7 +93,7 @@ class TransactionModelTest {
                     world.advance(random.nextInt(50));
                 }
             }
-            comeToRest();
+            checkAllTransactionsEnd();
         }
 
         private Behaviour failure() {
@@ -101,34 +104,34 @@ class TransactionModelTest {
         private void act() {
             ModelClient client = clients.get(random.nextInt(clients.size()));
             switch (random.nextInt(200)) {
-                case 0 -> move();
-                case 1 -> client.begin();
+                case 0 -> changeLeader();
+                case 1 -> client.restart();
                 case 2 -> world.advance(random.nextInt(3_000));
                 default -> client.step();
             }
         }
 
-        /** The partition is led elsewhere for a while, and comes back as somebody else's. */
-        private void move() {
+        /** This broker is elected again, sometimes after another broker has led the partition. */
+        private void changeLeader() {
             if (random.nextBoolean()) {
                 coordinator.onResignation(0);
             }
-            epoch += 1 + random.nextInt(2);
-            coordinator.onElection(0, epoch);
+            leaderEpoch += 1 + random.nextInt(2);
+            coordinator.onElection(0, leaderEpoch);
         }
 
-        private void comeToRest() {
+        private void checkAllTransactionsEnd() {
             world.log().behave(Behaviour.COMMIT);
             world.advance(60_000);
-            assertThat(partitions.isQuiet())
-                    .as("nothing is open in the partitions")
+            assertThat(partitions.hasNoOpenTransactions())
+                    .as("no partition has an open transaction")
                     .isTrue();
-            var left = coordinator.list(new ListTransactionsRequestData());
+            var list = coordinator.list(new ListTransactionsRequestData());
             world.settle();
-            assertThat(left.join().transactionStates())
+            assertThat(list.join().transactionStates())
                     .isNotEmpty()
-                    .noneMatch(each -> each.transactionState().startsWith("Prepare")
-                            || each.transactionState().equals("Ongoing"));
+                    .noneMatch(transaction -> transaction.transactionState().startsWith("Prepare")
+                            || transaction.transactionState().equals("Ongoing"));
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Transactions as their coordinator decides them: a table of all it can be asked in every state, and random histories. */
+/** Tests of the transaction coordinator: a table of all requests in all states, and random transactions. */
 @NullMarked
 package io.millrace.coordinator.transaction;
 

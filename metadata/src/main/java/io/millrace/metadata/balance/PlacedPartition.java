@@ -3,17 +3,17 @@ package io.millrace.metadata.balance;
 import java.util.List;
 
 /**
- * A partition and where it lies.
+ * A partition with its replicas.
  *
  * @param replicas broker ids, the preferred leader first
- * @param bytes of one replica; 0 if nobody knows
+ * @param bytes size of one replica, 0 if unknown
  */
 public record PlacedPartition(String topic, int partition, List<Integer> replicas, long bytes) {
     public PlacedPartition {
         replicas = List.copyOf(replicas);
     }
 
-    PlacedPartition on(List<Integer> newReplicas) {
+    PlacedPartition withReplicas(List<Integer> newReplicas) {
         return new PlacedPartition(topic, partition, newReplicas, bytes);
     }
 }

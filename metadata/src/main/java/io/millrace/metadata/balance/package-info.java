@@ -1,11 +1,11 @@
 /**
- * Where replicas should lie, given where they do: pure, and the same for the metadata's leader, who adds and replaces replicas by
- * itself, and for who plans moves from outside with what the protocol tells.
+ * Plans where replicas should be. Pure. Used by the controller, which adds and replaces replicas automatically, and by {@code millrace cluster},
+ * which plans moves from the responses of the Kafka protocol.
  *
  * <pre>
- * {@link io.millrace.metadata.balance.Spread}     brokers and what they have: the best place for one more replica
- * {@link io.millrace.metadata.balance.Rebalance}  partitions -> the moves that even the brokers out
- * {@link io.millrace.metadata.balance.Drain}      partitions -> the moves that empty a broker
+ * {@link io.millrace.metadata.balance.LoadDistribution}  load of each broker -> best broker for one more replica
+ * {@link io.millrace.metadata.balance.ReplicaBalancer}   partitions -> moves that balance the brokers
+ * {@link io.millrace.metadata.balance.BrokerDrain}       partitions -> moves that empty a broker
  * </pre>
  */
 @NullMarked

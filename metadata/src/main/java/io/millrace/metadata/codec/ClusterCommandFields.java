@@ -8,18 +8,18 @@ import static io.millrace.metadata.codec.CommandFormatV1.MIN_TOPIC_PARTITIONS_BY
 import static io.millrace.metadata.codec.CommandFormatV1.UUID_BYTES;
 
 import io.millrace.metadata.BrokerRegistration;
-import io.millrace.metadata.LevelRange;
+import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
 import io.millrace.metadata.MetadataCommand.AlterPartitions;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.AssignDirectories;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
+import io.millrace.metadata.MetadataCommand.DataLoss;
 import io.millrace.metadata.MetadataCommand.DirectoryAssignment;
 import io.millrace.metadata.MetadataCommand.ElectLeaders;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.MetadataCommand.InSyncReplica;
-import io.millrace.metadata.MetadataCommand.LoseDirectories;
-import io.millrace.metadata.MetadataCommand.Loss;
+import io.millrace.metadata.MetadataCommand.MarkDirectoriesOffline;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.MetadataCommand.TopicPartitions;
@@ -27,74 +27,74 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** Bodies of the commands about brokers and their replicas. */
+/** Reads and writes the bodies of commands for brokers and their replicas. */
 final class ClusterCommandFields {
     private ClusterCommandFields() {}
 
-    static void write(FieldWriter out, RegisterBroker register) {
+    static void write(MetadataWriter out, RegisterBroker register) {
         BrokerFields.write(out, register.broker());
         out.int8(
                 switch (register.loss()) {
-                    case NOTHING -> CommandFormatV2.LOSS_NOTHING;
-                    case OF_MEMORY_TOPICS -> CommandFormatV2.LOSS_OF_MEMORY_TOPICS;
-                    case OF_ALL_BUT_DISK_TOPICS -> CommandFormatV2.LOSS_OF_ALL_BUT_DISK_TOPICS;
-                    case OF_ALL -> CommandFormatV2.LOSS_OF_ALL;
+                    case NONE -> CommandFormatV2.LOSS_NONE;
+                    case MEMORY_TOPICS -> CommandFormatV2.LOSS_MEMORY_TOPICS;
+                    case ALL_BUT_DISK_TOPICS -> CommandFormatV2.LOSS_ALL_BUT_DISK_TOPICS;
+                    case ALL -> CommandFormatV2.LOSS_ALL;
                 });
     }
 
-    static RegisterBroker registerBroker(FieldReader in) {
+    static RegisterBroker registerBroker(MetadataReader in) {
         BrokerRegistration broker = BrokerFields.read(in);
         int loss = in.int8();
         return new RegisterBroker(
                 broker,
                 switch (loss) {
-                    case CommandFormatV2.LOSS_NOTHING -> Loss.NOTHING;
-                    case CommandFormatV2.LOSS_OF_MEMORY_TOPICS -> Loss.OF_MEMORY_TOPICS;
-                    case CommandFormatV2.LOSS_OF_ALL_BUT_DISK_TOPICS -> Loss.OF_ALL_BUT_DISK_TOPICS;
-                    case CommandFormatV2.LOSS_OF_ALL -> Loss.OF_ALL;
-                    default -> throw MetadataFormatException.newer("A registration with loss " + loss);
+                    case CommandFormatV2.LOSS_NONE -> DataLoss.NONE;
+                    case CommandFormatV2.LOSS_MEMORY_TOPICS -> DataLoss.MEMORY_TOPICS;
+                    case CommandFormatV2.LOSS_ALL_BUT_DISK_TOPICS -> DataLoss.ALL_BUT_DISK_TOPICS;
+                    case CommandFormatV2.LOSS_ALL -> DataLoss.ALL;
+                    default -> throw MetadataFormatException.newer("Data loss " + loss);
                 });
     }
 
-    static void write(FieldWriter out, AdmitBroker admit) {
+    static void write(MetadataWriter out, AdmitBroker admit) {
         out.int32(admit.id())
                 .uuid(admit.directory())
                 .string(admit.address())
                 .nullableString(admit.rack())
-                .int32(admit.levels().oldest())
-                .int32(admit.levels().latest());
+                .int32(admit.featureLevels().oldest())
+                .int32(admit.featureLevels().latest());
     }
 
-    static AdmitBroker admitBroker(FieldReader in) {
+    static AdmitBroker admitBroker(MetadataReader in) {
         int id = in.int32();
         Uuid directory = in.uuid();
         String address = in.string();
         @Nullable String rack = in.nullableString();
         int oldest = in.int32();
-        return new AdmitBroker(id, directory, address, rack, new LevelRange(oldest, in.int32()));
+        return new AdmitBroker(id, directory, address, rack, new FeatureLevelRange(oldest, in.int32()));
     }
 
-    static void write(FieldWriter out, ChangeBrokerState change) {
+    static void write(MetadataWriter out, ChangeBrokerState change) {
         BrokerFields.writeState(out.int32(change.brokerId()).int64(change.brokerEpoch()), change.state());
     }
 
-    static ChangeBrokerState changeBrokerState(FieldReader in) {
+    static ChangeBrokerState changeBrokerState(MetadataReader in) {
         int brokerId = in.int32();
         long brokerEpoch = in.int64();
         return new ChangeBrokerState(brokerId, brokerEpoch, BrokerFields.state(in.int8()));
     }
 
-    static void write(FieldWriter out, LoseDirectories lose) {
-        out.int32(lose.brokerId()).int64(lose.brokerEpoch()).list(lose.directories(), out::uuid);
+    static void write(MetadataWriter out, MarkDirectoriesOffline mark) {
+        out.int32(mark.brokerId()).int64(mark.brokerEpoch()).list(mark.directories(), out::uuid);
     }
 
-    static LoseDirectories loseDirectories(FieldReader in) {
+    static MarkDirectoriesOffline markDirectoriesOffline(MetadataReader in) {
         int brokerId = in.int32();
         long brokerEpoch = in.int64();
-        return new LoseDirectories(brokerId, brokerEpoch, in.list(UUID_BYTES, in::uuid));
+        return new MarkDirectoriesOffline(brokerId, brokerEpoch, in.list(UUID_BYTES, in::uuid));
     }
 
-    static void write(FieldWriter out, AssignDirectories assign) {
+    static void write(MetadataWriter out, AssignDirectories assign) {
         out.int32(assign.brokerId())
                 .int64(assign.brokerEpoch())
                 .list(
@@ -102,7 +102,7 @@ final class ClusterCommandFields {
                         each -> out.uuid(each.directory()).uuid(each.topicId()).ints(each.partitions()));
     }
 
-    static AssignDirectories assignDirectories(FieldReader in) {
+    static AssignDirectories assignDirectories(MetadataReader in) {
         int brokerId = in.int32();
         long brokerEpoch = in.int64();
         return new AssignDirectories(brokerId, brokerEpoch, in.list(MIN_DIRECTORY_ASSIGNMENT_BYTES, () -> {
@@ -112,7 +112,7 @@ final class ClusterCommandFields {
         }));
     }
 
-    static void write(FieldWriter out, AlterPartitions alter) {
+    static void write(MetadataWriter out, AlterPartitions alter) {
         out.int32(alter.brokerId())
                 .int64(alter.brokerEpoch())
                 .list(
@@ -127,13 +127,13 @@ final class ClusterCommandFields {
                                 .bool(each.recovering()));
     }
 
-    static AlterPartitions alterPartitions(FieldReader in) {
+    static AlterPartitions alterPartitions(MetadataReader in) {
         int brokerId = in.int32();
         long brokerEpoch = in.int64();
         return new AlterPartitions(brokerId, brokerEpoch, in.list(MIN_IN_SYNC_CHANGE_BYTES, () -> inSyncChange(in)));
     }
 
-    private static InSyncChange inSyncChange(FieldReader in) {
+    private static InSyncChange inSyncChange(MetadataReader in) {
         Uuid topicId = in.uuid();
         int partition = in.int32();
         int leaderEpoch = in.int32();
@@ -145,7 +145,7 @@ final class ClusterCommandFields {
         return new InSyncChange(topicId, partition, leaderEpoch, partitionEpoch, inSync, in.bool());
     }
 
-    static void write(FieldWriter out, ElectLeaders elect) {
+    static void write(MetadataWriter out, ElectLeaders elect) {
         @Nullable List<TopicPartitions> topics = elect.topics();
         out.bool(elect.unclean())
                 .bool(topics == null)
@@ -154,7 +154,7 @@ final class ClusterCommandFields {
                         each -> out.string(each.topic()).ints(each.partitions()));
     }
 
-    static ElectLeaders electLeaders(FieldReader in) {
+    static ElectLeaders electLeaders(MetadataReader in) {
         boolean unclean = in.bool();
         boolean all = in.bool();
         List<TopicPartitions> topics = in.list(MIN_TOPIC_PARTITIONS_BYTES, () -> {
@@ -162,13 +162,14 @@ final class ClusterCommandFields {
             return new TopicPartitions(topic, in.ints());
         });
         if (all && !topics.isEmpty()) {
-            throw new MetadataFormatException("An election of all leaders names some");
+            throw new MetadataFormatException(
+                    "Damaged metadata: a command to elect the leaders of all topics contains topics");
         }
         return new ElectLeaders(unclean, all ? null : topics);
     }
 
-    static void write(FieldWriter out, AlterReassignments alter) {
-        out.bool(alter.factorMayChange()).list(alter.targets(), each -> {
+    static void write(MetadataWriter out, AlterReassignments alter) {
+        out.bool(alter.allowReplicationFactorChange()).list(alter.targets(), each -> {
             @Nullable List<Integer> replicas = each.replicas();
             out.string(each.topic())
                     .int32(each.partition())
@@ -177,18 +178,19 @@ final class ClusterCommandFields {
         });
     }
 
-    static AlterReassignments alterReassignments(FieldReader in) {
-        boolean factorMayChange = in.bool();
-        return new AlterReassignments(in.list(MIN_REPLICA_TARGET_BYTES, () -> replicaTarget(in)), factorMayChange);
+    static AlterReassignments alterReassignments(MetadataReader in) {
+        boolean allowReplicationFactorChange = in.bool();
+        return new AlterReassignments(
+                in.list(MIN_REPLICA_TARGET_BYTES, () -> replicaTarget(in)), allowReplicationFactorChange);
     }
 
-    private static ReplicaTarget replicaTarget(FieldReader in) {
+    private static ReplicaTarget replicaTarget(MetadataReader in) {
         String topic = in.string();
         int partition = in.int32();
         boolean cancel = in.bool();
         List<Integer> replicas = in.ints();
         if (cancel && !replicas.isEmpty()) {
-            throw new MetadataFormatException("A cancelled reassignment names replicas");
+            throw new MetadataFormatException("Damaged metadata: a cancelled reassignment contains replicas");
         }
         return new ReplicaTarget(topic, partition, cancel ? null : replicas);
     }

@@ -2,100 +2,124 @@ package io.millrace.metadata.codec;
 
 import static io.millrace.metadata.codec.CommandFormatV1.ADMIT_BROKER;
 import static io.millrace.metadata.codec.CommandFormatV1.ALLOCATE_PRODUCER_IDS;
+import static io.millrace.metadata.codec.CommandFormatV1.ALTER_CLIENT_QUOTAS;
 import static io.millrace.metadata.codec.CommandFormatV1.ALTER_PARTITIONS;
 import static io.millrace.metadata.codec.CommandFormatV1.ALTER_REASSIGNMENTS;
 import static io.millrace.metadata.codec.CommandFormatV1.ASSIGN_DIRECTORIES;
 import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_BROKER_STATE;
 import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_CONFIGS;
+import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_VOTER_ELIGIBILITY;
+import static io.millrace.metadata.codec.CommandFormatV1.CREATE_ACLS;
+import static io.millrace.metadata.codec.CommandFormatV1.CREATE_CLUSTER;
 import static io.millrace.metadata.codec.CommandFormatV1.CREATE_PARTITIONS;
 import static io.millrace.metadata.codec.CommandFormatV1.CREATE_TOPIC;
-import static io.millrace.metadata.codec.CommandFormatV1.DELETE_PASSWORD;
+import static io.millrace.metadata.codec.CommandFormatV1.DELETE_ACLS;
+import static io.millrace.metadata.codec.CommandFormatV1.DELETE_DELEGATION_TOKENS;
+import static io.millrace.metadata.codec.CommandFormatV1.DELETE_SCRAM_CREDENTIAL;
 import static io.millrace.metadata.codec.CommandFormatV1.DELETE_TOPIC;
 import static io.millrace.metadata.codec.CommandFormatV1.ELECT_LEADERS;
-import static io.millrace.metadata.codec.CommandFormatV1.FOUND_CLUSTER;
-import static io.millrace.metadata.codec.CommandFormatV1.LET_VOTE;
-import static io.millrace.metadata.codec.CommandFormatV1.LOSE_DIRECTORIES;
+import static io.millrace.metadata.codec.CommandFormatV1.FIRST_TAG;
+import static io.millrace.metadata.codec.CommandFormatV1.LAST_TAG;
+import static io.millrace.metadata.codec.CommandFormatV1.MARK_DIRECTORIES_OFFLINE;
 import static io.millrace.metadata.codec.CommandFormatV1.MIN_CONFIG_CHANGE_BYTES;
 import static io.millrace.metadata.codec.CommandFormatV1.MIN_LIST_BYTES;
 import static io.millrace.metadata.codec.CommandFormatV1.RAISE_FEATURE_LEVEL;
 import static io.millrace.metadata.codec.CommandFormatV1.REGISTER_BROKER;
-import static io.millrace.metadata.codec.CommandFormatV1.SET_PASSWORD;
+import static io.millrace.metadata.codec.CommandFormatV1.SET_DELEGATION_TOKEN;
+import static io.millrace.metadata.codec.CommandFormatV1.SET_FEATURE_VERSIONS;
+import static io.millrace.metadata.codec.CommandFormatV1.SET_SCRAM_CREDENTIAL;
 import static io.millrace.metadata.codec.CommandFormatV1.UNREGISTER_BROKER;
 import static io.millrace.metadata.codec.CommandFormatV1.VERSION;
 
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
+import io.millrace.metadata.MetadataCommand.AlterClientQuotas;
 import io.millrace.metadata.MetadataCommand.AlterPartitions;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.AssignDirectories;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MetadataCommand.ChangeVoterEligibility;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.MetadataCommand.CreateAcls;
+import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreatePartitions;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
-import io.millrace.metadata.MetadataCommand.DeletePassword;
+import io.millrace.metadata.MetadataCommand.DeleteAcls;
+import io.millrace.metadata.MetadataCommand.DeleteDelegationTokens;
+import io.millrace.metadata.MetadataCommand.DeleteScramCredential;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.metadata.MetadataCommand.ElectLeaders;
-import io.millrace.metadata.MetadataCommand.FoundCluster;
-import io.millrace.metadata.MetadataCommand.LetVote;
-import io.millrace.metadata.MetadataCommand.LoseDirectories;
+import io.millrace.metadata.MetadataCommand.MarkDirectoriesOffline;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
-import io.millrace.metadata.MetadataCommand.SetPassword;
+import io.millrace.metadata.MetadataCommand.SetDelegationToken;
+import io.millrace.metadata.MetadataCommand.SetFeatureVersions;
+import io.millrace.metadata.MetadataCommand.SetScramCredential;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
-/** Commands as bytes; the layout is {@link CommandFormatV1}'s and {@link CommandFormatV2}'s. Safe for any thread. */
+/** Encodes and decodes commands, in the formats of {@link CommandFormatV1} and {@link CommandFormatV2}. Thread-safe. */
 public final class CommandCodec {
     private CommandCodec() {}
 
     public static byte[] encode(MetadataCommand command) {
-        FieldWriter out = new FieldWriter();
+        MetadataWriter out = new MetadataWriter();
         switch (command) {
-            case FoundCluster found ->
-                tag(out, FOUND_CLUSTER).uuid(found.clusterId()).int32(found.featureLevel());
+            case CreateCluster create ->
+                header(out, CREATE_CLUSTER).uuid(create.clusterId()).int32(create.featureLevel());
             case RegisterBroker register ->
                 ClusterCommandFields.write(out.int8(REGISTER_BROKER).int8(CommandFormatV2.VERSION), register);
-            case UnregisterBroker unregister -> tag(out, UNREGISTER_BROKER).int32(unregister.brokerId());
-            case ChangeBrokerState change -> ClusterCommandFields.write(tag(out, CHANGE_BROKER_STATE), change);
-            case LoseDirectories lose -> ClusterCommandFields.write(tag(out, LOSE_DIRECTORIES), lose);
-            case AssignDirectories assign -> ClusterCommandFields.write(tag(out, ASSIGN_DIRECTORIES), assign);
-            case AlterPartitions alter -> ClusterCommandFields.write(tag(out, ALTER_PARTITIONS), alter);
-            case ElectLeaders elect -> ClusterCommandFields.write(tag(out, ELECT_LEADERS), elect);
-            case AlterReassignments alter -> ClusterCommandFields.write(tag(out, ALTER_REASSIGNMENTS), alter);
-            case RaiseFeatureLevel raise -> tag(out, RAISE_FEATURE_LEVEL).int32(raise.level());
-            case AdmitBroker admit -> ClusterCommandFields.write(tag(out, ADMIT_BROKER), admit);
-            case LetVote vote ->
-                tag(out, LET_VOTE).int32(vote.brokerId()).uuid(vote.directory()).bool(vote.mayVote());
-            case CreateTopic create -> write(tag(out, CREATE_TOPIC), create);
-            case DeleteTopic delete -> tag(out, DELETE_TOPIC).uuid(delete.id());
+            case UnregisterBroker unregister -> header(out, UNREGISTER_BROKER).int32(unregister.brokerId());
+            case ChangeBrokerState change -> ClusterCommandFields.write(header(out, CHANGE_BROKER_STATE), change);
+            case MarkDirectoriesOffline mark -> ClusterCommandFields.write(header(out, MARK_DIRECTORIES_OFFLINE), mark);
+            case AssignDirectories assign -> ClusterCommandFields.write(header(out, ASSIGN_DIRECTORIES), assign);
+            case AlterPartitions alter -> ClusterCommandFields.write(header(out, ALTER_PARTITIONS), alter);
+            case ElectLeaders elect -> ClusterCommandFields.write(header(out, ELECT_LEADERS), elect);
+            case AlterReassignments alter -> ClusterCommandFields.write(header(out, ALTER_REASSIGNMENTS), alter);
+            case RaiseFeatureLevel raise -> header(out, RAISE_FEATURE_LEVEL).int32(raise.level());
+            case AdmitBroker admit -> ClusterCommandFields.write(header(out, ADMIT_BROKER), admit);
+            case ChangeVoterEligibility change ->
+                header(out, CHANGE_VOTER_ELIGIBILITY)
+                        .int32(change.brokerId())
+                        .uuid(change.directory())
+                        .bool(change.mayVote());
+            case CreateTopic create -> write(header(out, CREATE_TOPIC), create);
+            case DeleteTopic delete -> header(out, DELETE_TOPIC).uuid(delete.id());
             case CreatePartitions create ->
-                tag(out, CREATE_PARTITIONS)
+                header(out, CREATE_PARTITIONS)
                         .uuid(create.topicId())
                         .int32(create.firstNew())
                         .list(create.assignment(), out::ints);
-            case ChangeConfigs change -> tag(out, CHANGE_CONFIGS).list(change.changes(), each -> write(out, each));
+            case ChangeConfigs change -> header(out, CHANGE_CONFIGS).list(change.changes(), each -> write(out, each));
             case AllocateProducerIds allocate ->
-                tag(out, ALLOCATE_PRODUCER_IDS).int32(allocate.brokerId()).int32(allocate.count());
-            case SetPassword set -> UserFields.write(tag(out, SET_PASSWORD), set);
-            case DeletePassword delete -> UserFields.write(tag(out, DELETE_PASSWORD), delete);
+                header(out, ALLOCATE_PRODUCER_IDS).int32(allocate.brokerId()).int32(allocate.count());
+            case SetScramCredential set -> UserFields.write(header(out, SET_SCRAM_CREDENTIAL), set);
+            case DeleteScramCredential delete -> UserFields.write(header(out, DELETE_SCRAM_CREDENTIAL), delete);
+            case CreateAcls create -> AccessFields.writeAcls(header(out, CREATE_ACLS), create.acls());
+            case DeleteAcls delete -> AccessFields.write(header(out, DELETE_ACLS), delete);
+            case AlterClientQuotas alter -> AccessFields.write(header(out, ALTER_CLIENT_QUOTAS), alter);
+            case SetDelegationToken set -> AccessFields.writeToken(header(out, SET_DELEGATION_TOKEN), set.token());
+            case DeleteDelegationTokens delete ->
+                header(out, DELETE_DELEGATION_TOKENS).list(delete.ids(), out::string);
+            case SetFeatureVersions set -> FeatureFields.write(header(out, SET_FEATURE_VERSIONS), set.versions());
         }
         return out.toBytes();
     }
 
     /**
-     * @throws MetadataFormatException if these are not the bytes of one command, or of one that only a newer program knows
+     * @throws MetadataFormatException if the bytes are damaged, or contain a command that this version does not support
      */
     public static MetadataCommand decode(ByteBuffer bytes) {
-        FieldReader in = new FieldReader(bytes);
+        MetadataReader in = new MetadataReader(bytes);
         int tag = in.int8();
         int version = in.int8();
-        if (tag < FOUND_CLUSTER || tag > DELETE_PASSWORD || version < VERSION || version > latestVersion(tag)) {
-            throw MetadataFormatException.newer("Metadata command " + tag + " in version " + version);
+        if (tag < FIRST_TAG || tag > LAST_TAG || version < VERSION || version > latestVersion(tag)) {
+            throw MetadataFormatException.newer("Version " + version + " of metadata command " + tag);
         }
         MetadataCommand command = tag == REGISTER_BROKER && version == VERSION
                 ? new RegisterBroker(BrokerFields.readV1(in))
@@ -108,9 +132,9 @@ public final class CommandCodec {
         return tag == REGISTER_BROKER ? CommandFormatV2.VERSION : VERSION;
     }
 
-    private static MetadataCommand body(int tag, FieldReader in) {
+    private static MetadataCommand body(int tag, MetadataReader in) {
         return switch (tag) {
-            case FOUND_CLUSTER -> foundCluster(in);
+            case CREATE_CLUSTER -> createCluster(in);
             case REGISTER_BROKER -> ClusterCommandFields.registerBroker(in);
             case CREATE_TOPIC -> createTopic(in);
             case DELETE_TOPIC -> new DeleteTopic(in.uuid());
@@ -119,66 +143,72 @@ public final class CommandCodec {
             case ALLOCATE_PRODUCER_IDS -> allocateProducerIds(in);
             case UNREGISTER_BROKER -> new UnregisterBroker(in.int32());
             case CHANGE_BROKER_STATE -> ClusterCommandFields.changeBrokerState(in);
-            case LOSE_DIRECTORIES -> ClusterCommandFields.loseDirectories(in);
+            case MARK_DIRECTORIES_OFFLINE -> ClusterCommandFields.markDirectoriesOffline(in);
             case ASSIGN_DIRECTORIES -> ClusterCommandFields.assignDirectories(in);
             case ALTER_PARTITIONS -> ClusterCommandFields.alterPartitions(in);
             case ELECT_LEADERS -> ClusterCommandFields.electLeaders(in);
             case ALTER_REASSIGNMENTS -> ClusterCommandFields.alterReassignments(in);
             case RAISE_FEATURE_LEVEL -> new RaiseFeatureLevel(in.int32());
             case ADMIT_BROKER -> ClusterCommandFields.admitBroker(in);
-            case LET_VOTE -> letVote(in);
-            case SET_PASSWORD -> UserFields.setPassword(in);
-            case DELETE_PASSWORD -> UserFields.deletePassword(in);
-            default -> throw new AssertionError("tag " + tag);
+            case CHANGE_VOTER_ELIGIBILITY -> changeVoterEligibility(in);
+            case SET_SCRAM_CREDENTIAL -> UserFields.setScramCredential(in);
+            case DELETE_SCRAM_CREDENTIAL -> UserFields.deleteScramCredential(in);
+            case CREATE_ACLS -> new CreateAcls(AccessFields.acls(in));
+            case DELETE_ACLS -> AccessFields.deleteAcls(in);
+            case ALTER_CLIENT_QUOTAS -> AccessFields.alterQuotas(in);
+            case SET_DELEGATION_TOKEN -> new SetDelegationToken(AccessFields.token(in));
+            case DELETE_DELEGATION_TOKENS -> new DeleteDelegationTokens(in.list(Integer.BYTES, in::string));
+            case SET_FEATURE_VERSIONS -> new SetFeatureVersions(FeatureFields.read(in));
+            default -> throw new AssertionError("unhandled tag " + tag);
         };
     }
 
-    private static FieldWriter tag(FieldWriter out, int tag) {
+    private static MetadataWriter header(MetadataWriter out, int tag) {
         return out.int8(tag).int8(VERSION);
     }
 
-    private static void write(FieldWriter out, CreateTopic create) {
+    private static void write(MetadataWriter out, CreateTopic create) {
         out.string(create.name())
                 .uuid(create.id())
                 .list(create.assignment(), out::ints)
                 .strings(create.configs());
     }
 
-    private static void write(FieldWriter out, ConfigChange change) {
+    private static void write(MetadataWriter out, ConfigChange change) {
         ResourceFields.write(out, change.resource()).strings(change.set()).list(change.remove(), out::string);
     }
 
-    private static MetadataCommand foundCluster(FieldReader in) {
+    private static MetadataCommand createCluster(MetadataReader in) {
         Uuid clusterId = in.uuid();
-        return new FoundCluster(clusterId, in.int32());
+        return new CreateCluster(clusterId, in.int32());
     }
 
-    private static MetadataCommand createTopic(FieldReader in) {
+    private static MetadataCommand createTopic(MetadataReader in) {
         String name = in.string();
         Uuid id = in.uuid();
         List<List<Integer>> assignment = in.list(MIN_LIST_BYTES, in::ints);
         return new CreateTopic(name, id, assignment, in.strings());
     }
 
-    private static MetadataCommand createPartitions(FieldReader in) {
+    private static MetadataCommand createPartitions(MetadataReader in) {
         Uuid id = in.uuid();
         int firstNew = in.int32();
         return new CreatePartitions(id, firstNew, in.list(MIN_LIST_BYTES, in::ints));
     }
 
-    private static MetadataCommand letVote(FieldReader in) {
+    private static MetadataCommand changeVoterEligibility(MetadataReader in) {
         int brokerId = in.int32();
         Uuid directory = in.uuid();
-        return new LetVote(brokerId, directory, in.bool());
+        return new ChangeVoterEligibility(brokerId, directory, in.bool());
     }
 
-    private static ConfigChange configChange(FieldReader in) {
+    private static ConfigChange configChange(MetadataReader in) {
         var resource = ResourceFields.read(in);
         Map<String, String> set = in.strings();
         return new ConfigChange(resource, set, in.list(Integer.BYTES, in::string));
     }
 
-    private static MetadataCommand allocateProducerIds(FieldReader in) {
+    private static MetadataCommand allocateProducerIds(MetadataReader in) {
         int brokerId = in.int32();
         return new AllocateProducerIds(brokerId, in.int32());
     }

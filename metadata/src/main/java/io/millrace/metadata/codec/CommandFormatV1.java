@@ -1,46 +1,56 @@
 package io.millrace.metadata.codec;
 
-import io.millrace.metadata.LevelRange;
+import io.millrace.metadata.FeatureLevelRange;
 
 /**
- * The first version of every command: a tag that never gets another meaning, the version of that command's body, the body. Integers
- * are big endian; {@code string} is an int32 length and UTF-8 (length -1: null, where it may be), {@code [x]} an int32 count
- * and that many x, {@code uuid} two int64.
+ * Version 1 of the binary format of commands.
+ *
+ * <p>Integers are big endian. {@code string} is an int32 length and UTF-8 bytes; length -1 stands for null where null is allowed. {@code [x]} is an
+ * int32 count and that many x. {@code uuid} is two int64. A tag is never used for another command.
  *
  * <pre>
- * command              = tag int8, version int8, body
- * FoundCluster         = clusterId uuid, featureLevel int32
- * RegisterBroker       = broker
- * CreateTopic          = name string, id uuid, assignment [[int32]], configs [key string, value string]
- * DeleteTopic          = id uuid
- * CreatePartitions     = topicId uuid, firstNew int32, assignment [[int32]]
- * ChangeConfigs        = [resourceType int8, resourceName string, set [key string, value string], remove [string]]
- * AllocateProducerIds  = brokerId int32, count int32
- * UnregisterBroker     = brokerId int32
- * ChangeBrokerState    = brokerId int32, brokerEpoch int64, state int8
- * LoseDirectories      = brokerId int32, brokerEpoch int64, directories [uuid]
- * AssignDirectories    = brokerId int32, brokerEpoch int64, [directory uuid, topicId uuid, partitions [int32]]
- * AlterPartitions      = brokerId int32, brokerEpoch int64, [change]
- * ElectLeaders         = unclean int8, all int8, [topic string, partitions [int32]]
- * AlterReassignments   = factorMayChange int8, [topic string, partition int32, cancel int8, replicas [int32]]
- * RaiseFeatureLevel    = level int32
- * AdmitBroker          = id int32, directory uuid, address string, rack string, oldestLevel int32, latestLevel int32
- * LetVote              = brokerId int32, directory uuid, mayVote int8
- * SetPassword          = user string, mechanism int8, verifier (see {@link ImageFormatV3})
- * DeletePassword       = user string, mechanism int8
+ * command                = tag int8, version int8, body
  *
- * broker               = id int32, incarnation uuid, epoch int64, [endpoint], rack string, fenced int8
- * change               = topicId uuid, partition int32, leaderEpoch int32, partitionEpoch int32,
- *                        inSync [brokerId int32, brokerEpoch int64], recovering int8
- * endpoint             = listener string, host string, port int32, securityProtocol int8
+ * CreateCluster          = clusterId uuid, featureLevel int32
+ * RegisterBroker         = broker
+ * CreateTopic            = name string, id uuid, assignment [[int32]], configs [key string, value string]
+ * DeleteTopic            = id uuid
+ * CreatePartitions       = topicId uuid, firstNew int32, assignment [[int32]]
+ * ChangeConfigs          = [resourceType int8, resourceName string, set [key string, value string], remove [string]]
+ * AllocateProducerIds    = brokerId int32, count int32
+ * UnregisterBroker       = brokerId int32
+ * ChangeBrokerState      = brokerId int32, brokerEpoch int64, state int8
+ * MarkDirectoriesOffline = brokerId int32, brokerEpoch int64, directories [uuid]
+ * AssignDirectories      = brokerId int32, brokerEpoch int64, [directory uuid, topicId uuid, partitions [int32]]
+ * AlterPartitions        = brokerId int32, brokerEpoch int64, [change]
+ * ElectLeaders           = unclean int8, all int8, [topic string, partitions [int32]]
+ * AlterReassignments     = allowReplicationFactorChange int8,
+ *                          [topic string, partition int32, cancel int8, replicas [int32]]
+ * RaiseFeatureLevel      = level int32
+ * AdmitBroker            = id int32, directory uuid, address string, rack string, oldestLevel int32, latestLevel int32
+ * ChangeVoterEligibility = brokerId int32, directory uuid, mayVote int8
+ * SetScramCredential     = user string, mechanism int8, credential (see {@link ImageFormatV3})
+ * DeleteScramCredential  = user string, mechanism int8
+ * CreateAcls             = [acl]
+ * DeleteAcls             = [acl, where name, principal and host may be null]
+ * AlterClientQuotas      = [entity, set [key string, value float64], remove [string]]
+ * SetDelegationToken     = token
+ * DeleteDelegationTokens = [id string]
+ * SetFeatureVersions     = [name string, version int32]
+ *
+ * broker                 = id int32, incarnation uuid, epoch int64, [endpoint], rack string, fenced int8
+ * change                 = topicId uuid, partition int32, leaderEpoch int32, partitionEpoch int32,
+ *                          inSync [brokerId int32, brokerEpoch int64], recovering int8
+ * endpoint               = listener string, host string, port int32, securityProtocol int8
+ * acl, entity, token     = see {@link ImageFormatV4}
  * </pre>
  *
- * Resource types, security protocols and SCRAM mechanisms are Kafka's numbers; states are in {@link CommandFormatV2}.
+ * Resource types, security protocols and SCRAM mechanisms have the numbers of Apache Kafka. {@link CommandFormatV2} defines the states.
  */
 final class CommandFormatV1 {
     static final int VERSION = 1;
 
-    static final int FOUND_CLUSTER = 1;
+    static final int CREATE_CLUSTER = 1;
     static final int REGISTER_BROKER = 2;
     static final int CREATE_TOPIC = 3;
     static final int DELETE_TOPIC = 4;
@@ -49,19 +59,28 @@ final class CommandFormatV1 {
     static final int ALLOCATE_PRODUCER_IDS = 7;
     static final int UNREGISTER_BROKER = 8;
     static final int CHANGE_BROKER_STATE = 9;
-    static final int LOSE_DIRECTORIES = 10;
+    static final int MARK_DIRECTORIES_OFFLINE = 10;
     static final int ASSIGN_DIRECTORIES = 11;
     static final int ALTER_PARTITIONS = 12;
     static final int ELECT_LEADERS = 13;
     static final int ALTER_REASSIGNMENTS = 14;
     static final int RAISE_FEATURE_LEVEL = 15;
     static final int ADMIT_BROKER = 16;
-    static final int LET_VOTE = 17;
-    static final int SET_PASSWORD = 18;
-    static final int DELETE_PASSWORD = 19;
+    static final int CHANGE_VOTER_ELIGIBILITY = 17;
+    static final int SET_SCRAM_CREDENTIAL = 18;
+    static final int DELETE_SCRAM_CREDENTIAL = 19;
+    static final int CREATE_ACLS = 20;
+    static final int DELETE_ACLS = 21;
+    static final int ALTER_CLIENT_QUOTAS = 22;
+    static final int SET_DELEGATION_TOKEN = 23;
+    static final int DELETE_DELEGATION_TOKENS = 24;
+    static final int SET_FEATURE_VERSIONS = 25;
 
-    /** What programs know that write version 1 of a broker. */
-    static final LevelRange LEVELS = new LevelRange(0, 1);
+    static final int FIRST_TAG = CREATE_CLUSTER;
+    static final int LAST_TAG = SET_FEATURE_VERSIONS;
+
+    /** Feature levels that are supported by brokers which write version 1 of a registration. */
+    static final FeatureLevelRange FEATURE_LEVELS = new FeatureLevelRange(0, 1);
 
     static final int UUID_BYTES = 16;
     static final int MIN_DIRECTORY_ASSIGNMENT_BYTES = 2 * UUID_BYTES + 4;
@@ -70,7 +89,7 @@ final class CommandFormatV1 {
     static final int MIN_TOPIC_PARTITIONS_BYTES = 4 + 4;
     static final int MIN_REPLICA_TARGET_BYTES = 4 + 4 + 1 + 4;
 
-    /** Least size of a list within a list: its own count. */
+    /** Size of an empty list within a list: its count. */
     static final int MIN_LIST_BYTES = 4;
 
     static final int MIN_CONFIG_CHANGE_BYTES = 1 + 3 * 4;

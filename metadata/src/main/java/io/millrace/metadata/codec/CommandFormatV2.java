@@ -1,13 +1,13 @@
 package io.millrace.metadata.codec;
 
 /**
- * Version 2 of the commands that have one, in the notation of {@link CommandFormatV1}.
+ * Version 2 of the binary format of commands, in the notation of {@link CommandFormatV1}. Only RegisterBroker has this version.
  *
  * <pre>
- * RegisterBroker       = broker, loss int8: 0 nothing, 1 of memory topics, 2 of all but disk topics
+ * RegisterBroker = broker, loss int8: 0 none, 1 memory topics, 2 all but disk topics, 3 all (from feature level 5 on)
  *
- * broker               = id int32, incarnation uuid, epoch int64, [endpoint], rack string, oldestLevel int32,
- *                        latestLevel int32, directories [uuid], state int8: 0 unfenced, 1 fenced, 2 controlled shutdown
+ * broker         = id int32, incarnation uuid, epoch int64, [endpoint], rack string, oldestLevel int32,
+ *                  latestLevel int32, directories [uuid], state int8: 0 unfenced, 1 fenced, 2 controlled shutdown
  * </pre>
  */
 final class CommandFormatV2 {
@@ -17,11 +17,10 @@ final class CommandFormatV2 {
     static final int STATE_FENCED = 1;
     static final int STATE_CONTROLLED_SHUTDOWN = 2;
 
-    static final int LOSS_NOTHING = 0;
-    static final int LOSS_OF_MEMORY_TOPICS = 1;
-    static final int LOSS_OF_ALL_BUT_DISK_TOPICS = 2;
-    /** From feature level 5 on. */
-    static final int LOSS_OF_ALL = 3;
+    static final int LOSS_NONE = 0;
+    static final int LOSS_MEMORY_TOPICS = 1;
+    static final int LOSS_ALL_BUT_DISK_TOPICS = 2;
+    static final int LOSS_ALL = 3;
 
     private CommandFormatV2() {}
 }

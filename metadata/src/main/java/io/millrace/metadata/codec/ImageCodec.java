@@ -1,11 +1,11 @@
 package io.millrace.metadata.codec;
 
-import io.millrace.metadata.AdmittedBroker;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.ClusterImage.Founding;
+import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.access.AccessImage;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,7 +19,10 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 import org.pcollections.TreePVector;
 
-/** Whole images as bytes; the layout is {@link ImageFormatV3}'s, or {@link ImageFormatV2}'s without users; {@link ImageFormatV1}'s is read, too. Safe for any thread. */
+/**
+ * Encodes and decodes cluster images. Writes the oldest of {@link ImageFormatV2}, {@link ImageFormatV3} and {@link
+ * ImageFormatV4} that can hold the image. Also reads {@link ImageFormatV1}. Thread-safe.
+ */
 public final class ImageCodec {
     private static final Comparator<ConfigResource> BY_TYPE_AND_NAME =
             Comparator.comparing(ConfigResource::type).thenComparing(ConfigResource::name);
@@ -27,11 +30,11 @@ public final class ImageCodec {
     private ImageCodec() {}
 
     public static byte[] encode(ClusterImage image) {
-        FieldWriter out = new FieldWriter();
+        MetadataWriter out = new MetadataWriter();
         Map<ConfigResource, PMap<String, String>> configs = new TreeMap<>(BY_TYPE_AND_NAME);
         configs.putAll(image.configs());
-        boolean hasUsers = !image.users().isEmpty();
-        out.int8(hasUsers ? ImageFormatV3.VERSION : ImageFormatV2.VERSION)
+        int format = format(image);
+        out.int8(format)
                 .int64(image.version())
                 .uuid(image.clusterId())
                 .int32(image.featureLevel())
@@ -41,74 +44,89 @@ public final class ImageCodec {
                 .list(
                         configs.entrySet(),
                         entry -> ResourceFields.write(out, entry.getKey()).strings(entry.getValue()))
-                .list(new TreeMap<>(image.admitted()).values(), broker -> write(out, broker));
-        if (hasUsers) {
+                .list(new TreeMap<>(image.members()).values(), member -> write(out, member));
+        if (format >= ImageFormatV3.VERSION) {
             UserFields.writeUsers(out, image.users());
+        }
+        if (format >= ImageFormatV4.VERSION) {
+            AccessFields.write(out, image.access());
+            FeatureFields.write(out, image.features());
         }
         return out.toBytes();
     }
 
-    /** @throws MetadataFormatException if these are not the bytes of one image, or of one that only a newer program knows */
-    public static ClusterImage decode(ByteBuffer bytes) {
-        FieldReader in = new FieldReader(bytes);
-        int format = in.int8();
-        if (format < ImageFormatV1.VERSION || format > ImageFormatV3.VERSION) {
-            throw MetadataFormatException.newer("A metadata image in format " + format);
+    /** The oldest format that can hold the image. */
+    private static int format(ClusterImage image) {
+        if (!image.access().isEmpty() || !image.features().isEmpty()) {
+            return ImageFormatV4.VERSION;
         }
-        boolean first = format == ImageFormatV1.VERSION;
+        return image.users().isEmpty() ? ImageFormatV2.VERSION : ImageFormatV3.VERSION;
+    }
+
+    /** @throws MetadataFormatException if the bytes are damaged, or were written by a newer version */
+    public static ClusterImage decode(ByteBuffer bytes) {
+        MetadataReader in = new MetadataReader(bytes);
+        int format = in.int8();
+        if (format < ImageFormatV1.VERSION || format > ImageFormatV4.VERSION) {
+            throw MetadataFormatException.newer("Format " + format + " of metadata images");
+        }
+        boolean isV1 = format == ImageFormatV1.VERSION;
         long version = in.int64();
         Uuid clusterId = in.uuid();
-        Founding founding = new Founding(clusterId, in.int32());
+        int featureLevel = in.int32();
         long nextProducerId = in.int64();
-        List<BrokerRegistration> brokers = first
+        List<BrokerRegistration> brokers = isV1
                 ? in.list(ImageFormatV1.MIN_BROKER_BYTES, () -> BrokerFields.readV1(in))
                 : in.list(ImageFormatV2.MIN_BROKER_BYTES, () -> BrokerFields.read(in));
-        List<TopicImage> topics = in.list(ImageFormatV1.MIN_TOPIC_BYTES, () -> topic(in, first));
+        List<TopicImage> topics = in.list(ImageFormatV1.MIN_TOPIC_BYTES, () -> topic(in, isV1));
         Map<ConfigResource, PMap<String, String>> configs = configs(in);
-        List<AdmittedBroker> admitted =
-                first ? List.of() : in.list(ImageFormatV2.MIN_ADMITTED_BYTES, () -> admitted(in));
+        List<ClusterMember> members = isV1 ? List.of() : in.list(ImageFormatV2.MIN_MEMBER_BYTES, () -> member(in));
         ClusterImage image = ClusterImage.of(
-                        version, founding, brokers, topics, HashTreePMap.from(configs), nextProducerId)
-                .withAdmitted(admitted);
-        if (format == ImageFormatV3.VERSION) {
+                        version, clusterId, featureLevel, brokers, topics, HashTreePMap.from(configs), nextProducerId)
+                .withMembers(members);
+        if (format >= ImageFormatV3.VERSION) {
             image = image.withUsers(UserFields.users(in));
+        }
+        if (format >= ImageFormatV4.VERSION) {
+            AccessImage access = AccessFields.access(in);
+            image = image.withAccess(access, HashTreePMap.from(FeatureFields.read(in)));
         }
         in.requireEnd();
         return image;
     }
 
-    private static void write(FieldWriter out, AdmittedBroker broker) {
-        out.int32(broker.id())
-                .uuid(broker.directory())
-                .string(broker.address())
-                .nullableString(broker.rack())
-                .bool(broker.mayVote());
+    private static void write(MetadataWriter out, ClusterMember member) {
+        out.int32(member.id())
+                .uuid(member.directory())
+                .string(member.address())
+                .nullableString(member.rack())
+                .bool(member.mayVote());
     }
 
-    private static AdmittedBroker admitted(FieldReader in) {
+    private static ClusterMember member(MetadataReader in) {
         int id = in.int32();
         Uuid directory = in.uuid();
         String address = in.string();
         @Nullable String rack = in.nullableString();
-        return new AdmittedBroker(id, directory, address, rack, in.bool());
+        return new ClusterMember(id, directory, address, rack, in.bool());
     }
 
-    private static void write(FieldWriter out, TopicImage topic) {
+    private static void write(MetadataWriter out, TopicImage topic) {
         out.string(topic.name())
                 .uuid(topic.id())
                 .list(topic.partitions(), partition -> PartitionFields.write(out, partition));
     }
 
-    private static TopicImage topic(FieldReader in, boolean first) {
+    private static TopicImage topic(MetadataReader in, boolean isV1) {
         String name = in.string();
         Uuid id = in.uuid();
-        List<PartitionImage> partitions = first
+        List<PartitionImage> partitions = isV1
                 ? in.list(ImageFormatV1.MIN_PARTITION_BYTES, () -> PartitionFields.readV1(in))
                 : in.list(ImageFormatV2.MIN_PARTITION_BYTES, () -> PartitionFields.read(in));
         return new TopicImage(name, id, TreePVector.from(partitions));
     }
 
-    private static Map<ConfigResource, PMap<String, String>> configs(FieldReader in) {
+    private static Map<ConfigResource, PMap<String, String>> configs(MetadataReader in) {
         Map<ConfigResource, PMap<String, String>> configs = new HashMap<>();
         in.list(ImageFormatV1.MIN_CONFIG_BYTES, () -> {
                     ConfigResource resource = ResourceFields.read(in);

@@ -1,8 +1,8 @@
 package io.millrace.metadata.codec;
 
 /**
- * Version 1 of a whole image, in the notation of {@link CommandFormatV1}. What has an order has the order of its keys:
- * brokers by id, topics by name, configurations by resource type and name.
+ * Version 1 of the binary format of cluster images, in the notation of {@link CommandFormatV1}. Brokers are sorted by id, topics by name, and
+ * configurations by resource type and name.
  *
  * <pre>
  * image      = version int8, imageVersion int64, clusterId uuid, featureLevel int32, nextProducerId int64,

@@ -1,6 +1,6 @@
 package io.millrace.metadata.codec;
 
-/** Bytes that this program cannot read: damaged, or written by a newer one. The message says which. */
+/** Thrown for bytes that cannot be read, because they are damaged or were written by a newer version of Millrace. */
 public final class MetadataFormatException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -8,7 +8,9 @@ public final class MetadataFormatException extends RuntimeException {
         super(message);
     }
 
-    static MetadataFormatException newer(String what) {
-        return new MetadataFormatException(what + " was written by a newer Millrace");
+    /** @param unknown what this version does not support, such as "Broker state 9" */
+    static MetadataFormatException newer(String unknown) {
+        return new MetadataFormatException(
+                unknown + " is not supported: the metadata was written by a newer Millrace. Upgrade this broker");
     }
 }

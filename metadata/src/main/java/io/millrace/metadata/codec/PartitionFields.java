@@ -5,18 +5,18 @@ import io.millrace.metadata.PartitionImage.Reassignment;
 import io.millrace.metadata.PartitionImage.Recovery;
 import java.util.List;
 
-/** A partition inside an image, see {@link ImageFormatV1} and {@link ImageFormatV2}. */
+/** Reads and writes the partitions of an image, in the formats of {@link ImageFormatV1} and {@link ImageFormatV2}. */
 final class PartitionFields {
     private PartitionFields() {}
 
-    static void write(FieldWriter out, PartitionImage partition) {
+    static void write(MetadataWriter out, PartitionImage partition) {
         out.ints(partition.replicas())
                 .ints(partition.inSync())
                 .int32(partition.leader())
                 .int32(partition.leaderEpoch())
                 .int32(partition.partitionEpoch())
-                .bool(!isAtRest(partition));
-        if (!isAtRest(partition)) {
+                .bool(hasMore(partition));
+        if (hasMore(partition)) {
             out.ints(partition.recovery().eligible())
                     .ints(partition.recovery().lastLeader())
                     .bool(partition.recovery().recovering())
@@ -26,16 +26,16 @@ final class PartitionFields {
         }
     }
 
-    private static boolean isAtRest(PartitionImage partition) {
-        return partition.recovery().equals(Recovery.NONE)
-                && partition.reassignment().equals(Reassignment.NONE)
-                && partition.directories().isEmpty();
+    private static boolean hasMore(PartitionImage partition) {
+        return !partition.recovery().equals(Recovery.NONE)
+                || !partition.reassignment().equals(Reassignment.NONE)
+                || !partition.directories().isEmpty();
     }
 
-    static PartitionImage read(FieldReader in) {
-        PartitionImage bare = readV1(in);
+    static PartitionImage read(MetadataReader in) {
+        PartitionImage basic = readV1(in);
         if (!in.bool()) {
-            return bare;
+            return basic;
         }
         List<Integer> eligible = in.ints();
         List<Integer> lastLeader = in.ints();
@@ -43,17 +43,17 @@ final class PartitionFields {
         List<Integer> adding = in.ints();
         Reassignment reassignment = new Reassignment(adding, in.ints());
         return new PartitionImage(
-                bare.replicas(),
-                bare.inSync(),
-                bare.leader(),
-                bare.leaderEpoch(),
-                bare.partitionEpoch(),
+                basic.replicas(),
+                basic.inSync(),
+                basic.leader(),
+                basic.leaderEpoch(),
+                basic.partitionEpoch(),
                 recovery,
                 reassignment,
                 in.list(CommandFormatV1.UUID_BYTES, in::uuid));
     }
 
-    static PartitionImage readV1(FieldReader in) {
+    static PartitionImage readV1(MetadataReader in) {
         List<Integer> replicas = in.ints();
         List<Integer> inSync = in.ints();
         int leader = in.int32();

@@ -1,8 +1,8 @@
 package io.millrace.metadata.codec;
 
-import io.millrace.metadata.MetadataCommand.DeletePassword;
-import io.millrace.metadata.MetadataCommand.SetPassword;
-import io.millrace.metadata.PasswordVerifier;
+import io.millrace.metadata.MetadataCommand.DeleteScramCredential;
+import io.millrace.metadata.MetadataCommand.SetScramCredential;
+import io.millrace.metadata.StoredScramCredential;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,75 +11,75 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/** Users and their passwords inside a command or an image, see {@link CommandFormatV1} and {@link ImageFormatV3}. */
+/** Reads and writes users and their SCRAM credentials, in the formats of {@link CommandFormatV1} and {@link ImageFormatV3}. */
 final class UserFields {
     private UserFields() {}
 
-    static void write(FieldWriter out, SetPassword command) {
-        write(out.string(command.user()).int8(command.mechanism().type()), command.verifier());
+    static void write(MetadataWriter out, SetScramCredential command) {
+        write(out.string(command.user()).int8(command.mechanism().type()), command.credential());
     }
 
-    static SetPassword setPassword(FieldReader in) {
+    static SetScramCredential setScramCredential(MetadataReader in) {
         String user = in.string();
         ScramMechanism mechanism = mechanism(in);
-        return new SetPassword(user, mechanism, verifier(in));
+        return new SetScramCredential(user, mechanism, credential(in));
     }
 
-    static void write(FieldWriter out, DeletePassword command) {
+    static void write(MetadataWriter out, DeleteScramCredential command) {
         out.string(command.user()).int8(command.mechanism().type());
     }
 
-    static DeletePassword deletePassword(FieldReader in) {
+    static DeleteScramCredential deleteScramCredential(MetadataReader in) {
         String user = in.string();
-        return new DeletePassword(user, mechanism(in));
+        return new DeleteScramCredential(user, mechanism(in));
     }
 
-    static void writeUsers(FieldWriter out, Map<String, PMap<ScramMechanism, PasswordVerifier>> users) {
+    static void writeUsers(MetadataWriter out, Map<String, PMap<ScramMechanism, StoredScramCredential>> users) {
         out.list(new TreeMap<>(users).entrySet(), user -> {
-            Map<ScramMechanism, PasswordVerifier> passwords =
+            Map<ScramMechanism, StoredScramCredential> credentials =
                     new TreeMap<>(Comparator.comparingInt(ScramMechanism::type));
-            passwords.putAll(user.getValue());
+            credentials.putAll(user.getValue());
             out.string(user.getKey())
                     .list(
-                            passwords.entrySet(),
-                            password -> write(out.int8(password.getKey().type()), password.getValue()));
+                            credentials.entrySet(),
+                            entry -> write(out.int8(entry.getKey().type()), entry.getValue()));
         });
     }
 
-    static PMap<String, PMap<ScramMechanism, PasswordVerifier>> users(FieldReader in) {
-        Map<String, PMap<ScramMechanism, PasswordVerifier>> users = new HashMap<>();
-        in.list(ImageFormatV3.MIN_USER_BYTES, () -> Map.entry(in.string(), passwords(in)))
+    static PMap<String, PMap<ScramMechanism, StoredScramCredential>> users(MetadataReader in) {
+        Map<String, PMap<ScramMechanism, StoredScramCredential>> users = new HashMap<>();
+        in.list(ImageFormatV3.MIN_USER_BYTES, () -> Map.entry(in.string(), credentials(in)))
                 .forEach(user -> users.put(user.getKey(), user.getValue()));
         return HashTreePMap.from(users);
     }
 
-    private static PMap<ScramMechanism, PasswordVerifier> passwords(FieldReader in) {
-        Map<ScramMechanism, PasswordVerifier> passwords = new HashMap<>();
-        in.list(ImageFormatV3.MIN_PASSWORD_BYTES, () -> Map.entry(mechanism(in), verifier(in)))
-                .forEach(password -> passwords.put(password.getKey(), password.getValue()));
-        return HashTreePMap.from(passwords);
+    private static PMap<ScramMechanism, StoredScramCredential> credentials(MetadataReader in) {
+        Map<ScramMechanism, StoredScramCredential> credentials = new HashMap<>();
+        in.list(ImageFormatV3.MIN_CREDENTIAL_BYTES, () -> Map.entry(mechanism(in), credential(in)))
+                .forEach(entry -> credentials.put(entry.getKey(), entry.getValue()));
+        return HashTreePMap.from(credentials);
     }
 
-    private static ScramMechanism mechanism(FieldReader in) {
+    private static ScramMechanism mechanism(MetadataReader in) {
         int type = in.int8();
         ScramMechanism mechanism = ScramMechanism.fromType((byte) type);
         if (mechanism == ScramMechanism.UNKNOWN) {
-            throw MetadataFormatException.newer("A password for mechanism " + type);
+            throw MetadataFormatException.newer("SCRAM mechanism " + type);
         }
         return mechanism;
     }
 
-    private static void write(FieldWriter out, PasswordVerifier verifier) {
-        out.int32(verifier.iterations())
-                .bytes(verifier.salt())
-                .bytes(verifier.storedKey())
-                .bytes(verifier.serverKey());
+    private static void write(MetadataWriter out, StoredScramCredential credential) {
+        out.int32(credential.iterations())
+                .bytes(credential.salt())
+                .bytes(credential.storedKey())
+                .bytes(credential.serverKey());
     }
 
-    private static PasswordVerifier verifier(FieldReader in) {
+    private static StoredScramCredential credential(MetadataReader in) {
         int iterations = in.int32();
         byte[] salt = in.bytes();
         byte[] storedKey = in.bytes();
-        return new PasswordVerifier(iterations, salt, storedKey, in.bytes());
+        return new StoredScramCredential(iterations, salt, storedKey, in.bytes());
     }
 }

@@ -1,134 +1,187 @@
 package io.millrace.metadata.config;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.config.ConfigKey.Scope;
 import io.millrace.metadata.config.DescribedConfig.Synonym;
+import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.ConfigKey;
+import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.config.keys.GroupConfigs;
+import io.millrace.metadata.config.keys.KafkaBrokerKeys;
+import io.millrace.metadata.config.keys.MetricsSubscriptionConfigs;
+import io.millrace.metadata.config.keys.TopicConfigs;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What holds on one broker. For a topic: what the topic says itself, else what was set for this broker, else for all brokers,
- * else what this broker was started with, else the default. Immutable; the dynamic values come with each image.
+ * Determines which configuration values are in effect on one broker. The value of a topic is the first of: the topic's own, the dynamic
+ * one of this broker, the dynamic one of all brokers, the one that the broker was started with, the default. Immutable; dynamic values
+ * are read from the image that a method is given.
  */
 public final class EffectiveConfig {
     private final int brokerId;
-    private final StaticConfig file;
+    private final StaticConfig staticConfig;
 
-    public EffectiveConfig(int brokerId, StaticConfig file) {
+    public EffectiveConfig(int brokerId, StaticConfig staticConfig) {
         this.brokerId = brokerId;
-        this.file = file;
+        this.staticConfig = staticConfig;
     }
 
     int brokerId() {
         return brokerId;
     }
 
-    /** The broker's values without anything dynamic: for the start, before there is an image. */
-    public static ConfigValues staticValues(StaticConfig file) {
-        return new EffectiveConfig(-1, file).brokerValues(ClusterImage.EMPTY);
+    /** Broker values without dynamic configuration, for startup, when there is no image yet. */
+    public static ConfigValues staticValues(StaticConfig staticConfig) {
+        return new EffectiveConfig(-1, staticConfig).brokerValues(ClusterImage.EMPTY);
     }
 
-    /** What this broker goes by. */
     public ConfigValues brokerValues(ClusterImage image) {
-        Layers layers = layers(image);
+        BrokerConfigLayers layers = layers(image);
+        return new ConfigValues(name -> layers.value(ListenerKeys.find(name)
+                .orElseGet(() -> BrokerConfigs.catalogue().require(name))));
+    }
+
+    /** The values that would be in effect after a change. */
+    ConfigValues brokerValues(ClusterImage image, Map<String, String> changes) {
+        BrokerConfigLayers current = layers(image);
+        Map<String, String> changed = new HashMap<>(current.broker());
+        changed.putAll(changes);
+        BrokerConfigLayers layers = new BrokerConfigLayers(changed, current.allBrokers(), current.file());
         return new ConfigValues(name -> layers.value(BrokerConfigs.catalogue().require(name)));
     }
 
-    /** What a topic goes by, also one that does not exist (yet). */
+    /** The topic need not exist: without values of its own, the defaults apply. */
     public ConfigValues topicValues(ClusterImage image, String topic) {
         return topicValues(image, image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
     }
 
-    /** What a topic with this configuration of its own would go by. */
-    public ConfigValues topicValues(ClusterImage image, Map<String, String> own) {
-        Layers layers = layers(image);
-        return new ConfigValues(name -> value(TopicConfigs.catalogue().require(name), own, layers));
+    /** @param ownValues the topic's own configuration */
+    public ConfigValues topicValues(ClusterImage image, Map<String, String> ownValues) {
+        BrokerConfigLayers layers = layers(image);
+        return new ConfigValues(name -> value(TopicConfigs.catalogue().require(name), ownValues, layers));
     }
 
-    /** All keys of a topic, whether it exists or not, in the order of their names. */
+    /** All keys of a topic, sorted by name. The topic need not exist. */
     public List<DescribedConfig> describeTopic(ClusterImage image, String topic) {
-        Layers layers = layers(image);
-        Map<String, String> own = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
-        return TopicConfigs.catalogue().keys().stream()
-                .map(key -> describe(key, own, layers, ConfigSource.TOPIC_CONFIG))
-                .toList();
+        return describeTopics(image).of(topic);
     }
 
-    /** All keys of a group, whether it exists or not, in the order of their names. */
-    public List<DescribedConfig> describeGroup(ClusterImage image, String group) {
-        Layers layers = layers(image);
-        Map<String, String> own = image.configs(new ConfigResource(ConfigResource.Type.GROUP, group));
-        return GroupConfigs.catalogue().keys().stream()
-                .map(key -> describe(key, own, layers, ConfigSource.GROUP_CONFIG))
-                .toList();
+    /** Descriptions of several topics, which share memory. */
+    public SharedConfigDescriptions describeTopics(ClusterImage image) {
+        return descriptions(image, EffectiveConfig::topicKeys, ConfigResource.Type.TOPIC, ConfigSource.TOPIC_CONFIG);
     }
 
-    /** All keys of this broker, in the order of their names, and what of Kafka's was set dynamically. */
+    /** Descriptions of several groups: all keys, sorted by name. The groups need not exist. */
+    public SharedConfigDescriptions describeGroups(ClusterImage image) {
+        return descriptions(
+                image,
+                ownValues -> GroupConfigs.catalogue().keys().stream(),
+                ConfigResource.Type.GROUP,
+                ConfigSource.GROUP_CONFIG);
+    }
+
+    /** Descriptions of several client metrics subscriptions: all keys, sorted by name. The subscriptions need not exist. */
+    public SharedConfigDescriptions describeClientMetrics(ClusterImage image) {
+        return descriptions(
+                image,
+                ownValues -> MetricsSubscriptionConfigs.catalogue().keys().stream(),
+                ConfigResource.Type.CLIENT_METRICS,
+                ConfigSource.CLIENT_METRICS_CONFIG);
+    }
+
+    /** All current keys, and the removed keys of Kafka that are set for the topic. */
+    private static Stream<ConfigKey> topicKeys(Map<String, String> ownValues) {
+        Stream<ConfigKey> removed = ownValues.keySet().stream()
+                .filter(name -> TopicConfigs.catalogue().find(name).isEmpty())
+                .sorted()
+                .flatMap(name -> TopicConfigs.find(name).stream());
+        return Stream.concat(TopicConfigs.catalogue().keys().stream(), removed);
+    }
+
+    private SharedConfigDescriptions descriptions(
+            ClusterImage image,
+            Function<Map<String, String>, Stream<ConfigKey>> keys,
+            ConfigResource.Type type,
+            ConfigSource source) {
+        BrokerConfigLayers layers = layers(image);
+        return new SharedConfigDescriptions(
+                keys,
+                name -> image.configs(new ConfigResource(type, name)),
+                (key, ownValues) -> describe(key, ownValues, layers, source));
+    }
+
+    /** All keys of this broker, sorted by name, and the dynamic values of listeners and of Kafka keys without effect. */
     public List<DescribedConfig> describeBroker(ClusterImage image) {
-        Layers layers = layers(image);
-        return Stream.concat(
-                        BrokerConfigs.catalogue().keys().stream(),
-                        Stream.concat(layers.broker.keySet().stream(), layers.allBrokers.keySet().stream())
-                                .distinct()
-                                .sorted()
-                                .flatMap(name -> KafkaBrokerKeys.find(name).stream()))
+        BrokerConfigLayers layers = layers(image);
+        Stream<ConfigKey> otherKeys = Stream.concat(
+                        layers.broker().keySet().stream(), layers.allBrokers().keySet().stream())
+                .distinct()
+                .sorted()
+                .flatMap(name -> ListenerKeys.find(name).or(() -> KafkaBrokerKeys.find(name)).stream());
+        return Stream.concat(BrokerConfigs.catalogue().keys().stream(), otherKeys)
                 .map(key -> DescribedConfig.of(key, layers.value(key), layers.synonyms(key)))
                 .toList();
     }
 
-    /** What was set as the default of all brokers: only that, in the order of the names. */
+    /** The dynamic defaults of all brokers, sorted by name. Keys without one are left out. */
     public List<DescribedConfig> describeBrokerDefault(ClusterImage image) {
-        Layers layers = new Layers(Map.of(), layers(image).allBrokers, Map.of());
-        return layers.allBrokers.keySet().stream()
+        BrokerConfigLayers layers =
+                new BrokerConfigLayers(Map.of(), layers(image).allBrokers(), Map.of());
+        return layers.allBrokers().keySet().stream()
                 .sorted()
                 .flatMap(name -> brokerKey(name).stream())
                 .map(key -> DescribedConfig.of(key, layers.value(key), layers.dynamicSynonyms(key)))
                 .toList();
     }
 
-    /** One of ours, or one of Kafka's that is accepted. */
+    /** Finds a broker key of Millrace, or one of Kafka that is accepted without effect. */
     static Optional<ConfigKey> brokerKey(String name) {
-        return BrokerConfigs.catalogue().find(name).or(() -> KafkaBrokerKeys.find(name));
+        return BrokerConfigs.catalogue()
+                .find(name)
+                .or(() -> ListenerKeys.find(name))
+                .or(() -> KafkaBrokerKeys.find(name));
     }
 
-    private Layers layers(ClusterImage image) {
-        return new Layers(
+    private BrokerConfigLayers layers(ClusterImage image) {
+        return new BrokerConfigLayers(
                 image.configs(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(brokerId))),
                 image.configs(new ConfigResource(ConfigResource.Type.BROKER, "")),
-                file.values());
+                staticConfig.values());
     }
 
-    private static @Nullable Object value(ConfigKey key, Map<String, String> own, Layers layers) {
-        @Nullable String text = own.get(key.name());
+    private static @Nullable Object value(ConfigKey key, Map<String, String> ownValues, BrokerConfigLayers layers) {
+        @Nullable String text = ownValues.get(key.name());
         if (text != null) {
             return key.parse(text);
         }
         for (ConfigKey.Synonym synonym : key.brokerKeys()) {
             @Nullable Object value = layers.value(BrokerConfigs.catalogue().require(synonym.name()));
             if (value != null) {
-                return synonym.factor() == 1 ? value : inUnit((Number) value, synonym.factor());
+                return synonym.factor() == 1 ? value : convert((Number) value, synonym.factor());
             }
         }
         return key.defaultValue() == null ? null : key.parse(key.defaultValue());
     }
 
-    /** A negative value has no unit: it means without limit. */
-    private static Long inUnit(Number value, long factor) {
+    /** Leaves negative values as they are: they mean no limit in every unit. */
+    private static Long convert(Number value, long factor) {
         return value.longValue() < 0 ? value.longValue() : value.longValue() * factor;
     }
 
     /** @param source of the resource's own values */
     private static DescribedConfig describe(
-            ConfigKey key, Map<String, String> own, Layers layers, ConfigSource source) {
-        @Nullable Object value = value(key, own, layers);
+            ConfigKey key, Map<String, String> ownValues, BrokerConfigLayers layers, ConfigSource source) {
+        @Nullable Object value = value(key, ownValues, layers);
         List<Synonym> synonyms = new ArrayList<>();
-        if (own.containsKey(key.name()) && value != null) {
+        if (ownValues.containsKey(key.name()) && value != null) {
             synonyms.add(new Synonym(key.name(), key.format(value), source));
         }
         if (!key.brokerKeys().isEmpty()) {
@@ -136,59 +189,5 @@ public final class EffectiveConfig {
                     .require(key.brokerKeys().getFirst().name())));
         }
         return DescribedConfig.of(key, value, synonyms);
-    }
-
-    /** The broker's values by where they come from, the first that has a key wins. */
-    private record Layers(Map<String, String> broker, Map<String, String> allBrokers, Map<String, String> file) {
-        @Nullable
-        Object value(ConfigKey key) {
-            @Nullable String text = broker.get(key.name());
-            if (text == null) {
-                text = allBrokers.get(key.name());
-            }
-            if (text == null) {
-                text = file.getOrDefault(key.name(), key.defaultValue());
-            }
-            return text == null ? null : key.parse(text);
-        }
-
-        /**
-         * As Kafka lists them: by layer, in each the keys that mean the same by precedence, and only from the first value of
-         * the described key itself on. What holds by way of another key alone is therefore described as a default.
-         */
-        List<Synonym> synonyms(ConfigKey key) {
-            List<ConfigKey> keys = BrokerConfigs.sameThing(key.name()).stream()
-                    .flatMap(name -> brokerKey(name).stream())
-                    .toList();
-            List<Synonym> all = new ArrayList<>(dynamicSynonyms(key));
-            add(all, keys, file, ConfigSource.STATIC_BROKER_CONFIG);
-            keys.stream()
-                    .filter(each -> each.defaultValue() != null)
-                    .forEach(each ->
-                            all.add(new Synonym(each.name(), each.defaultValue(), ConfigSource.DEFAULT_CONFIG)));
-            return all.stream()
-                    .dropWhile(synonym -> !synonym.name().equals(key.name()))
-                    .toList();
-        }
-
-        /** Only the key itself: those that mean the same in another unit are not dynamic. */
-        List<Synonym> dynamicSynonyms(ConfigKey key) {
-            List<Synonym> found = new ArrayList<>();
-            if (key.scope() != Scope.READ_ONLY) {
-                add(found, List.of(key), broker, ConfigSource.DYNAMIC_BROKER_CONFIG);
-                add(found, List.of(key), allBrokers, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
-            }
-            return found;
-        }
-
-        private static void add(
-                List<Synonym> synonyms, List<ConfigKey> keys, Map<String, String> layer, ConfigSource source) {
-            for (ConfigKey key : keys) {
-                @Nullable String text = layer.get(key.name());
-                if (text != null) {
-                    synonyms.add(new Synonym(key.name(), key.sensitive() ? null : text, source));
-                }
-            }
-        }
     }
 }

@@ -1,5 +1,10 @@
 package io.millrace.metadata.config;
 
+import io.millrace.metadata.config.keys.BrokerConfigConflicts;
+import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.ConfigKey;
+import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.config.keys.KafkaBrokerKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,10 +17,10 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker's configuration as it was started with: what file, flags and environment said, checked. Immutable.
+ * The validated configuration that a broker was started with, from file, command line and environment. Immutable.
  *
- * @param values as text, by key of {@link BrokerConfigs#catalogue()}, or one of {@link ListenerKeys}; only what was set
- * @param withoutEffect keys of Kafka's that were set but mean nothing here: to be named once in a warning
+ * @param values the values that are set, as text, by names from {@link BrokerConfigs#catalogue()} and {@link ListenerKeys}
+ * @param withoutEffect keys that are set and have no effect, for {@link KeysWithoutEffect#warning}
  */
 public record StaticConfig(Map<String, String> values, List<String> withoutEffect) {
     public static final StaticConfig EMPTY = new StaticConfig(Map.of(), List.of());
@@ -28,22 +33,26 @@ public record StaticConfig(Map<String, String> values, List<String> withoutEffec
     }
 
     /**
-     * @param properties keys and values as an operator wrote them, those of a Kafka server.properties too
-     * @throws InvalidConfigurationException one line for each key that is unknown (with the nearest known one) or whose value
-     *     cannot be, naming key, value and range
+     * @param properties keys and values as the operator wrote them, possibly for Apache Kafka
+     * @throws InvalidConfigurationException with one line for each problem: an unknown key, an invalid value, or values that contradict
+     *     each other
      */
     public static StaticConfig parse(Map<String, String> properties) {
         Map<String, String> values = new HashMap<>();
         List<String> withoutEffect = new ArrayList<>();
         List<String> problems = new ArrayList<>();
-        new TreeMap<>(properties).forEach((written, text) -> {
+        boolean hasPlugins = KafkaBrokerKeys.namePlugin(properties.keySet());
+        new TreeMap<>(properties).forEach((name, text) -> {
             try {
-                place(written, text.trim(), values, withoutEffect);
+                parse(name, text.trim(), hasPlugins, values, withoutEffect);
             } catch (InvalidConfigurationException e) {
                 problems.add(String.valueOf(e.getMessage()));
             }
         });
-        problems.addAll(contradictions(values, problems));
+        if (problems.isEmpty()) {
+            ConfigValues parsed = EffectiveConfig.staticValues(new StaticConfig(values, List.of()));
+            problems.addAll(BrokerConfigConflicts.find(parsed));
+        }
         if (!problems.isEmpty()) {
             throw new InvalidConfigurationException(String.join(System.lineSeparator(), problems));
         }
@@ -51,8 +60,36 @@ public record StaticConfig(Map<String, String> values, List<String> withoutEffec
     }
 
     /**
-     * The properties among environment variables: NUM_PARTITIONS with the prefix MILLRACE_ is num.partitions. Variables of the
-     * prefix that are no key of ours are left out: others use it too.
+     * Parses one property into the values or the keys without effect.
+     *
+     * @param hasPlugins whether Kafka plug-ins are configured, to which unknown keys may belong
+     */
+    private static void parse(
+            String name, String text, boolean hasPlugins, Map<String, String> values, List<String> withoutEffect) {
+        Optional<ConfigKey> found =
+                BrokerConfigs.catalogue().find(BrokerConfigs.currentName(name)).or(() -> ListenerKeys.find(name));
+        if (found.isPresent()) {
+            ConfigKey key = found.get();
+            key.parse(text);
+            @Nullable String other = values.put(key.name(), text);
+            if (other != null && !other.equals(text)) {
+                throw new InvalidConfigurationException(key.name() + "=" + text + " contradicts " + other
+                        + ", which is set under another name of the same key. Remove one of them");
+            }
+            if (!key.hasEffect()) {
+                withoutEffect.add(name);
+            }
+        } else if (KafkaBrokerKeys.find(name).isPresent()
+                || (hasPlugins && SimilarKeys.hint(name).isEmpty())) {
+            withoutEffect.add(name);
+        } else {
+            throw new InvalidConfigurationException("Unknown broker config name: " + name + SimilarKeys.hint(name));
+        }
+    }
+
+    /**
+     * The broker keys that are set by environment variables: MILLRACE_NUM_PARTITIONS sets num.partitions. Ignores other variables with
+     * the prefix, because not all of them are broker keys.
      */
     public static Map<String, String> fromEnvironment(Map<String, String> environment) {
         Map<String, String> properties = new TreeMap<>();
@@ -65,58 +102,31 @@ public record StaticConfig(Map<String, String> values, List<String> withoutEffec
         return properties;
     }
 
-    /** The environment variable for a key. */
+    /** The name of the environment variable that sets a key. */
     public static String environmentVariable(String key) {
         return ENVIRONMENT_PREFIX + key.toUpperCase(Locale.ROOT).replace('.', '_');
     }
 
-    /** Whether a key's value is never to be shown. */
-    public static boolean isSecret(String written) {
+    /** Whether the value of a key must not be shown. */
+    public static boolean isSecret(String name) {
         return BrokerConfigs.catalogue()
-                .find(written)
-                .or(() -> ListenerKeys.find(written))
+                .find(name)
+                .or(() -> ListenerKeys.find(name))
                 .filter(ConfigKey::sensitive)
                 .isPresent();
     }
 
-    /** With one more value, as it came to be known during the start: that of node.id, say. */
+    /** Adds a value that became known during startup, such as node.id. */
     public StaticConfig with(String key, String value) {
         BrokerConfigs.catalogue().parse(key, value);
-        Map<String, String> more = new HashMap<>(values);
-        more.put(key, value);
-        return new StaticConfig(more, withoutEffect);
+        Map<String, String> extended = new HashMap<>(values);
+        extended.put(key, value);
+        return new StaticConfig(extended, withoutEffect);
     }
 
-    /** Names only: among the values there are secrets. */
+    /** Without values, as some are secrets. */
     @Override
     public String toString() {
         return "StaticConfig" + new TreeSet<>(values.keySet());
-    }
-
-    private static void place(String written, String text, Map<String, String> values, List<String> withoutEffect) {
-        Optional<ConfigKey> ours =
-                BrokerConfigs.catalogue().find(BrokerConfigs.present(written)).or(() -> ListenerKeys.find(written));
-        if (ours.isPresent()) {
-            ours.get().parse(text);
-            @Nullable String other = values.put(ours.get().name(), text);
-            if (other != null && !other.equals(text)) {
-                throw new InvalidConfigurationException(ours.get().name() + "=" + text + " contradicts " + other
-                        + ", given for the same key under another name");
-            }
-        } else if (KafkaBrokerKeys.find(written).isPresent()) {
-            withoutEffect.add(written);
-        } else {
-            throw new InvalidConfigurationException("Unknown broker config name: " + written + Spelling.hint(written));
-        }
-    }
-
-    /** Each value is fine, but not beside the others. */
-    private static List<String> contradictions(Map<String, String> values, List<String> problems) {
-        if (!problems.isEmpty()) {
-            return List.of();
-        }
-        List<String> found = new ArrayList<>();
-        EffectiveConfig.staticValues(new StaticConfig(values, List.of())).contradictions(found);
-        return found;
     }
 }

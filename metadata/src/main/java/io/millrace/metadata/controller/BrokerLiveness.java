@@ -5,7 +5,7 @@ import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
-import io.millrace.metadata.MetadataCommand.LoseDirectories;
+import io.millrace.metadata.MetadataCommand.MarkDirectoriesOffline;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,35 +18,41 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which brokers are heard of (KIP-631): soft state of whoever leads the metadata, made anew by the next leader. Decides who is
- * fenced, let in, and when a broker may stop; the caller submits the commands and keeps the time. A leader that has been asleep
- * itself has heard of nobody, which says nothing about the others: everybody gets a whole session again.
+ * Tracks the heartbeats of brokers (KIP-631), and decides who is fenced or unfenced and who may shut down. The state is not replicated: a new
+ * controller starts with a full session for each broker. So does a controller that was suspended itself, because it could not receive heartbeats.
  *
- * <p>Times are nanoseconds of one clock that never goes back. Not safe for threads.
+ * <p>Times are nanoseconds of a monotonic clock. Not thread-safe.
  */
 public final class BrokerLiveness {
+    /** Part of a session for which connections must be refused before the broker counts as stopped. */
+    private static final int REFUSED_PART = 20;
+
+    /** Part of a session within which a running broker sends its first heartbeat to a new controller. */
+    private static final int FIRST_HEARTBEAT_PART = 9;
+
     private final long sessionNanos;
     private final Map<Integer, Session> sessions = new HashMap<>();
-    /** By broker in controlled shutdown, the image version that all others must have seen before it goes. */
-    private final Map<Integer, Long> handedOverAt = new HashMap<>();
+    /** For each broker in controlled shutdown, the image version that the others must have applied before it stops. */
+    private final Map<Integer, Long> shutdownVersions = new HashMap<>();
 
-    private Map<Integer, Long> deserted = Map.of();
-    private long lastLook;
+    private Map<Integer, Long> refusedSince = Map.of();
+    private long lastCheck;
 
-    /** @param sessionNanos without a heartbeat for that long, a broker is fenced */
+    /** @param sessionNanos a broker without a heartbeat for this long is fenced */
     public BrokerLiveness(long sessionNanos) {
         this.sessionNanos = sessionNanos;
     }
 
-    private record Session(long epoch, long heardAt, long version) {}
+    /** @param version image version of the last heartbeat, 0 if there was none */
+    private record Session(long epoch, long lastHeartbeat, long version) {}
 
     /**
-     * What a broker says.
+     * A heartbeat of a broker.
      *
-     * @param version of the image that it has applied
-     * @param wantFence it is not ready to serve, or cannot for now: others are to lead, if there are any
-     * @param wantShutdown it is about to stop
-     * @param failedDirectories ids of log directories that do not work any more
+     * @param version of the image that the broker has applied
+     * @param wantFence the broker is not ready to serve, or temporarily unable to. Others should lead its partitions if possible
+     * @param wantShutdown the broker requests a controlled shutdown
+     * @param failedDirectories ids of log directories that have failed
      */
     public record Heartbeat(
             int brokerId,
@@ -61,156 +67,168 @@ public final class BrokerLiveness {
     }
 
     /**
-     * What it is told when the commands have been applied.
+     * The response to a heartbeat.
      *
-     * @param caughtUp it has seen its own registration
-     * @param mayStop nobody relies on it any more
+     * @param caughtUp whether the broker has applied its own registration
+     * @param shouldShutDown whether the broker can stop, because no other broker relies on it
+     * @param commands to be applied before the response is sent
      */
-    public record Answer(
-            Errors error, boolean caughtUp, boolean fenced, boolean mayStop, List<MetadataCommand> commands) {
-        static Answer refused(Errors error) {
-            return new Answer(error, false, true, false, List.of());
+    public record HeartbeatResponse(
+            Errors error, boolean caughtUp, boolean fenced, boolean shouldShutDown, List<MetadataCommand> commands) {
+        static HeartbeatResponse error(Errors error) {
+            return new HeartbeatResponse(error, false, true, false, List.of());
         }
     }
 
     /**
-     * Brokers at whose address nobody listens any more: their session is over as soon as that is certain.
+     * Sets the brokers whose address refuses connections. Their sessions end early, as soon as it is certain that they have stopped.
      *
-     * @param since by broker id
+     * @param since by broker id, the time of the first refused connection
      */
-    public void deserted(Map<Integer, Long> since) {
-        deserted = Map.copyOf(since);
+    public void setRefusedSince(Map<Integer, Long> since) {
+        refusedSince = Map.copyOf(since);
     }
 
-    /** This node leads the metadata from now on. */
-    public void lead(ClusterImage image, long now) {
+    /** Starts a full session for each broker, when this broker has become the controller. */
+    public void reset(ClusterImage image, long now) {
         sessions.clear();
-        handedOverAt.clear();
-        lastLook = now;
-        image.brokers().values().forEach(broker -> renew(broker, now));
+        shutdownVersions.clear();
+        lastCheck = now;
+        image.brokers().values().forEach(broker -> startSession(broker, now));
     }
 
-    private void renew(BrokerRegistration broker, long now) {
+    private void startSession(BrokerRegistration broker, long now) {
         sessions.put(broker.id(), new Session(broker.epoch(), now, 0));
     }
 
-    public Answer heartbeat(Heartbeat heartbeat, ClusterImage image, long now) {
+    public HeartbeatResponse heartbeat(Heartbeat heartbeat, ClusterImage image, long now) {
         @Nullable BrokerRegistration broker = image.brokers().get(heartbeat.brokerId());
         if (broker == null || broker.epoch() != heartbeat.brokerEpoch()) {
-            return Answer.refused(Errors.STALE_BROKER_EPOCH);
+            return HeartbeatResponse.error(Errors.STALE_BROKER_EPOCH);
         }
         sessions.put(broker.id(), new Session(broker.epoch(), now, heartbeat.version()));
         if (broker.state() != BrokerState.CONTROLLED_SHUTDOWN) {
-            handedOverAt.remove(broker.id());
+            shutdownVersions.remove(broker.id());
         }
         boolean caughtUp = heartbeat.version() >= broker.epoch();
-        Step step = step(heartbeat, broker, caughtUp, image, now);
+        Transition next = transition(heartbeat, broker, caughtUp, image, now);
         List<MetadataCommand> commands = new ArrayList<>();
         failedDirectories(heartbeat, broker).ifPresent(commands::add);
-        if (step.state() != broker.state()) {
-            commands.add(new ChangeBrokerState(broker.id(), broker.epoch(), step.state()));
+        if (next.state() != broker.state()) {
+            commands.add(new ChangeBrokerState(broker.id(), broker.epoch(), next.state()));
         }
-        return new Answer(Errors.NONE, caughtUp, step.state() == BrokerState.FENCED, step.mayStop(), commands);
+        return new HeartbeatResponse(
+                Errors.NONE, caughtUp, next.state() == BrokerState.FENCED, next.shouldShutDown(), commands);
     }
 
-    private record Step(BrokerState state, boolean mayStop) {}
+    private record Transition(BrokerState state, boolean shouldShutDown) {}
 
-    private Step step(Heartbeat heartbeat, BrokerRegistration broker, boolean caughtUp, ClusterImage image, long now) {
+    private Transition transition(
+            Heartbeat heartbeat, BrokerRegistration broker, boolean caughtUp, ClusterImage image, long now) {
         return switch (broker.state()) {
             case FENCED -> {
-                boolean letIn = caughtUp && !heartbeat.wantFence() && !heartbeat.wantShutdown();
-                yield new Step(letIn ? BrokerState.UNFENCED : BrokerState.FENCED, heartbeat.wantShutdown());
+                boolean canUnfence = caughtUp && !heartbeat.wantFence() && !heartbeat.wantShutdown();
+                yield new Transition(canUnfence ? BrokerState.UNFENCED : BrokerState.FENCED, heartbeat.wantShutdown());
             }
             case UNFENCED -> {
-                if (heartbeat.wantFence() && othersServe(broker.id(), image)) {
-                    yield new Step(BrokerState.FENCED, heartbeat.wantShutdown());
+                if (heartbeat.wantFence() && hasOtherActiveBroker(broker.id(), image)) {
+                    yield new Transition(BrokerState.FENCED, heartbeat.wantShutdown());
                 }
-                yield new Step(
+                yield new Transition(
                         heartbeat.wantShutdown() ? BrokerState.CONTROLLED_SHUTDOWN : BrokerState.UNFENCED, false);
             }
             case CONTROLLED_SHUTDOWN -> {
-                long version = handedOverAt.computeIfAbsent(broker.id(), id -> image.version());
-                boolean mayStop = allHaveSeen(version, broker.id(), image, now);
-                yield new Step(mayStop ? BrokerState.FENCED : BrokerState.CONTROLLED_SHUTDOWN, mayStop);
+                long version = shutdownVersions.computeIfAbsent(broker.id(), id -> image.version());
+                boolean shouldShutDown = othersHaveApplied(version, broker.id(), image, now);
+                yield new Transition(
+                        shouldShutDown ? BrokerState.FENCED : BrokerState.CONTROLLED_SHUTDOWN, shouldShutDown);
             }
         };
     }
 
-    private static boolean othersServe(int exceptId, ClusterImage image) {
+    private static boolean hasOtherActiveBroker(int exceptId, ClusterImage image) {
         return image.brokers().values().stream().anyMatch(broker -> broker.active() && broker.id() != exceptId);
     }
 
-    /** Those who are not heard of are not waited for. */
-    private boolean allHaveSeen(long version, int exceptId, ClusterImage image, long now) {
+    /** Ignores brokers whose session has expired. */
+    private boolean othersHaveApplied(long version, int exceptId, ClusterImage image, long now) {
         return image.brokers().values().stream()
                 .filter(broker -> broker.active() && broker.id() != exceptId)
                 .allMatch(broker -> {
                     @Nullable Session session = sessions.get(broker.id());
-                    return session == null || isOver(broker.id(), session, now) || session.version() >= version;
+                    return session == null || isExpired(broker.id(), session, now) || session.version() >= version;
                 });
     }
 
+    /** If all directories have failed, the broker stops by itself. */
     private static Optional<MetadataCommand> failedDirectories(Heartbeat heartbeat, BrokerRegistration broker) {
         Set<Uuid> failed = new HashSet<>(heartbeat.failedDirectories());
         failed.retainAll(broker.directories());
-        boolean someWork = failed.size() < broker.directories().size();
-        return failed.isEmpty() || !someWork
+        boolean haveAllFailed = failed.size() == broker.directories().size();
+        return failed.isEmpty() || haveAllFailed
                 ? Optional.empty()
-                : Optional.of(new LoseDirectories(
+                : Optional.of(new MarkDirectoriesOffline(
                         broker.id(), broker.epoch(), failed.stream().sorted().toList()));
     }
 
-    /** Brokers to fence because they are not heard of, the longest silent first. To be asked several times a session. */
-    public List<ChangeBrokerState> overdue(ClusterImage image, long now) {
-        boolean wasAsleep = now - lastLook > sessionNanos / 2;
-        lastLook = now;
-        List<BrokerRegistration> silent = new ArrayList<>();
+    /** Returns commands that fence the brokers whose session has expired, the one with the oldest heartbeat first. Called several times a session. */
+    public List<ChangeBrokerState> fenceExpired(ClusterImage image, long now) {
+        boolean wasSuspended = now - lastCheck > sessionNanos / 2;
+        lastCheck = now;
+        List<BrokerRegistration> expired = new ArrayList<>();
         for (BrokerRegistration broker : image.brokers().values()) {
             @Nullable Session session = sessions.get(broker.id());
-            if (session == null || session.epoch() != broker.epoch() || wasAsleep) {
-                renew(broker, now);
-            } else if (isOver(broker.id(), session, now) && !broker.fenced()) {
-                silent.add(broker);
+            if (session == null || session.epoch() != broker.epoch() || wasSuspended) {
+                startSession(broker, now);
+            } else if (isExpired(broker.id(), session, now) && !broker.fenced()) {
+                expired.add(broker);
             }
         }
         sessions.keySet().retainAll(image.brokers().keySet());
-        handedOverAt.keySet().retainAll(image.brokers().keySet());
-        silent.sort((one, other) -> Long.compare(heardAt(one), heardAt(other)));
-        return silent.stream()
+        shutdownVersions.keySet().retainAll(image.brokers().keySet());
+        expired.sort((one, other) -> Long.compare(lastHeartbeat(one), lastHeartbeat(other)));
+        return expired.stream()
                 .map(broker -> new ChangeBrokerState(broker.id(), broker.epoch(), BrokerState.FENCED))
                 .toList();
     }
 
-    private long heardAt(BrokerRegistration broker) {
+    private long lastHeartbeat(BrokerRegistration broker) {
         @Nullable Session session = sessions.get(broker.id());
-        return session == null ? Long.MIN_VALUE : session.heardAt();
+        return session == null ? Long.MIN_VALUE : session.lastHeartbeat();
     }
 
-    private boolean isOver(int brokerId, Session session, long now) {
-        return now - session.heardAt() >= sessionNanos || hasEnded(brokerId, session, now);
-    }
-
-    /** One that lives is heard of all the same, wherever it says that it listens: several times a session, and by a new leader at once. */
-    private boolean hasEnded(int brokerId, Session session, long now) {
-        @Nullable Long since = deserted.get(brokerId);
-        if (since == null || now - since < sessionNanos / 20) {
-            return false;
-        }
-        boolean wasHeard = session.version() > 0;
-        return wasHeard ? since - session.heardAt() > 0 : now - session.heardAt() >= sessionNanos / 9;
+    private boolean isExpired(int brokerId, Session session, long now) {
+        return now - session.lastHeartbeat() >= sessionNanos || hasStopped(brokerId, session, now);
     }
 
     /**
-     * Whether a broker may register: DUPLICATE_BROKER_REGISTRATION while another run with its id is heard of, serves and is not about to
-     * stop.
+     * Whether a broker's address refuses connections, and it sends no heartbeats either. A running broker sends them even if its advertised address
+     * is wrong: several times a session, and to a new controller at once.
+     */
+    private boolean hasStopped(int brokerId, Session session, long now) {
+        @Nullable Long since = refusedSince.get(brokerId);
+        if (since == null || now - since < sessionNanos / REFUSED_PART) {
+            return false;
+        }
+        boolean hadHeartbeat = session.version() > 0;
+        return hadHeartbeat
+                ? since - session.lastHeartbeat() > 0
+                : now - session.lastHeartbeat() >= sessionNanos / FIRST_HEARTBEAT_PART;
+    }
+
+    /**
+     * Checks whether a broker may register. Returns DUPLICATE_BROKER_REGISTRATION while another process with its id sends heartbeats, and is
+     * neither fenced nor shutting down.
      */
     public Errors mayRegister(int brokerId, Uuid incarnation, ClusterImage image, long now) {
-        @Nullable BrokerRegistration present = image.brokers().get(brokerId);
-        if (present == null || !present.active() || present.incarnation().equals(incarnation)) {
+        @Nullable BrokerRegistration registered = image.brokers().get(brokerId);
+        if (registered == null
+                || !registered.active()
+                || registered.incarnation().equals(incarnation)) {
             return Errors.NONE;
         }
         @Nullable Session session = sessions.get(brokerId);
-        return session != null && session.epoch() == present.epoch() && !isOver(brokerId, session, now)
+        return session != null && session.epoch() == registered.epoch() && !isExpired(brokerId, session, now)
                 ? Errors.DUPLICATE_BROKER_REGISTRATION
                 : Errors.NONE;
     }

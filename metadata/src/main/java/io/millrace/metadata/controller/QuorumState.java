@@ -4,11 +4,11 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Who orders the metadata, and how far everybody is.
+ * State of the metadata quorum.
  *
- * @param leaderId the leading broker, -1 if none is known
- * @param term of the leader; 0 on a single node
- * @param committed the last entry that is committed
+ * @param leaderId broker id of the leader, {@link #NO_LEADER} if unknown
+ * @param term of the leader, 0 on a stand-alone broker
+ * @param committed index of the last committed entry
  */
 public record QuorumState(int leaderId, long term, long committed, List<Member> members) {
     public static final int NO_LEADER = -1;
@@ -18,11 +18,12 @@ public record QuorumState(int leaderId, long term, long committed, List<Member> 
     }
 
     /**
-     * A broker's part.
+     * A voter or listener.
      *
-     * @param directory id of its data directory
-     * @param end the last entry that it is known to have, -1 if not known
-     * @param silentMs since it was last heard of, -1 if not known
+     * @param directory id of its metadata directory
+     * @param votes whether it is a voter
+     * @param end index of its last known entry, -1 if unknown
+     * @param silentMs time since its last response, -1 if unknown
      */
     public record Member(int brokerId, Uuid directory, boolean votes, long end, long silentMs) {}
 }

@@ -1,13 +1,12 @@
 /**
- * What the leader of the metadata decides from time to time, without threads, clocks and random values of its own: times and
- * seeds are passed in, and what comes out are commands to submit.
+ * Decisions of the active controller. They use no threads, clocks or random values of their own: callers pass times and random numbers, and submit
+ * the resulting commands. Only {@link io.millrace.metadata.controller.ControllerTasks} submits them itself.
  *
  * <pre>
- * heartbeats, the time -> {@link io.millrace.metadata.controller.BrokerLiveness} -> fence, unfence, stop (by
- *                                   {@link io.millrace.metadata.controller.LeaderDuties}, who submits them)
- * the image            -> {@link io.millrace.metadata.controller.PreferredLeaders} -> elections
- * brokers come, or gone for good -> {@link io.millrace.metadata.controller.ReplicaCare} -> reassignments
- * new partitions        -> {@link io.millrace.metadata.controller.Placement} -> replicas
+ * heartbeats and time  -> {@link io.millrace.metadata.controller.BrokerLiveness}          -> fence, unfence or shut down brokers
+ * the image            -> {@link io.millrace.metadata.controller.PreferredLeaderElection} -> elections
+ * added, lost brokers  -> {@link io.millrace.metadata.controller.ReplicaRepair}           -> reassignments
+ * new partitions       -> {@link io.millrace.metadata.controller.ReplicaPlacement}        -> replicas
  * </pre>
  */
 @NullMarked

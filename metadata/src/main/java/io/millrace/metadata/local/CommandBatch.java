@@ -8,43 +8,43 @@ import static io.millrace.metadata.local.EntryFormat.VERSION_OFFSET;
 
 import java.nio.ByteBuffer;
 
-/** The entries of one write. Not safe for threads. */
+/** Encodes the entries of one write, as of {@link EntryFormat}. Not thread-safe. */
 final class CommandBatch {
-    private static final int FIRST_CAPACITY = 4096;
+    private static final int INITIAL_CAPACITY = 4096;
 
     private final long durableVersion;
-    private ByteBuffer buffer = ByteBuffer.allocate(FIRST_CAPACITY);
+    private ByteBuffer buffer = ByteBuffer.allocate(INITIAL_CAPACITY);
 
-    /** @param durableVersion image version that is on disk before this batch */
+    /** @param durableVersion image version that was durable before this write */
     CommandBatch(long durableVersion) {
         this.durableVersion = durableVersion;
     }
 
     void add(long version, ByteBuffer command) {
         int length = COMMAND_OFFSET - VERSION_OFFSET + command.remaining();
-        int at = room(VERSION_OFFSET + length);
-        buffer.putInt(at + LENGTH_OFFSET, length)
-                .putLong(at + VERSION_OFFSET, version)
-                .putLong(at + DURABLE_VERSION_OFFSET, durableVersion)
-                .put(at + COMMAND_OFFSET, command, command.position(), command.remaining())
-                .position(at + VERSION_OFFSET + length);
-        buffer.putInt(at + CRC_OFFSET, FileHeader.crc(buffer, at + VERSION_OFFSET, length));
+        ensureRemaining(VERSION_OFFSET + length);
+        int start = buffer.position();
+        buffer.putInt(start + LENGTH_OFFSET, length)
+                .putLong(start + VERSION_OFFSET, version)
+                .putLong(start + DURABLE_VERSION_OFFSET, durableVersion)
+                .put(start + COMMAND_OFFSET, command, command.position(), command.remaining())
+                .position(start + VERSION_OFFSET + length);
+        buffer.putInt(start + CRC_OFFSET, FileHeader.crc(buffer, start + VERSION_OFFSET, length));
     }
 
     boolean isEmpty() {
         return buffer.position() == 0;
     }
 
-    ByteBuffer toWrite() {
+    ByteBuffer toBytes() {
         return buffer.duplicate().flip();
     }
 
-    private int room(int bytes) {
-        int at = buffer.position();
+    private void ensureRemaining(int bytes) {
         if (buffer.remaining() < bytes) {
-            ByteBuffer larger = ByteBuffer.allocate(Math.max(Math.addExact(at, bytes), 2 * buffer.capacity()));
-            buffer = larger.put(buffer.flip());
+            int required = Math.addExact(buffer.position(), bytes);
+            buffer = ByteBuffer.allocate(Math.max(required, 2 * buffer.capacity()))
+                    .put(buffer.flip());
         }
-        return at;
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.metadata.local;
 
+import io.millrace.protocol.OsError;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -7,25 +8,24 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Where entries are appended to: the seam at which tests make the disk fail. Used by the log's thread only. */
+/** An open command file. Tests replace it to simulate disk failures. Used by the metadata log's thread only. */
 interface CommandFile extends Closeable {
-    /** Appends all of it. */
+    /** Writes all remaining bytes of the buffer. */
     void append(ByteBuffer bytes) throws IOException;
 
-    /** Takes back what was appended behind so many bytes; returns when that is on disk. */
-    void cutTo(long size) throws IOException;
+    /** Returns when the new size is durable. */
+    void truncate(long size) throws IOException;
 
-    /** Returns when all that was appended is on disk. */
-    void force() throws IOException;
+    void flush() throws IOException;
 
-    /** Opens files for appending. */
+    /** Opens a file for appending. */
     interface Opener {
         CommandFile open(Path file) throws IOException;
     }
 
-    /** The real one. */
     static CommandFile open(Path file) throws IOException {
-        FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
+        FileChannel channel = OsError.whenFilesCanBeOpened(
+                () -> FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.APPEND));
         return new CommandFile() {
             @Override
             public void append(ByteBuffer bytes) throws IOException {
@@ -35,17 +35,13 @@ interface CommandFile extends Closeable {
             }
 
             @Override
-            public void cutTo(long size) throws IOException {
-                try {
-                    channel.truncate(size);
-                    channel.force(true);
-                } catch (IOException e) {
-                    throw new IOException("What found no space could not be taken back", e);
-                }
+            public void truncate(long size) throws IOException {
+                channel.truncate(size);
+                channel.force(true);
             }
 
             @Override
-            public void force() throws IOException {
+            public void flush() throws IOException {
                 channel.force(false);
             }
 
@@ -54,12 +50,5 @@ interface CommandFile extends Closeable {
                 channel.close();
             }
         };
-    }
-
-    static void truncate(Path file, long size) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.truncate(size);
-            channel.force(true);
-        }
     }
 }

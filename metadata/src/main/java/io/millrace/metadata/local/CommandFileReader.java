@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Walks over the entries of one command file's bytes and tells how far they are good. Not safe for threads. */
+/** Reads the entries of one command file up to the end or to a torn write. Not thread-safe. */
 final class CommandFileReader {
     private final Path file;
     private final ByteBuffer bytes;
@@ -21,27 +21,27 @@ final class CommandFileReader {
     CommandFileReader(Path file, ByteBuffer bytes) throws CorruptMetadataException {
         this.file = file;
         this.bytes = bytes;
-        ByteBuffer in = bytes.duplicate();
-        baseVersion = FileHeader.read(in, FileHeader.Kind.COMMANDS, file);
+        ByteBuffer header = bytes.duplicate();
+        baseVersion = FileHeader.read(header, FileHeader.Kind.COMMANDS, file);
         lastVersion = baseVersion;
-        position = in.position();
+        position = header.position();
     }
 
-    /** Version of the image the first entry applies to. */
+    /** Version of the image that the first entry applies to. */
     long baseVersion() {
         return baseVersion;
     }
 
-    /** Behind the last good entry. */
+    /** End of the last valid entry. */
     int position() {
         return position;
     }
 
-    /** The next entry; null at the end or where a crash tore the last write. */
+    /** Null at the end of the file and at a torn write. */
     @Nullable
     Entry next() throws CorruptMetadataException {
-        if (!isEntry(position)) {
-            requireTorn();
+        if (!isValidEntry(position)) {
+            requireTornWrite();
             return null;
         }
         Entry entry = new Entry(position, bytes.getLong(position + VERSION_OFFSET), command(position));
@@ -54,35 +54,38 @@ final class CommandFileReader {
         return entry;
     }
 
-    /** Anything behind a bad entry that was written when that one's version was already durable proves damage. */
-    private void requireTorn() throws CorruptMetadataException {
+    /**
+     * Tells a torn write from damage. If the invalid entry had been durable before a later one was written, a crash cannot explain it.
+     */
+    private void requireTornWrite() throws CorruptMetadataException {
         for (int later = position + 1; later <= bytes.limit() - COMMAND_OFFSET; later++) {
             if (bytes.getLong(later + DURABLE_VERSION_OFFSET) > lastVersion
                     && bytes.getLong(later + VERSION_OFFSET) > lastVersion
-                    && isEntry(later)) {
+                    && isValidEntry(later)) {
                 throw CorruptMetadataException.at(
                         file,
                         position,
-                        "the entry of version " + (lastVersion + 1) + " is damaged, and later ones follow at byte "
-                                + later);
+                        "the entry of version " + (lastVersion + 1) + " is damaged, and valid entries follow at byte "
+                                + later + ". Restore the metadata directory from a backup");
             }
         }
     }
 
-    private boolean isEntry(int at) {
-        if (bytes.limit() - at < COMMAND_OFFSET) {
+    private boolean isValidEntry(int start) {
+        if (bytes.limit() - start < COMMAND_OFFSET) {
             return false;
         }
-        int length = bytes.getInt(at + LENGTH_OFFSET);
+        int length = bytes.getInt(start + LENGTH_OFFSET);
         return length >= COMMAND_OFFSET - VERSION_OFFSET
-                && length <= bytes.limit() - at - VERSION_OFFSET
-                && bytes.getInt(at + CRC_OFFSET) == FileHeader.crc(bytes, at + VERSION_OFFSET, length);
+                && length <= bytes.limit() - start - VERSION_OFFSET
+                && bytes.getInt(start + CRC_OFFSET) == FileHeader.crc(bytes, start + VERSION_OFFSET, length);
     }
 
-    private ByteBuffer command(int at) {
-        return bytes.slice(at + COMMAND_OFFSET, bytes.getInt(at + LENGTH_OFFSET) - (COMMAND_OFFSET - VERSION_OFFSET));
+    private ByteBuffer command(int start) {
+        int length = bytes.getInt(start + LENGTH_OFFSET) - (COMMAND_OFFSET - VERSION_OFFSET);
+        return bytes.slice(start + COMMAND_OFFSET, length);
     }
 
-    /** A good entry. */
+    /** A valid entry. */
     record Entry(int position, long version, ByteBuffer command) {}
 }

@@ -1,8 +1,8 @@
 package io.millrace.metadata.local;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.local.MetaDirectory.Versioned;
-import io.millrace.metadata.local.Recovery.Recovered;
+import io.millrace.metadata.local.LocalLogRecovery.Recovered;
+import io.millrace.metadata.local.MetadataDirectory.VersionedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -11,11 +11,11 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The command file being written and the snapshots that replace it. Used by the log's thread only. */
+/** Appends to the current command file, and replaces it by a snapshot when it is large. Used by the metadata log's thread only. */
 final class CommandFiles {
     private static final Logger LOG = LoggerFactory.getLogger(CommandFiles.class);
 
-    private final MetaDirectory directory;
+    private final MetadataDirectory directory;
     private final DirectoryLock lock;
     private final CommandFile.Opener opener;
     private final LogLimits limits;
@@ -26,7 +26,7 @@ final class CommandFiles {
     private long rollAtCommands;
 
     CommandFiles(
-            MetaDirectory directory,
+            MetadataDirectory directory,
             DirectoryLock lock,
             Recovered recovered,
             CommandFile.Opener opener,
@@ -47,24 +47,23 @@ final class CommandFiles {
         return directory.path();
     }
 
-    private NoSpaceException cutBack(IOException cause) throws IOException {
-        current.cutTo(currentBytes);
-        return new NoSpaceException(cause);
-    }
-
     /**
-     * Returns when these entries are on disk.
+     * Returns when the entries are durable.
      *
-     * @throws NoSpaceException if there was no space for them; nothing of them is left
+     * @throws NoSpaceException if the disk is full. The file is then as it was before
      */
     void append(ByteBuffer entries, long commands) throws IOException {
         int bytes = entries.remaining();
         try {
             current.append(entries);
         } catch (IOException e) {
-            throw NoSpaceException.is(e) ? cutBack(e) : e;
+            if (NoSpaceException.isCausedBy(e)) {
+                current.truncate(currentBytes);
+                throw new NoSpaceException(e);
+            }
+            throw e;
         }
-        current.force();
+        current.flush();
         currentBytes += bytes;
         currentCommands += commands;
     }
@@ -83,18 +82,18 @@ final class CommandFiles {
         lock.close();
     }
 
-    /** After a failure: lets go of the files as they are. */
-    void abandon() {
+    /** Closes the files without writing to them again, after a failure. */
+    void closeAfterFailure() {
         try {
             current.close();
             lock.close();
         } catch (IOException e) {
-            LOG.warn("Closing the failed metadata log in {} failed too", directory.path(), e);
+            LOG.warn("Cannot close the files of the failed metadata log in {}", directory.path(), e);
         }
     }
 
     private void roll(ClusterImage image) throws IOException {
-        long snapshotBytes = trySnapshot(image);
+        long snapshotBytes = tryToWriteSnapshot(image);
         if (snapshotBytes == 0) {
             rollAtBytes = currentBytes + limits.rollBytes();
             rollAtCommands = currentCommands + limits.rollCommands();
@@ -106,20 +105,24 @@ final class CommandFiles {
         deleteBefore(image.version());
     }
 
-    /** Bytes of the snapshot. 0 if none can be made: the commands stay as good as they were, and it is tried again later. */
-    private long trySnapshot(ClusterImage image) {
+    /** Returns the size of the snapshot, or 0 if it cannot be written. The log then continues with the current file. */
+    private long tryToWriteSnapshot(ClusterImage image) {
         try {
             return SnapshotFile.write(directory, image);
         } catch (IOException e) {
-            LOG.warn("No snapshot of the metadata at version {} in {}", image.version(), directory.path(), e);
+            LOG.warn(
+                    "Cannot write a snapshot of metadata version {} to {}. Retrying after more changes",
+                    image.version(),
+                    directory.path(),
+                    e);
             return 0;
         }
     }
 
-    /** The old file is let go only once the new one can be written to. */
+    /** Closes the old file only after the new one has been opened. */
     private void startFile(long baseVersion) throws IOException {
         Path file = directory.commands(baseVersion);
-        Recovery.createCommandFile(directory, file, baseVersion);
+        LocalLogRecovery.createCommandFile(directory, file, baseVersion);
         CommandFile next = opener.open(file);
         CommandFile old = current;
         current = next;
@@ -128,25 +131,25 @@ final class CommandFiles {
         old.close();
     }
 
-    /** What stays by mistake does no harm: the next start deletes it. */
+    /** Files that cannot be deleted do no harm: the next start deletes them. */
     private void deleteBefore(long version) {
         try {
             deleteBefore(directory.commandFiles(), version);
             deleteBefore(directory.snapshots(), version);
         } catch (IOException e) {
-            LOG.warn("Old metadata files stay in {} until the next start", directory.path(), e);
+            LOG.warn("Cannot delete old metadata files in {}. The next start tries again", directory.path(), e);
         }
     }
 
-    private static void deleteBefore(List<Versioned> files, long version) throws IOException {
-        for (Versioned file : files) {
+    private static void deleteBefore(List<VersionedFile> files, long version) throws IOException {
+        for (VersionedFile file : files) {
             if (file.version() < version) {
-                Files.deleteIfExists(file.file());
+                Files.deleteIfExists(file.path());
             }
         }
     }
 
-    /** A snapshot is written once per as many bytes of commands as it has itself: writing at most doubles. */
+    /** A file grows at least to the size of the last snapshot, so snapshots at most double the bytes written. */
     private long rollBytes(long snapshotBytes) {
         return Math.max(limits.rollBytes(), snapshotBytes);
     }

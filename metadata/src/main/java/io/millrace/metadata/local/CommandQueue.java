@@ -14,48 +14,53 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Commands on their way to the log's thread, bounded by their bytes. Any thread puts, the log's thread takes. */
+/** Commands that the metadata log's thread has not taken yet, bounded by their size. Thread-safe. */
 final class CommandQueue {
     private final long maxBytes;
     /** Guards everything below. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition changed = lock.newCondition();
-    private final Queue<Pending> waiting = new ArrayDeque<>();
+    private final Queue<Pending> commands = new ArrayDeque<>();
     private long bytes;
-    private @Nullable ApiException closed;
+    private @Nullable ApiException closeReason;
 
     CommandQueue(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
-    /** A command, as bytes too, and who waits for it. */
+    /**
+     * A submitted command.
+     *
+     * @param bytes the encoded command
+     */
     record Pending(MetadataCommand command, ByteBuffer bytes, CompletableFuture<Applied> future) {
-        /** What it counts for: small commands have a price too. */
-        long weight() {
-            return 64L + bytes.remaining();
+        private static final long OVERHEAD_BYTES = 64;
+
+        long memoryBytes() {
+            return OVERHEAD_BYTES + bytes.remaining();
         }
     }
 
-    /** Queues it, or fails its future if the queue is closed or full. */
+    /** Queues the command, or fails its future if the queue is closed or full. */
     void put(Pending pending) {
-        @Nullable ApiException refusal = offer(pending);
-        if (refusal != null) {
-            pending.future.completeExceptionally(refusal);
+        @Nullable ApiException rejection = offer(pending);
+        if (rejection != null) {
+            pending.future.completeExceptionally(rejection);
         }
     }
 
     private @Nullable ApiException offer(Pending pending) {
         lock.lock();
         try {
-            if (closed != null) {
-                return closed;
+            if (closeReason != null) {
+                return closeReason;
             }
-            if (bytes + pending.weight() > maxBytes) {
-                return new TimeoutException("Too many metadata changes are waiting to be written; try again later");
+            if (bytes + pending.memoryBytes() > maxBytes) {
+                return new TimeoutException("Too many metadata changes are pending. Try again later");
             }
-            bytes += pending.weight();
-            waiting.add(pending);
+            bytes += pending.memoryBytes();
+            commands.add(pending);
             changed.signal();
             return null;
         } finally {
@@ -63,34 +68,38 @@ final class CommandQueue {
         }
     }
 
-    /** Waits for commands and takes up to so many bytes of them, but one at least; none once closed and empty. */
-    List<Pending> take(long upToBytes) {
+    /** Blocks until there are commands. Returns at least one, and nothing only when the queue is closed and empty. */
+    List<Pending> take(long maxBatchBytes) {
         lock.lock();
         try {
-            while (waiting.isEmpty() && closed == null) {
+            while (commands.isEmpty() && closeReason == null) {
                 changed.awaitUninterruptibly();
             }
-            List<Pending> taken = new ArrayList<>();
-            long takenBytes = 0;
-            for (Pending next = waiting.peek();
-                    next != null && (taken.isEmpty() || takenBytes + next.weight() <= upToBytes);
-                    next = waiting.peek()) {
-                taken.add(waiting.remove());
-                takenBytes += next.weight();
+            List<Pending> batch = new ArrayList<>();
+            long batchBytes = 0;
+            for (Pending next = commands.peek();
+                    next != null && (batch.isEmpty() || batchBytes + next.memoryBytes() <= maxBatchBytes);
+                    next = commands.peek()) {
+                batch.add(commands.remove());
+                batchBytes += next.memoryBytes();
             }
-            bytes -= takenBytes;
-            return taken;
+            bytes -= batchBytes;
+            return batch;
         } finally {
             lock.unlock();
         }
     }
 
-    /** From now on put fails with this; what waits can still be taken. The first reason stays. */
+    /**
+     * Rejects further commands. Those in the queue can still be taken.
+     *
+     * @param reason what {@link #put} fails with. If the queue is closed twice, the first reason counts
+     */
     void close(ApiException reason) {
         lock.lock();
         try {
-            if (closed == null) {
-                closed = reason;
+            if (closeReason == null) {
+                closeReason = reason;
             }
             changed.signalAll();
         } finally {

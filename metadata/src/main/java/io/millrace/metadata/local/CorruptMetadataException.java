@@ -3,7 +3,7 @@ package io.millrace.metadata.local;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A file of the metadata directory is damaged, missing or from a newer program; the message names file and position. */
+/** A file in the metadata directory is damaged, missing or from a newer version of Millrace. The message names the file and the position. */
 public final class CorruptMetadataException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,8 @@ public final class CorruptMetadataException extends IOException {
         super(message);
     }
 
-    static CorruptMetadataException at(Path file, long position, String problem) {
+    /** @param problem what is wrong and, if there is one, the next step */
+    public static CorruptMetadataException at(Path file, long position, String problem) {
         return new CorruptMetadataException("Metadata file " + file + " at byte " + position + ": " + problem);
     }
 }

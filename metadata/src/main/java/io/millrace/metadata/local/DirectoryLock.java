@@ -6,18 +6,20 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.StandardOpenOption;
 
-/** Keeps other processes out of the metadata directory. The system gives it up when the process ends, however it ends. */
-record DirectoryLock(FileChannel channel) implements Closeable {
-    static DirectoryLock acquire(MetaDirectory directory) throws IOException {
+/** Locks the metadata directory against other processes. The operating system releases the lock when the process ends. */
+public record DirectoryLock(FileChannel channel) implements Closeable {
+    static DirectoryLock acquire(MetadataDirectory directory) throws IOException {
         FileChannel channel = FileChannel.open(directory.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        if (!locked(channel)) {
+        if (!tryLock(channel)) {
             channel.close();
-            throw new IOException("The metadata directory " + directory.path() + " is in use by another process");
+            throw new IOException("The metadata directory " + directory.path()
+                    + " is in use by another process. Is a broker already running on this data directory?");
         }
         return new DirectoryLock(channel);
     }
 
-    private static boolean locked(FileChannel channel) throws IOException {
+    /** Locks the file until the channel is closed. Returns false if this or another process has locked it. */
+    public static boolean tryLock(FileChannel channel) throws IOException {
         try {
             return channel.tryLock() != null;
         } catch (OverlappingFileLockException e) {

@@ -1,17 +1,17 @@
 package io.millrace.metadata.local;
 
 /**
- * One command in a command file. Big endian.
+ * An entry of a command file: one command. Big-endian.
  *
  * <pre>
- *  0  length          int32: bytes from version to the end of the command
- *  4  crc             int32: CRC32C of everything from version on
- *  8  version         int64: of the image the command makes; one more than that of the entry before
- * 16  durable version int64: image version that had been forced to disk before this entry was written
- * 24  command         as of {@link io.millrace.metadata.codec.CommandCodec}
+ *  0  length           int32: bytes from the version to the end of the command
+ *  4  crc              int32: CRC32C of everything from the version on
+ *  8  version          int64: of the image after the command, one more than in the previous entry
+ * 16  durable version  int64: image version that was durable before this entry was written
+ * 24  command          see {@link io.millrace.metadata.codec.CommandCodec}
  * </pre>
  *
- * The durable version tells a torn write from damage: what a crash tore was not yet durable for anything that follows it.
+ * The durable version tells a torn write from damage: no valid entry can state that a torn one was durable.
  */
 final class EntryFormat {
     static final int LENGTH_OFFSET = 0;

@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * How every file of the metadata directory begins. Big endian.
+ * The header of every file in the metadata directory. Big-endian.
  *
  * <pre>
- *  0  magic          8 bytes of ASCII, another for each kind of file
+ *  0  magic          8 bytes of ASCII, different for each kind of file
  *  8  format         int32, 1
- * 12  image version  int64: of the image a command file starts from or a snapshot holds; 0 in the identity;
- *                    in the cluster marker, of the image the group began with
+ * 12  image version  int64: of the image that a snapshot contains or that a command file continues;
+ *                    in the cluster file, of the group's first image; otherwise 0
  * 20  crc            int32, CRC32C of bytes 0 to 19
  * 24  contents
  * </pre>
@@ -26,20 +26,23 @@ final class FileHeader {
     static final int CRC_OFFSET = 20;
     static final int BYTES = 24;
 
-    /** What a file is for. */
+    /** The kinds of files and their magic. */
     enum Kind {
         COMMANDS("MRMETLOG"),
         SNAPSHOT("MRMETIMG"),
         IDENTITY("MRMETAID"),
         CLUSTER("MRMETACL"),
-        RUN("MRMETRUN"),
-        DIRECTORIES("MRMETDIR");
+        CLEAN_SHUTDOWN("MRMETRUN"),
+        LOG_DIRECTORIES("MRMETDIR");
 
-        private final long magic;
+        private final String magic;
 
         Kind(String magic) {
-            this.magic =
-                    ByteBuffer.wrap(magic.getBytes(StandardCharsets.US_ASCII)).getLong();
+            this.magic = magic;
+        }
+
+        private long magicNumber() {
+            return ByteBuffer.wrap(magic.getBytes(StandardCharsets.US_ASCII)).getLong();
         }
     }
 
@@ -47,19 +50,19 @@ final class FileHeader {
 
     static void write(ByteBuffer out, Kind kind, long imageVersion) {
         int start = out.position();
-        out.putLong(kind.magic).putInt(FORMAT).putLong(imageVersion);
+        out.putLong(kind.magicNumber()).putInt(FORMAT).putLong(imageVersion);
         out.putInt(crc(out, start, CRC_OFFSET));
     }
 
-    /** The image version; the buffer stands behind the header afterwards. */
+    /** Returns the image version, and moves the buffer's position behind the header. */
     static long read(ByteBuffer in, Kind kind, Path file) throws CorruptMetadataException {
         if (in.remaining() < BYTES) {
-            throw CorruptMetadataException.at(file, 0, "the header is cut off after " + in.remaining() + " bytes");
+            throw CorruptMetadataException.at(
+                    file, 0, "the file has only " + in.remaining() + " bytes, less than a header");
         }
         ByteBuffer header = in.slice(in.position(), BYTES);
-        if (header.getLong(MAGIC_OFFSET) != kind.magic) {
-            throw CorruptMetadataException.at(
-                    file, MAGIC_OFFSET, "this is not a Millrace " + kind + " file: its first bytes are others");
+        if (header.getLong(MAGIC_OFFSET) != kind.magicNumber()) {
+            throw CorruptMetadataException.at(file, MAGIC_OFFSET, "the file does not start with " + kind.magic);
         }
         if (header.getInt(CRC_OFFSET) != crc(header, 0, CRC_OFFSET)) {
             throw CorruptMetadataException.at(file, CRC_OFFSET, "the header's checksum is wrong");
@@ -73,7 +76,7 @@ final class FileHeader {
         return header.getLong(IMAGE_VERSION_OFFSET);
     }
 
-    /** CRC32C of a range of the buffer, whose position stays. */
+    /** CRC32C of a range of the buffer. Does not move the buffer's position. */
     static int crc(ByteBuffer buffer, int offset, int length) {
         CRC32C crc = new CRC32C();
         crc.update(buffer.slice(offset, length));

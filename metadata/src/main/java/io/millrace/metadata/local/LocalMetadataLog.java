@@ -1,12 +1,12 @@
 package io.millrace.metadata.local;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.ImageFeed;
+import io.millrace.metadata.ImagePublisher;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.codec.CommandCodec;
 import io.millrace.metadata.local.CommandQueue.Pending;
-import io.millrace.metadata.local.Recovery.Recovered;
+import io.millrace.metadata.local.LocalLogRecovery.Recovered;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -20,58 +20,59 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metadata log of a single node, in files. One thread of its own applies, writes and publishes; commands that wait while
- * it writes share the next write and force. Futures are completed on that thread: what hangs on them must not block.
+ * The metadata log of a stand-alone broker. One thread applies, writes and publishes commands. Commands that arrive while it writes share the
+ * next write and flush. Futures complete on this thread, so their callbacks must not block.
  *
- * <p>After a failed write or force nothing is known of the file's end: the log fails whatever waits, takes no more, and only a
- * restart of the process can tell what is on disk.
+ * <p>After a failed write or flush the end of the file is unknown. The log then fails all pending commands and accepts no more. Only a restart
+ * of the process can tell what is on disk.
  */
 public final class LocalMetadataLog implements MetadataLog {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMetadataLog.class);
 
-    /** Largest command, in bytes: well above one with 10,000 partitions. */
+    /** Largest encoded command. One that creates 10,000 partitions is much smaller. */
     static final int MAX_COMMAND_BYTES = 8 << 20;
 
     private final CommandFiles files;
     private final CommandQueue queue;
     private final LogLimits limits;
     private final Thread thread;
-    private final ImageFeed feed;
-    private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
+    private final ImagePublisher publisher;
+    private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
     private LocalMetadataLog(CommandFiles files, ClusterImage image, LogLimits limits, ThreadFactory threads) {
         this.files = files;
-        feed = new ImageFeed(image);
+        publisher = new ImagePublisher(image);
         this.limits = limits;
         queue = new CommandQueue(limits.queuedBytes());
         thread = threads.newThread(this::run);
     }
 
     /**
-     * Recovers what the directory holds and starts the log's thread.
+     * Recovers the image from the directory and starts the log's thread.
      *
-     * @param metaDirectory made if absent
-     * @throws CorruptMetadataException if a file is damaged other than by a crash during its last write
+     * @param metaDirectory created if absent
+     * @throws CorruptMetadataException if a file has damage that a crash during the last write cannot explain
      * @throws IOException if the files cannot be read or written, or are in use by another process
      */
     public static LocalMetadataLog open(Path metaDirectory) throws IOException {
         return open(metaDirectory, Thread.ofPlatform().name("metadata-log").factory());
     }
 
-    /** As {@link #open(Path)}, on a thread of this factory. */
+    /** Like {@link #open(Path)}, with a thread from this factory. */
     public static LocalMetadataLog open(Path metaDirectory, ThreadFactory threads) throws IOException {
         return open(metaDirectory, threads, LogLimits.DEFAULTS, CommandFile::open);
     }
 
     static LocalMetadataLog open(Path metaDirectory, ThreadFactory threads, LogLimits limits, CommandFile.Opener opener)
             throws IOException {
-        MetaDirectory directory = MetaDirectory.create(metaDirectory);
-        if (ClusterMarker.isSet(metaDirectory)) {
-            throw new IOException("The metadata in " + metaDirectory + " is that of a cluster, not of a single node");
+        MetadataDirectory directory = MetadataDirectory.create(metaDirectory);
+        if (ClusterFile.exists(metaDirectory)) {
+            throw new IOException(
+                    "The metadata in " + metaDirectory + " is that of a cluster, not of a stand-alone broker");
         }
         DirectoryLock lock = DirectoryLock.acquire(directory);
         try {
-            Recovered recovered = Recovery.recover(directory);
+            Recovered recovered = LocalLogRecovery.recover(directory);
             CommandFiles files = new CommandFiles(directory, lock, recovered, opener, limits);
             LocalMetadataLog log = new LocalMetadataLog(files, recovered.image(), limits, threads);
             log.thread.start();
@@ -84,19 +85,19 @@ public final class LocalMetadataLog implements MetadataLog {
 
     @Override
     public ClusterImage image() {
-        return feed.image();
+        return publisher.image();
     }
 
     /**
-     * {@inheritDoc} Fails with an InvalidRequestException for a command of more than 8 MB, and with a TimeoutException, to be
-     * tried again later, while too much is waiting to be written.
+     * {@inheritDoc} Also fails with an InvalidRequestException for a command of more than 8 MB, and with a (retriable) TimeoutException while
+     * too many commands are pending.
      */
     @Override
     public CompletableFuture<Applied> submit(MetadataCommand command) {
         byte[] bytes = CommandCodec.encode(command);
         if (bytes.length > MAX_COMMAND_BYTES) {
-            return CompletableFuture.failedFuture(new InvalidRequestException(
-                    "A metadata change of " + bytes.length + " bytes is larger than " + MAX_COMMAND_BYTES));
+            return CompletableFuture.failedFuture(new InvalidRequestException("A metadata change of " + bytes.length
+                    + " bytes exceeds the maximum of " + MAX_COMMAND_BYTES + " bytes"));
         }
         CompletableFuture<Applied> future = new CompletableFuture<>();
         queue.put(new Pending(command, ByteBuffer.wrap(bytes), future));
@@ -105,15 +106,15 @@ public final class LocalMetadataLog implements MetadataLog {
 
     @Override
     public void subscribe(ImageListener listener) {
-        feed.subscribe(listener);
+        publisher.subscribe(listener);
     }
 
     @Override
     public CompletableFuture<Throwable> failure() {
-        return failed.copy();
+        return failure.copy();
     }
 
-    /** Writes what waits and stops; returns when the files are closed. */
+    /** Writes the pending commands, and returns when the files are closed. */
     @Override
     public void close() {
         queue.close(new KafkaStorageException("The metadata log is closed"));
@@ -142,9 +143,9 @@ public final class LocalMetadataLog implements MetadataLog {
         try {
             for (batch = take(); !batch.isEmpty(); batch = take()) {
                 commit(batch);
-                files.rollIfLarge(feed.image());
+                files.rollIfLarge(publisher.image());
             }
-            files.close(feed.image());
+            files.close(publisher.image());
         } catch (IOException | RuntimeException | Error e) {
             fail(batch, e);
         }
@@ -155,53 +156,57 @@ public final class LocalMetadataLog implements MetadataLog {
     }
 
     private void commit(List<Pending> batch) throws IOException {
-        List<Decided> decided = new ArrayList<>(batch.size());
-        ClusterImage durable = feed.image();
+        List<UnpublishedCommand> unpublished = new ArrayList<>(batch.size());
+        ClusterImage durable = publisher.image();
         CommandBatch entries = new CommandBatch(durable.version());
         ClusterImage latest = durable;
         for (Pending pending : batch) {
-            Decided next = Decided.decide(latest, pending);
+            UnpublishedCommand next = UnpublishedCommand.apply(latest, pending);
             if (next.changes(latest)) {
-                latest = next.after();
+                latest = next.image();
                 entries.add(latest.version(), pending.bytes());
             }
-            decided.add(next);
+            unpublished.add(next);
         }
         if (entries.isEmpty() || tryToAppend(entries, latest.version() - durable.version())) {
-            decided.forEach(this::publish);
+            unpublished.forEach(this::publish);
         } else {
-            KafkaStorageException full = new KafkaStorageException("The volume of the metadata is full");
-            batch.forEach(pending -> pending.future().completeExceptionally(full));
+            KafkaStorageException diskFull =
+                    new KafkaStorageException("The disk with the metadata directory " + files.directory() + " is full");
+            batch.forEach(pending -> pending.future().completeExceptionally(diskFull));
         }
     }
 
-    /** Without space, the log is as it was before. */
+    /** Returns false if the disk is full. The log is then unchanged and stays usable. */
     private boolean tryToAppend(CommandBatch entries, long commands) throws IOException {
         try {
-            files.append(entries.toWrite(), commands);
+            files.append(entries.toBytes(), commands);
             return true;
         } catch (NoSpaceException e) {
-            LOG.warn("No space for a change of the metadata in {}, which is refused", files.directory(), e);
+            LOG.warn("Rejecting {} metadata change(s): no space left for {}", commands, files.directory(), e);
             return false;
         }
     }
 
-    private void publish(Decided decided) {
-        if (decided.changes(feed.image())) {
-            feed.publish(decided.after(), decided.touched());
+    private void publish(UnpublishedCommand command) {
+        if (command.changes(publisher.image())) {
+            publisher.publish(command.image(), command.delta());
         }
-        decided.complete();
+        command.complete();
     }
 
     private void fail(List<Pending> batch, Throwable cause) {
-        LOG.error("The metadata log in {} has failed and takes no more changes", files.directory(), cause);
-        KafkaStorageException failure = new KafkaStorageException("The metadata log has failed: " + cause, cause);
-        queue.close(failure);
-        batch.forEach(pending -> pending.future().completeExceptionally(failure));
+        LOG.error(
+                "The metadata log in {} has failed and accepts no more changes until the broker restarts",
+                files.directory(),
+                cause);
+        KafkaStorageException exception = new KafkaStorageException("The metadata log has failed: " + cause, cause);
+        queue.close(exception);
+        batch.forEach(pending -> pending.future().completeExceptionally(exception));
         for (List<Pending> rest = take(); !rest.isEmpty(); rest = take()) {
-            rest.forEach(pending -> pending.future().completeExceptionally(failure));
+            rest.forEach(pending -> pending.future().completeExceptionally(exception));
         }
-        files.abandon();
-        failed.complete(cause);
+        files.closeAfterFailure();
+        failure.complete(cause);
     }
 }

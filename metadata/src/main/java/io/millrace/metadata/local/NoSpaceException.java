@@ -1,8 +1,9 @@
 package io.millrace.metadata.local;
 
+import io.millrace.protocol.OsError;
 import java.io.IOException;
 
-/** The volume is full, which may pass: nothing of what was to be written is there. */
+/** The disk is full or a quota is exceeded. Nothing of the rejected write remains, so a later one may succeed. */
 final class NoSpaceException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -10,9 +11,7 @@ final class NoSpaceException extends IOException {
         super(cause.getMessage(), cause);
     }
 
-    /** By what the operating system says, whose texts the JDK passes on. */
-    static boolean is(IOException failure) {
-        String text = String.valueOf(failure.getMessage());
-        return text.contains("No space left on device") || text.contains("quota exceeded");
+    static boolean isCausedBy(IOException failure) {
+        return OsError.of(failure) == OsError.NO_SPACE;
     }
 }

@@ -9,150 +9,127 @@ import java.util.OptionalInt;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Who this node is, for as long as its data directory lives.
+ * The file {@code identity} in the metadata directory: which broker of which cluster the data directory belongs to.
  *
  * <pre>
- *  0  header, see {@link FileHeader}
- * 24  broker id     int32; -1 as long as no cluster has taken the node in, -2 - id if one has removed it
- * 28  cluster id    2 x int64; also of the one that has removed it
+ *  0  header        see {@link FileHeader}
+ * 24  broker id     int32: -1 before the broker belongs to a cluster, -2 - id after the cluster has removed it
+ * 28  cluster id    2 x int64: still set after the cluster has removed the broker
  * 44  directory id  2 x int64
  * 60  crc           int32: CRC32C of bytes 24 to 59
  * </pre>
  *
- * @param clusterId the cluster this node founded or joined
- * @param directoryId of the data directory (KIP-858)
+ * @param directoryId of the metadata directory (KIP-858). Identifies the broker as a member of the Raft group
  */
 public record NodeIdentity(int brokerId, Uuid clusterId, Uuid directoryId) {
-    /** Id of the first broker, unless the configuration says otherwise. */
+    /** Id of the first broker if the configuration has none. */
     public static final int FIRST_BROKER_ID = 0;
 
     private static final int NO_BROKER_ID = -1;
-    private static final int FIRST_FORMER_ID = -2;
+    private static final int FIRST_REMOVED_ID = -2;
     private static final int BODY_OFFSET = FileHeader.BYTES;
     private static final int BODY_BYTES = 36;
     private static final int CRC_OFFSET = BODY_OFFSET + BODY_BYTES;
     private static final int BYTES = CRC_OFFSET + Integer.BYTES;
 
     /**
-     * Reads the directory's identity, or gives it one: a new cluster and directory id, and the configured broker id or the
-     * first one's.
+     * Reads the identity, or creates that of the first broker of a new cluster.
      *
-     * @param metaDirectory made if absent
-     * @param configured the configuration's broker id, if it has one: refused if the directory belongs to another
-     * @throws CorruptMetadataException if the file is damaged or from a newer program
+     * @param metaDirectory created if absent
+     * @param configuredId broker id in the configuration, if there is one
+     * @throws CorruptMetadataException if the file is damaged or from a newer version of Millrace
+     * @throws IOException if the directory belongs to a broker with another id
      */
-    public static NodeIdentity readOrCreate(Path metaDirectory, OptionalInt configured) throws IOException {
-        MetaDirectory directory = MetaDirectory.create(metaDirectory);
+    public static NodeIdentity readOrCreate(Path metaDirectory, OptionalInt configuredId) throws IOException {
+        MetadataDirectory directory = MetadataDirectory.create(metaDirectory);
         if (!Files.exists(directory.identity())) {
-            return create(directory, configured.orElse(FIRST_BROKER_ID), Uuid.randomUuid());
+            return create(directory, configuredId.orElse(FIRST_BROKER_ID), Uuid.randomUuid());
         }
         NodeIdentity identity = read(directory.identity());
-        if (!identity.isComplete()) {
-            throw new IOException(
-                    metaDirectory + " belongs to a broker that was about to join a cluster: start it with --join"
-                            + " again, or with another data directory");
+        if (!identity.isMember()) {
+            throw new IOException("The broker of " + metaDirectory
+                    + " has not finished joining a cluster. Start it with --join again, or use another data directory");
         }
-        if (configured.isPresent() && configured.getAsInt() != identity.brokerId) {
-            throw new IOException("The configuration says broker " + configured.getAsInt() + ", but " + metaDirectory
+        if (configuredId.isPresent() && configuredId.getAsInt() != identity.brokerId) {
+            throw new IOException("The configured broker id is " + configuredId.getAsInt() + ", but " + metaDirectory
                     + " belongs to broker " + identity.brokerId);
         }
         return identity;
     }
 
     /**
-     * The identity of a node that is told to join a cluster. A new directory gets its id at once and for good, so that a node whose first
-     * attempt was interrupted is the same at the next one; the rest is {@link #admitted}'s.
+     * Reads the identity of a broker that joins a cluster, or creates one that has only a directory id. That id stays the same when joining is
+     * interrupted and repeated. {@link #assign} adds the rest.
      */
-    public static NodeIdentity readOrBegin(Path metaDirectory) throws IOException {
-        MetaDirectory directory = MetaDirectory.create(metaDirectory);
+    public static NodeIdentity readOrCreateUnassigned(Path metaDirectory) throws IOException {
+        MetadataDirectory directory = MetadataDirectory.create(metaDirectory);
         return Files.exists(directory.identity())
                 ? read(directory.identity())
                 : create(directory, NO_BROKER_ID, Uuid.ZERO_UUID);
     }
 
+    /** Whether the directory belongs to a broker of a cluster. The cluster may have removed the broker without its knowledge. */
+    public static boolean isMember(Path metaDirectory) throws IOException {
+        Path file = new MetadataDirectory(metaDirectory).identity();
+        return Files.exists(file) && read(file).isMember();
+    }
+
     /**
-     * The cluster has removed this node, which is to come back: as another member of the metadata's group, but as the same broker, for its
-     * replicas may be the last there are.
+     * Records that the cluster has removed the broker. If it joins again, it has the same broker id, because it may have the last replicas of
+     * some partitions, but a new directory id, because it is a new member of the Raft group.
      */
-    public static void removed(Path metaDirectory) throws IOException {
-        MetaDirectory directory = new MetaDirectory(metaDirectory);
+    public static void markRemoved(Path metaDirectory) throws IOException {
+        MetadataDirectory directory = new MetadataDirectory(metaDirectory);
         NodeIdentity last = read(directory.identity());
-        int former = last.isComplete() ? FIRST_FORMER_ID - last.brokerId : last.brokerId;
-        directory.writeWhole(
-                directory.identity(), new NodeIdentity(former, last.clusterId, Uuid.randomUuid()).toBytes());
+        int removedId = last.isMember() ? FIRST_REMOVED_ID - last.brokerId : last.brokerId;
+        new NodeIdentity(removedId, last.clusterId, Uuid.randomUuid()).write(directory);
     }
 
-    /** The same broker is another member of its metadata's group from now on. */
-    public NodeIdentity renewed(Path metaDirectory, Uuid directory) throws IOException {
-        NodeIdentity renewed = new NodeIdentity(brokerId, clusterId, directory);
-        MetaDirectory.create(metaDirectory).writeWhole(new MetaDirectory(metaDirectory).identity(), renewed.toBytes());
-        return renewed;
-    }
-
-    /** False as long as no cluster has taken it in, or after one has removed it. */
-    public boolean isComplete() {
+    /** False before the broker has created or joined a cluster, and after its cluster has removed it. */
+    public boolean isMember() {
         return brokerId >= 0;
     }
 
-    /** The broker that the node was until its cluster removed it. */
-    public OptionalInt formerBrokerId() {
-        return brokerId <= FIRST_FORMER_ID ? OptionalInt.of(FIRST_FORMER_ID - brokerId) : OptionalInt.empty();
+    /** The id that the broker had until its cluster removed it. */
+    public OptionalInt removedBrokerId() {
+        return brokerId <= FIRST_REMOVED_ID ? OptionalInt.of(FIRST_REMOVED_ID - brokerId) : OptionalInt.empty();
     }
 
-    /** Whether the directory belongs to a node of a cluster, which may have removed it without its knowledge. */
-    public static boolean isComplete(Path metaDirectory) throws IOException {
-        Path file = new MetaDirectory(metaDirectory).identity();
-        return Files.exists(file) && read(file).isComplete();
-    }
-
-    /** A cluster has taken the node in. */
-    public NodeIdentity admitted(Path metaDirectory, int id, Uuid cluster) throws IOException {
-        NodeIdentity identity = new NodeIdentity(id, cluster, directoryId);
-        if (!identity.equals(this)) {
-            MetaDirectory directory = MetaDirectory.create(metaDirectory);
-            directory.writeWhole(directory.identity(), identity.toBytes());
+    /** Writes the ids that the broker has in the cluster it has created or joined. */
+    public NodeIdentity assign(Path metaDirectory, int newBrokerId, Uuid newClusterId) throws IOException {
+        NodeIdentity assigned = new NodeIdentity(newBrokerId, newClusterId, directoryId);
+        if (!assigned.equals(this)) {
+            assigned.write(MetadataDirectory.create(metaDirectory));
         }
-        return identity;
+        return assigned;
     }
 
-    /**
-     * As {@link #readOrCreate}, for a node that is to join a cluster: a new directory gets that cluster's id.
-     *
-     * @throws IOException if the directory belongs to another cluster
-     */
-    public static NodeIdentity readOrJoin(Path metaDirectory, OptionalInt configured, Uuid clusterId)
-            throws IOException {
-        MetaDirectory directory = MetaDirectory.create(metaDirectory);
-        if (!Files.exists(directory.identity())) {
-            return create(directory, configured.orElse(FIRST_BROKER_ID), clusterId);
-        }
-        NodeIdentity identity = readOrCreate(metaDirectory, configured);
-        if (!identity.clusterId.equals(clusterId)) {
-            throw new IOException("The cluster to join is " + clusterId + ", but " + metaDirectory
-                    + " belongs to cluster " + identity.clusterId);
-        }
-        return identity;
+    /** Makes the broker a new member of the Raft group. */
+    public NodeIdentity replaceDirectoryId(Path metaDirectory, Uuid newDirectoryId) throws IOException {
+        NodeIdentity replaced = new NodeIdentity(brokerId, clusterId, newDirectoryId);
+        replaced.write(MetadataDirectory.create(metaDirectory));
+        return replaced;
     }
 
-    /** @throws IOException if the image is another cluster's; one that has not been founded yet is anybody's */
+    /** @throws IOException if the image belongs to another cluster. An image without a cluster id fits every broker */
     public void requireCluster(ClusterImage image) throws IOException {
         if (!image.clusterId().equals(Uuid.ZERO_UUID) && !image.clusterId().equals(clusterId)) {
-            throw new IOException("The metadata is of cluster " + image.clusterId()
-                    + ", but this node belongs to cluster " + clusterId);
+            throw new IOException("The metadata belongs to cluster " + image.clusterId()
+                    + ", but this broker belongs to cluster " + clusterId);
         }
     }
 
-    private static NodeIdentity create(MetaDirectory directory, int brokerId, Uuid clusterId) throws IOException {
+    private static NodeIdentity create(MetadataDirectory directory, int brokerId, Uuid clusterId) throws IOException {
         if (!directory.commandFiles().isEmpty() || !directory.snapshots().isEmpty()) {
-            throw new CorruptMetadataException(
-                    "The file " + directory.identity() + " is missing, but there is metadata beside it");
+            throw new CorruptMetadataException("The file " + directory.identity()
+                    + " is missing, but the directory has metadata. Restore the file from a backup");
         }
         NodeIdentity identity = new NodeIdentity(brokerId, clusterId, Uuid.randomUuid());
-        directory.writeWhole(directory.identity(), identity.toBytes());
+        identity.write(directory);
         return identity;
     }
 
-    private ByteBuffer toBytes() {
+    private void write(MetadataDirectory directory) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         FileHeader.write(bytes, FileHeader.Kind.IDENTITY, 0);
         bytes.putInt(brokerId)
@@ -160,14 +137,16 @@ public record NodeIdentity(int brokerId, Uuid clusterId, Uuid directoryId) {
                 .putLong(clusterId.getLeastSignificantBits())
                 .putLong(directoryId.getMostSignificantBits())
                 .putLong(directoryId.getLeastSignificantBits());
-        return bytes.putInt(FileHeader.crc(bytes, BODY_OFFSET, BODY_BYTES)).flip();
+        bytes.putInt(FileHeader.crc(bytes, BODY_OFFSET, BODY_BYTES));
+        directory.replace(directory.identity(), bytes.flip());
     }
 
     private static NodeIdentity read(Path file) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
         FileHeader.read(bytes, FileHeader.Kind.IDENTITY, file);
         if (bytes.limit() != BYTES) {
-            throw CorruptMetadataException.at(file, bytes.limit(), "the file should have " + BYTES + " bytes");
+            throw CorruptMetadataException.at(
+                    file, bytes.limit(), "the file has " + bytes.limit() + " bytes instead of " + BYTES);
         }
         if (bytes.getInt(CRC_OFFSET) != FileHeader.crc(bytes, BODY_OFFSET, BODY_BYTES)) {
             throw CorruptMetadataException.at(file, CRC_OFFSET, "the checksum is wrong");

@@ -9,13 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A whole image in a file.
+ * A snapshot: a whole image in a file.
  *
  * <pre>
- *  0  header, see {@link FileHeader}
+ *  0  header  see {@link FileHeader}
  * 24  length  int32: bytes of the image
  * 28  crc     int32: CRC32C of the image
- * 32  image   as of {@link ImageCodec}
+ * 32  image   see {@link ImageCodec}
  * </pre>
  */
 final class SnapshotFile {
@@ -25,15 +25,15 @@ final class SnapshotFile {
 
     private SnapshotFile() {}
 
-    /** Size of the file written. */
-    static long write(MetaDirectory directory, ClusterImage image) throws IOException {
+    /** Returns the size of the file. */
+    static long write(MetadataDirectory directory, ClusterImage image) throws IOException {
         byte[] encoded = ImageCodec.encode(image);
         ByteBuffer contents = ByteBuffer.allocate(Math.addExact(IMAGE_OFFSET, encoded.length));
         FileHeader.write(contents, FileHeader.Kind.SNAPSHOT, image.version());
         contents.putInt(encoded.length)
                 .putInt(FileHeader.crc(ByteBuffer.wrap(encoded), 0, encoded.length))
                 .put(encoded);
-        directory.writeWhole(directory.snapshot(image.version()), contents.flip());
+        directory.replace(directory.snapshot(image.version()), contents.flip());
         return contents.limit();
     }
 
@@ -42,7 +42,7 @@ final class SnapshotFile {
         long version = FileHeader.read(contents, FileHeader.Kind.SNAPSHOT, file);
         int length = contents.limit() - IMAGE_OFFSET;
         if (length < 0 || contents.getInt(LENGTH_OFFSET) != length) {
-            throw CorruptMetadataException.at(file, LENGTH_OFFSET, "the file is not as long as it says");
+            throw CorruptMetadataException.at(file, LENGTH_OFFSET, "the image's length does not match the file size");
         }
         if (contents.getInt(CRC_OFFSET) != FileHeader.crc(contents, IMAGE_OFFSET, length)) {
             throw CorruptMetadataException.at(file, CRC_OFFSET, "the image's checksum is wrong");
@@ -50,7 +50,9 @@ final class SnapshotFile {
         ClusterImage image = decode(contents.slice(IMAGE_OFFSET, length), file);
         if (image.version() != version) {
             throw CorruptMetadataException.at(
-                    file, IMAGE_OFFSET, "the image has version " + image.version() + ", the header " + version);
+                    file,
+                    IMAGE_OFFSET,
+                    "the image has version " + image.version() + ", but the header has version " + version);
         }
         return image;
     }

@@ -1,18 +1,18 @@
 /**
- * The metadata log of a single node: files in {@code DATA/meta}.
+ * The metadata log of a stand-alone broker, and the other files in the metadata directory {@code DATA/meta}.
  *
  * <pre>
- * submit -> queue -> {@link io.millrace.metadata.local.LocalMetadataLog}'s thread: apply each, one write, one force
- *        -> listeners and futures, in order; now and then a snapshot and a new command file
+ * submit -> {@link io.millrace.metadata.local.CommandQueue} -> thread of {@link io.millrace.metadata.local.LocalMetadataLog}:
+ *           apply a batch of commands, append and flush it, notify listeners, complete futures
  *
- * identity                      who this node is, written once
- * commands-VERSION.log          the commands that follow image VERSION
- * snapshot-VERSION.image        the whole image
- * lock                          held while the log is open
+ * identity                  broker id, cluster id and directory id
+ * commands-VERSION.log      the commands after image VERSION
+ * snapshot-VERSION.image    the whole image
+ * lock                      locked while the log is open
  * </pre>
  *
- * A snapshot is there before the command file that starts from it, and that one before anything older goes: a crash at any
- * point leaves an image and all that follows it.
+ * A snapshot is durable before the command file that continues it is created, and older files are deleted last. So a crash at any point leaves a
+ * complete image.
  */
 @NullMarked
 package io.millrace.metadata.local;

@@ -13,46 +13,49 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Something only the leader can do, which is this broker or another one.
+ * A request of Ratis that only the leader can handle. It goes to this broker's own server or to another peer.
  *
- * @param patience for the answer
- * @param build for whoever leads now
- * @param here if that is this broker
- * @param bytes for another one
+ * @param create creates the request for the current leader
+ * @param handler handles the request if this broker is the leader
+ * @param encoder encodes the request if another broker is the leader
  */
 record LeaderRequest<R extends RaftClientRequest>(
-        PeerCall call, Duration patience, Function<RaftPeerId, R> build, Here<R> here, Function<R, byte[]> bytes) {
-    /** Asks this broker's own server. */
-    interface Here<R> {
-        CompletableFuture<RaftClientReply> ask(RaftServer server, R request) throws IOException;
+        PeerRequestType type,
+        Duration timeout,
+        Function<RaftPeerId, R> create,
+        LocalHandler<R> handler,
+        Function<R, byte[]> encoder) {
+    /** A method of this broker's Ratis server. */
+    interface LocalHandler<R> {
+        CompletableFuture<RaftClientReply> handle(RaftServer server, R request) throws IOException;
     }
 
-    static LeaderRequest<RaftClientRequest> submit(Duration patience, Function<RaftPeerId, RaftClientRequest> build) {
+    static LeaderRequest<RaftClientRequest> submit(Duration timeout, Function<RaftPeerId, RaftClientRequest> create) {
         return new LeaderRequest<>(
-                PeerCall.SUBMIT,
-                patience,
-                build,
+                PeerRequestType.SUBMIT,
+                timeout,
+                create,
                 RaftServer::submitClientRequestAsync,
                 request -> ClientProtoUtils.toRaftClientRequestProto(request).toByteArray());
     }
 
-    static LeaderRequest<SetConfigurationRequest> configure(
-            Duration patience, Function<RaftPeerId, SetConfigurationRequest> build) {
+    static LeaderRequest<SetConfigurationRequest> setConfiguration(
+            Duration timeout, Function<RaftPeerId, SetConfigurationRequest> create) {
         return new LeaderRequest<>(
-                PeerCall.CONFIGURE,
-                patience,
-                build,
+                PeerRequestType.SET_CONFIGURATION,
+                timeout,
+                create,
                 RaftServer::setConfigurationAsync,
                 request ->
                         ClientProtoUtils.toSetConfigurationRequestProto(request).toByteArray());
     }
 
-    static LeaderRequest<TransferLeadershipRequest> transfer(
-            Duration patience, Function<RaftPeerId, TransferLeadershipRequest> build) {
+    static LeaderRequest<TransferLeadershipRequest> transferLeadership(
+            Duration timeout, Function<RaftPeerId, TransferLeadershipRequest> create) {
         return new LeaderRequest<>(
-                PeerCall.TRANSFER,
-                patience,
-                build,
+                PeerRequestType.TRANSFER_LEADERSHIP,
+                timeout,
+                create,
                 RaftServer::transferLeadershipAsync,
                 request -> ClientProtoUtils.toTransferLeadershipRequestProto(request)
                         .toByteArray());

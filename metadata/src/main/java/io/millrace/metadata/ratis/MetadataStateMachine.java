@@ -1,8 +1,11 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.UnknownLevelException;
-import io.millrace.metadata.ratis.GroupState.Step;
+import io.millrace.metadata.UnsupportedFeatureLevelException;
+import io.millrace.metadata.ratis.state.QuorumEntry;
+import io.millrace.metadata.ratis.state.QuorumEntryCodec;
+import io.millrace.metadata.ratis.state.QuorumLogState;
+import io.millrace.metadata.ratis.state.QuorumLogState.Step;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -19,32 +22,32 @@ import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/** Between Ratis and {@link GroupState}. Entries are applied by one thread of Ratis; the rest is called by others. */
+/** Connects Ratis with {@link QuorumLogState}. One thread of Ratis applies the entries; other threads call the remaining methods. */
 final class MetadataStateMachine extends BaseStateMachine {
-    private final Watcher watcher;
-    private final StorageNames names;
-    private final Runnable membersChanged;
-    private final SnapshotFiles files = new SnapshotFiles();
-    private volatile GroupState state = GroupState.of(ClusterImage.EMPTY);
+    private final Listener listener;
+    private final DurableFileNames names;
+    private final Runnable onMembersChanged;
+    private final SnapshotFiles snapshots = new SnapshotFiles();
+    private volatile QuorumLogState state = QuorumLogState.of(ClusterImage.EMPTY);
 
-    /** Who is told what happens; on the applying thread, unless it says otherwise. */
-    interface Watcher {
-        void applied(Entry entry, Step step);
+    /** Follows the state, on the thread that applies entries. */
+    interface Listener {
+        void applied(QuorumEntry entry, Step step);
 
-        /** What was applied so far has been replaced by a leader's snapshot, or found on disk. */
-        void replaced(GroupState before, GroupState after);
+        /** A snapshot was loaded, at startup or because the leader sent it. */
+        void loaded(QuorumLogState before, QuorumLogState after);
 
-        /** The log cannot go on; on any thread. */
+        /** The log cannot continue. Called on any thread. */
         void failed(Throwable cause);
     }
 
-    MetadataStateMachine(Watcher watcher, StorageNames names, Runnable membersChanged) {
-        this.watcher = watcher;
+    MetadataStateMachine(Listener listener, DurableFileNames names, Runnable onMembersChanged) {
+        this.listener = listener;
         this.names = names;
-        this.membersChanged = membersChanged;
+        this.onMembersChanged = onMembersChanged;
     }
 
-    GroupState state() {
+    QuorumLogState state() {
         return state;
     }
 
@@ -52,37 +55,37 @@ final class MetadataStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
         getLifeCycle().startAndTransition(() -> {
-            files.init(storage);
+            snapshots.init(storage);
             load();
         });
     }
 
     private void load() throws IOException {
-        SingleFileSnapshotInfo snapshot = files.refresh().orElse(null);
+        SingleFileSnapshotInfo snapshot = snapshots.refresh().orElse(null);
         if (snapshot == null) {
             return;
         }
-        GroupState before = state;
-        GroupState loaded = SnapshotFiles.read(snapshot.getFile().getPath());
-        UnknownLevelException.check(loaded.image().featureLevel());
+        QuorumLogState before = state;
+        QuorumLogState loaded = SnapshotFiles.read(snapshot.getFile().getPath());
+        UnsupportedFeatureLevelException.check(loaded.image().featureLevel());
         state = loaded;
         setLastAppliedTermIndex(snapshot.getTermIndex());
-        watcher.replaced(before, loaded);
+        listener.loaded(before, loaded);
     }
 
     @Override
     public SnapshotFiles getStateMachineStorage() {
-        return files;
+        return snapshots;
     }
 
-    /** A leader's snapshot has arrived whole, and is about to take the place of what is here. */
+    /** Called when a snapshot of the leader is complete, before it replaces the local one. */
     @Override
     public void pause() {
         try {
-            files.forceReceived();
+            snapshots.flushReceived();
         } catch (IOException e) {
-            watcher.failed(e);
-            throw new IllegalStateException("A snapshot of the metadata could not be made durable", e);
+            listener.failed(e);
+            throw new IllegalStateException("Cannot flush a metadata snapshot of the leader", e);
         }
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
@@ -90,7 +93,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
-        names.force();
+        names.flush();
         getLifeCycle().startAndTransition(this::load);
     }
 
@@ -98,14 +101,14 @@ final class MetadataStateMachine extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto logged = transaction.getLogEntry();
         try {
-            Entry entry = EntryCodec.decode(
+            QuorumEntry entry = QuorumEntryCodec.decode(
                     logged.getStateMachineLogEntry().getLogData().toByteArray());
             Step step = state.apply(entry, logged.getTerm());
             state = step.after();
             updateLastAppliedTermIndex(logged.getTerm(), logged.getIndex());
-            watcher.applied(entry, step);
+            listener.applied(entry, step);
         } catch (RuntimeException e) {
-            watcher.failed(e);
+            listener.failed(e);
             throw e;
         }
         return CompletableFuture.completedFuture(Message.EMPTY);
@@ -113,24 +116,24 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        membersChanged.run();
+        onMembersChanged.run();
     }
 
     @Override
     public long takeSnapshot() throws IOException {
-        TermIndex at = getLastAppliedTermIndex();
-        if (at.getIndex() < 0) {
+        TermIndex position = getLastAppliedTermIndex();
+        if (position.getIndex() < 0) {
             return RaftLog.INVALID_LOG_INDEX;
         }
-        files.write(state, at);
-        return at.getIndex();
+        snapshots.write(state, position);
+        return position.getIndex();
     }
 
-    /** Called before the log is forced: names of new files become durable with their contents. */
+    /** Called before Ratis flushes the log, so the names of new segments are durable first. */
     @Override
     public CompletableFuture<Void> flush(long index) {
         try {
-            names.force();
+            names.flush();
             return CompletableFuture.completedFuture(null);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
@@ -139,6 +142,6 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        watcher.failed(cause);
+        listener.failed(cause);
     }
 }

@@ -21,38 +21,39 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 
-/** What a Ratis server asks its peers, over our network. Called by threads of Ratis, which wait for the answers. */
+/** Sends the requests of the Ratis server to other peers. Called by threads of Ratis, which wait for the responses. */
 final class PeerRpc implements RaftServerRpc {
-    /** Ratis tries a snapshot again at once. */
-    private static final long PAUSE_MS = 200;
+    /** Ratis retries a snapshot immediately. */
+    private static final long PAUSE_AFTER_SNAPSHOT_FAILURE_MS = 200;
 
-    /** A snapshot's last part is answered when the snapshot is on the follower's disk. */
-    private static final int SNAPSHOT_PATIENCE = 10;
+    /** The follower responds to the last part of a snapshot when the whole snapshot is on its disk. */
+    private static final int SNAPSHOT_TIMEOUT_FACTOR = 10;
 
     private final PeerNetwork network;
     private final Duration timeout;
-    private final StorageNames names;
+    private final DurableFileNames names;
     private final RaftServer server;
-    private volatile @Nullable InetSocketAddress listening;
+    private volatile @Nullable InetSocketAddress address;
 
-    PeerRpc(PeerRpcFactory.Ports ports, RaftServer server) {
-        network = ports.network();
-        timeout = ports.timeout();
-        names = ports.names();
+    PeerRpc(PeerRpcFactory.Dependencies dependencies, RaftServer server) {
+        network = dependencies.network();
+        timeout = dependencies.timeout();
+        names = dependencies.names();
         this.server = server;
     }
 
     @Override
     public void start() throws IOException {
-        listening = network.listen();
+        address = network.listen();
     }
 
     @Override
     public InetSocketAddress getInetSocketAddress() {
-        InetSocketAddress address = listening;
-        return address != null ? address : InetSocketAddress.createUnresolved("not-started", 0);
+        InetSocketAddress current = address;
+        return current != null ? current : InetSocketAddress.createUnresolved("not-started", 0);
     }
 
     @Override
@@ -63,36 +64,36 @@ final class PeerRpc implements RaftServerRpc {
     @Override
     public void addRaftPeers(Collection<RaftPeer> peers) {
         for (RaftPeer peer : peers) {
-            @Nullable String address = peer.getAddress();
-            if (address != null) {
-                network.address(peer.getId().toString(), address);
+            @Nullable String configured = peer.getAddress();
+            if (configured != null) {
+                network.setConfiguredAddress(peer.getId().toString(), configured);
             }
         }
     }
 
-    /** The candidate's vote for itself must be on disk before anybody hears of it. */
+    /** The candidate's vote for itself must be durable before other peers learn of the candidacy. */
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        RatisProperties.waitLongerForVotes(server.getProperties());
-        names.force();
+        RatisProperties.increaseVoteTimeout(server.getProperties());
+        names.flush();
         return RequestVoteReplyProto.parseFrom(
-                ask(request.getServerRequest(), PeerCall.VOTE, request.toByteArray(), timeout));
+                call(request.getServerRequest(), PeerRequestType.REQUEST_VOTE, request, timeout));
     }
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
         return AppendEntriesReplyProto.parseFrom(
-                ask(request.getServerRequest(), PeerCall.APPEND, request.toByteArray(), timeout));
+                call(request.getServerRequest(), PeerRequestType.APPEND_ENTRIES, request, timeout));
     }
 
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         try {
-            return InstallSnapshotReplyProto.parseFrom(ask(
+            return InstallSnapshotReplyProto.parseFrom(call(
                     request.getServerRequest(),
-                    PeerCall.SNAPSHOT,
-                    request.toByteArray(),
-                    timeout.multipliedBy(SNAPSHOT_PATIENCE)));
+                    PeerRequestType.INSTALL_SNAPSHOT,
+                    request,
+                    timeout.multipliedBy(SNAPSHOT_TIMEOUT_FACTOR)));
         } catch (IOException e) {
             pause();
             throw e;
@@ -101,7 +102,7 @@ final class PeerRpc implements RaftServerRpc {
 
     private static void pause() {
         try {
-            Thread.sleep(PAUSE_MS);
+            Thread.sleep(PAUSE_AFTER_SNAPSHOT_FAILURE_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -111,24 +112,27 @@ final class PeerRpc implements RaftServerRpc {
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
             throws IOException {
         return StartLeaderElectionReplyProto.parseFrom(
-                ask(request.getServerRequest(), PeerCall.ELECTION, request.toByteArray(), timeout));
+                call(request.getServerRequest(), PeerRequestType.START_ELECTION, request, timeout));
     }
 
-    private byte[] ask(RaftRpcRequestProto request, PeerCall call, byte[] body, Duration patience) throws IOException {
-        String peer = RaftPeerId.valueOf(request.getReplyId()).toString();
+    private byte[] call(RaftRpcRequestProto header, PeerRequestType type, MessageLite request, Duration responseTimeout)
+            throws IOException {
+        String peer = RaftPeerId.valueOf(header.getReplyId()).toString();
         try {
-            return network.call(peer, call.code(), body, patience).get();
+            return network.call(peer, type.code(), request.toByteArray(), responseTimeout)
+                    .get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw (IOException) new InterruptedIOException("Interrupted while asking peer " + peer).initCause(e);
+            throw (IOException) new InterruptedIOException("Interrupted during a request to peer " + peer).initCause(e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException failure
                     ? failure
-                    : new IOException("Peer " + peer + " did not answer: " + e.getCause(), e.getCause());
+                    : new IOException(
+                            "The request " + type + " to peer " + peer + " failed: " + e.getCause(), e.getCause());
         }
     }
 
-    /** Connections look after themselves. */
+    /** Does nothing: the network reconnects by itself. */
     @Override
     public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {}
 

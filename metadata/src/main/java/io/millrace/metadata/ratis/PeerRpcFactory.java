@@ -10,27 +10,23 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/** Gives Ratis our network, and us the appenders of Ratis. */
+/** Makes Ratis use {@link PeerNetwork}, and keeps the log appenders that Ratis creates. */
 final class PeerRpcFactory implements ServerFactory {
-    static final String PORTS = "millrace.ports";
+    static final String DEPENDENCIES = "millrace.dependencies";
 
-    /**
-     * What a server is made with.
-     *
-     * @param names makes the names of the log's files durable
-     */
-    record Ports(PeerNetwork network, Duration timeout, Appenders appenders, StorageNames names) {
+    /** Passed to Ratis as a parameter, and back to this factory. */
+    record Dependencies(PeerNetwork network, Duration timeout, LogAppenders appenders, DurableFileNames names) {
         Parameters parameters() {
             Parameters parameters = new Parameters();
-            parameters.put(PORTS, this, Ports.class);
+            parameters.put(DEPENDENCIES, this, Dependencies.class);
             return parameters;
         }
     }
 
-    private final Ports ports;
+    private final Dependencies dependencies;
 
-    PeerRpcFactory(Ports ports) {
-        this.ports = ports;
+    PeerRpcFactory(Dependencies dependencies) {
+        this.dependencies = dependencies;
     }
 
     @Override
@@ -40,13 +36,16 @@ final class PeerRpcFactory implements ServerFactory {
 
     @Override
     public PeerRpc newRaftServerRpc(RaftServer server) {
-        return new PeerRpc(ports, server);
+        return new PeerRpc(dependencies, server);
     }
 
     @Override
     public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         LogAppender appender = ServerFactory.super.newLogAppender(server, state, follower);
-        ports.appenders().add(appender, Peers.of(server.getRaftConf()));
+        if (dependencies.appenders().isSecondOfNewLeader(server, state, follower)) {
+            return SecondLogAppender.of(appender);
+        }
+        dependencies.appenders().add(appender, PeerIds.of(server.getRaftConf()));
         return appender;
     }
 }

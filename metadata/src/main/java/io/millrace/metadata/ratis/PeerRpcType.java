@@ -3,7 +3,7 @@ package io.millrace.metadata.ratis;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.rpc.RpcType;
 
-/** Names our way between peers to Ratis, which makes it by reflection. */
+/** Registers {@link PeerRpcFactory} with Ratis, which creates this class by reflection. */
 public final class PeerRpcType implements RpcType {
     static final PeerRpcType INSTANCE = new PeerRpcType();
 
@@ -14,6 +14,7 @@ public final class PeerRpcType implements RpcType {
 
     @Override
     public PeerRpcFactory newFactory(Parameters parameters) {
-        return new PeerRpcFactory(parameters.getNonNull(PeerRpcFactory.PORTS, PeerRpcFactory.Ports.class));
+        return new PeerRpcFactory(
+                parameters.getNonNull(PeerRpcFactory.DEPENDENCIES, PeerRpcFactory.Dependencies.class));
     }
 }

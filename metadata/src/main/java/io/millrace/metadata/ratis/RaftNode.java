@@ -1,9 +1,11 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.controller.QuorumState;
+import io.millrace.metadata.ratis.peer.HandshakeRejection;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
 import io.millrace.metadata.ratis.peer.PeerPosition;
-import io.millrace.metadata.ratis.peer.PeerRefusal;
+import io.millrace.metadata.ratis.state.QuorumLogState;
+import io.millrace.metadata.ratis.state.QuorumMember;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,7 +32,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This broker's Ratis server, the state machine in it and the network around it. Safe for any thread. */
+/** The Ratis server of this broker, with its state machine and network. Thread-safe. */
 final class RaftNode implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
@@ -47,38 +48,42 @@ final class RaftNode implements Closeable {
     private final Duration timeout;
     private final PeerNetwork network;
     private final MetadataStateMachine machine;
-    private final Appenders appenders = new Appenders();
+    private final LogAppenders appenders = new LogAppenders();
     private final RaftServer server;
-    private volatile LeaderQuestions questions =
-            question -> CompletableFuture.failedFuture(new IOException("This broker is only just starting"));
+    private volatile ControllerRequestHandler controller =
+            request -> CompletableFuture.failedFuture(new IOException("This broker is still starting"));
 
     /**
-     * Opens what is on disk, or begins with nothing and waits to be taken into a group.
+     * Opens the files of the group. If there are none, the broker waits until the group adds it as a member.
      *
-     * @param watcher is told of the state on disk before this returns
+     * @param listener receives the state on disk before the constructor returns
      */
-    RaftNode(RatisSettings settings, MetadataStateMachine.Watcher watcher, StorageNames.Forcing forcing)
+    RaftNode(RatisSettings settings, MetadataStateMachine.Listener listener, DurableFileNames.Flusher flusher)
             throws IOException {
         self = RaftPeerId.valueOf(settings.self());
         group = group(settings.identity().clusterId());
         timeout = settings.timing().call();
-        StorageNames names = new StorageNames(
+        DurableFileNames names = new DurableFileNames(
                 RatisProperties.group(
                         settings.metaDirectory(), settings.identity().clusterId()),
-                forcing);
-        machine = new MetadataStateMachine(watcher, names, this::membersChanged);
+                flusher);
+        machine = new MetadataStateMachine(listener, names, this::membersChanged);
         network = new PeerNetwork(
                 settings.peers(),
-                new KnownPeers(this, watcher),
-                new PeerQuestions(() -> this.server(), names, this::answer));
-        PeerRpcFactory.Ports ports = new PeerRpcFactory.Ports(network, timeout, appenders, names);
+                new ConfirmedPositions(this, listener),
+                new PeerRequestHandler(
+                        () -> this.server(),
+                        names,
+                        new ListenerVotes(settings.metaDirectory()),
+                        request -> controller.handle(request)));
+        PeerRpcFactory.Dependencies dependencies = new PeerRpcFactory.Dependencies(network, timeout, appenders, names);
         server = RaftServer.newBuilder()
                 .setServerId(self)
-                .setGroup(RaftGroup.valueOf(group, listening(settings)))
+                .setGroup(RaftGroup.valueOf(group, asListener(settings)))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(machine)
                 .setProperties(RatisProperties.of(settings))
-                .setParameters(ports.parameters())
+                .setParameters(dependencies.parameters())
                 .build();
     }
 
@@ -87,11 +92,12 @@ final class RaftNode implements Closeable {
     }
 
     /**
-     * What a new peer is until the group has taken it in. As nothing at all, it would not run until a leader calls it caught
-     * up, which for a listener Ratis 3.3.0 never does.
+     * Configuration of a new peer before it is a member. Without the role of a listener it would not start until a leader marks it as caught up,
+     * which Ratis 3.3.0 never does for listeners.
      */
-    private static RaftPeer listening(RatisSettings settings) {
-        return GroupMembership.peer(new Member(settings.self(), settings.advertised(), Member.Role.LISTENER));
+    private static RaftPeer asListener(RatisSettings settings) {
+        return QuorumMembership.raftPeer(
+                new QuorumMember(settings.self(), settings.advertised(), QuorumMember.Role.LISTENER));
     }
 
     void start() throws IOException {
@@ -102,7 +108,7 @@ final class RaftNode implements Closeable {
         return server;
     }
 
-    GroupState state() {
+    QuorumLogState state() {
         return machine.state();
     }
 
@@ -110,7 +116,7 @@ final class RaftNode implements Closeable {
         return server.getDivision(group);
     }
 
-    /** False once Ratis has given up, for whatever reason. */
+    /** False if Ratis has shut down. */
     boolean isAlive() {
         try {
             return division().getInfo().isAlive();
@@ -127,8 +133,7 @@ final class RaftNode implements Closeable {
         }
     }
 
-    /** The term in which it leads, if it does. */
-    OptionalLong leadership() {
+    OptionalLong leaderTerm() {
         try {
             DivisionInfo info = division().getInfo();
             long term = info.getCurrentTerm();
@@ -151,7 +156,7 @@ final class RaftNode implements Closeable {
         return division().getRaftConf();
     }
 
-    /** How far this peer's own storage goes. */
+    /** Position of the end of this peer's storage. */
     PeerPosition position() throws IOException {
         RaftServer.Division division = division();
         RaftLog log = division.getRaftLog();
@@ -159,9 +164,9 @@ final class RaftNode implements Closeable {
         return new PeerPosition(division.getInfo().getCurrentTerm(), index);
     }
 
-    /** Asks the leader to order an entry. Fails if it is not known to be ordered; it may be nevertheless. */
+    /** Sends an entry to the leader. The future completes when it is ordered. If the future fails, it may have been ordered anyway. */
     CompletableFuture<Void> submit(ByteBuffer entry, ClientId client, long call) {
-        return toLeader(LeaderRequest.submit(
+        return sendToLeader(LeaderRequest.submit(
                 timeout,
                 leader -> RaftClientRequest.newBuilder()
                         .setClientId(client)
@@ -173,52 +178,53 @@ final class RaftNode implements Closeable {
                         .build()));
     }
 
-    /** Completes when the leader has done it; fails if there is none, it cannot be reached or has refused. */
-    <R extends RaftClientRequest> CompletableFuture<Void> toLeader(LeaderRequest<R> request) {
+    /** The future fails if there is no leader, or the leader cannot be reached or rejects the request. */
+    <R extends RaftClientRequest> CompletableFuture<Void> sendToLeader(LeaderRequest<R> request) {
         Optional<RaftPeerId> leader = leader();
         if (leader.isEmpty()) {
-            return CompletableFuture.failedFuture(new IOException("The metadata group has no leader"));
+            return noLeader();
         }
-        R built = request.build().apply(leader.get());
+        R created = request.create().apply(leader.get());
         CompletableFuture<RaftClientReply> reply = leader.get().equals(self)
-                ? here(request.here(), built).orTimeout(request.patience().toMillis(), TimeUnit.MILLISECONDS)
+                ? handleLocally(request.handler(), created)
+                        .orTimeout(request.timeout().toMillis(), TimeUnit.MILLISECONDS)
                 : network.call(
                                 leader.get().toString(),
-                                request.call().code(),
-                                request.bytes().apply(built),
-                                request.patience())
-                        .thenCompose(RaftNode::reply);
-        return reply.thenCompose(RaftNode::outcome);
+                                request.type().code(),
+                                request.encoder().apply(created),
+                                request.timeout())
+                        .thenCompose(RaftNode::decodeReply);
+        return reply.thenCompose(RaftNode::requireSuccess);
     }
 
-    void onQuestion(LeaderQuestions answers) {
-        questions = answers;
+    void setControllerRequestHandler(ControllerRequestHandler handler) {
+        controller = handler;
     }
 
-    private CompletableFuture<byte[]> answer(byte[] question) {
-        return questions.answer(question);
-    }
-
-    /** Asks whoever leads, as far as this broker knows. */
-    CompletableFuture<byte[]> ask(byte[] question) {
+    /** See {@link RatisMetadataLog#sendToController}. */
+    CompletableFuture<byte[]> sendToController(byte[] request) {
         Optional<RaftPeerId> leader = leader();
         if (leader.isEmpty()) {
-            return CompletableFuture.failedFuture(new IOException("The metadata group has no leader"));
+            return noLeader();
         }
         return leader.get().equals(self)
-                ? answer(question)
-                : network.call(leader.get().toString(), PeerCall.ASK.code(), question, timeout);
+                ? controller.handle(request)
+                : network.call(leader.get().toString(), PeerRequestType.CONTROLLER.code(), request, timeout);
     }
 
-    private <R> CompletableFuture<RaftClientReply> here(LeaderRequest.Here<R> here, R request) {
+    private static <T> CompletableFuture<T> noLeader() {
+        return CompletableFuture.failedFuture(new IOException("The metadata quorum has no leader"));
+    }
+
+    private <R> CompletableFuture<RaftClientReply> handleLocally(LeaderRequest.LocalHandler<R> handler, R request) {
         try {
-            return here.ask(server, request);
+            return handler.handle(server, request);
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private static CompletableFuture<RaftClientReply> reply(byte[] bytes) {
+    private static CompletableFuture<RaftClientReply> decodeReply(byte[] bytes) {
         try {
             return CompletableFuture.completedFuture(
                     ClientProtoUtils.toRaftClientReply(RaftClientReplyProto.parseFrom(bytes)));
@@ -227,134 +233,125 @@ final class RaftNode implements Closeable {
         }
     }
 
-    private static CompletableFuture<Void> outcome(RaftClientReply reply) {
+    private static CompletableFuture<Void> requireSuccess(RaftClientReply reply) {
         if (reply.isSuccess()) {
             return CompletableFuture.completedFuture(null);
         }
         @Nullable Exception failure = reply.getException();
         return CompletableFuture.failedFuture(
-                failure != null ? failure : new IOException("Peer " + reply.getServerId() + " did not succeed"));
+                failure != null ? failure : new IOException("Peer " + reply.getServerId() + " rejected the request"));
     }
 
-    OptionalLong desertedSince(String peer) {
-        return network.desertedSince(peer);
+    OptionalLong refusedSince(String peer) {
+        return network.refusedSince(peer);
     }
 
-    boolean isReached(String peer) {
-        return peer.equals(self.toString()) || network.isReached(peer);
+    boolean isConnected(String peer) {
+        return peer.equals(self.toString()) || network.isConnected(peer);
     }
 
-    void moved(String peer, String address) {
+    void updateAddress(String peer, String address) {
         if (!peer.equals(self.toString())) {
-            network.moved(peer, address);
+            network.updateAddress(peer, address);
         }
-    }
-
-    RaftPeerId self() {
-        return self;
     }
 
     RaftGroupId groupId() {
         return group;
     }
 
-    /** After a change of who takes part has been committed. */
-    void membersChanged() {
+    /** Called when a change of the members is committed. */
+    private void membersChanged() {
         try {
-            appenders.markMembers(Peers.of(configuration()));
+            appenders.markMembersCaughtUp(PeerIds.of(configuration()));
         } catch (IOException e) {
-            LOG.debug("The metadata group is not open", e);
+            LOG.debug("The Raft group is closed", e);
         }
     }
 
-    /** On the leader, after it has applied something. */
+    /** On the leader, tells the followers the new commit index. */
     void announceCommit() {
         if (isLeader()) {
             appenders.announceCommit();
         }
     }
 
-    /** On the leader: what all peers there are have confirmed, of what is committed. */
-    Map<String, PeerPosition> confirmed() throws IOException {
+    /** On the leader, the last committed entry that each member has confirmed. */
+    Map<String, PeerPosition> confirmedPositions() throws IOException {
         RaftServer.Division division = division();
         long term = division.getInfo().getCurrentTerm();
         long committed = division.getRaftLog().getLastCommittedIndex();
         Map<String, PeerPosition> confirmed = new TreeMap<>();
-        Peers.of(division.getRaftConf()).forEach(peer -> confirmed.put(peer, PeerPosition.NOTHING));
-        Map<String, PeerPosition> known = appenders.confirmed(term, committed);
-        confirmed.replaceAll((peer, nothing) -> known.getOrDefault(peer, nothing));
-        confirmed.put(
-                self.toString(),
-                new PeerPosition(term, Math.min(committed, division.getRaftLog().getFlushIndex())));
+        PeerIds.of(division.getRaftConf()).forEach(peer -> confirmed.put(peer, PeerPosition.NONE));
+        Map<String, PeerPosition> followers = appenders.confirmedPositions(term, committed);
+        confirmed.replaceAll((peer, none) -> followers.getOrDefault(peer, none));
+        long flushed = division.getRaftLog().getFlushIndex();
+        confirmed.put(self.toString(), new PeerPosition(term, Math.min(committed, flushed)));
         return confirmed;
     }
 
-    /** As this broker sees it: only who leads knows how far the others are. */
-    QuorumState quorum(List<Member> members) throws IOException {
+    /** See {@link QuorumMembership#quorum}. */
+    QuorumState quorum(List<QuorumMember> members) throws IOException {
         RaftServer.Division division = division();
-        Map<String, PeerPosition> confirmed = isLeader() ? confirmed() : Map.of(self.toString(), position());
+        Map<String, PeerPosition> positions = isLeader() ? confirmedPositions() : Map.of(self.toString(), position());
         return new QuorumState(
                 leader().map(peer -> RatisSettings.brokerId(peer.toString())).orElse(QuorumState.NO_LEADER),
                 division.getInfo().getCurrentTerm(),
                 division.getRaftLog().getLastCommittedIndex(),
-                members.stream()
-                        .map(member -> new QuorumState.Member(
-                                RatisSettings.brokerId(member.peer()),
-                                RatisSettings.directoryId(member.peer()),
-                                member.votes(),
-                                confirmed
-                                        .getOrDefault(member.peer(), PeerPosition.NOTHING)
-                                        .index(),
-                                member.peer().equals(self.toString()) ? 0 : appenders.silentMs(member.peer())))
-                        .toList());
+                members.stream().map(member -> state(member, positions)).toList());
     }
 
-    TermIndex applied() {
-        return machine.getLastAppliedTermIndex();
+    private QuorumState.Member state(QuorumMember member, Map<String, PeerPosition> positions) {
+        String peer = member.peer();
+        return new QuorumState.Member(
+                RatisSettings.brokerId(peer),
+                RatisSettings.directoryId(peer),
+                member.isVoter(),
+                positions.getOrDefault(peer, PeerPosition.NONE).index(),
+                peer.equals(self.toString()) ? 0 : appenders.silentMs(peer));
     }
 
-    /** Closes the server, its files and its connections; takes what has been committed into a snapshot. */
+    /** Writes a snapshot of the committed entries, and closes the files and connections. */
     @Override
     public void close() {
         try {
             server.close();
         } catch (IOException e) {
-            LOG.warn("Closing the metadata group's server failed", e);
+            LOG.warn("Cannot close the server of the metadata quorum cleanly", e);
         }
         network.close();
     }
 
-    /** Introductions of peers, seen from this one. */
-    private record KnownPeers(RaftNode node, MetadataStateMachine.Watcher watcher) implements PeerNetwork.Acquaintance {
+    /** Rejects peers whose storage lacks entries they have confirmed, according to the replicated state. */
+    private record ConfirmedPositions(RaftNode node, MetadataStateMachine.Listener listener)
+            implements PeerNetwork.PositionCheck {
         @Override
-        public PeerPosition position() {
+        public PeerPosition own() {
             try {
                 return node.position();
             } catch (IOException e) {
-                return PeerPosition.NOTHING;
+                return PeerPosition.NONE;
             }
         }
 
         @Override
-        public Optional<PeerRefusal> objection(String peer, PeerPosition position) {
-            PeerPosition known = node.state().positions().getOrDefault(peer, PeerPosition.NOTHING);
-            if (!known.isBeyond(position)) {
+        public Optional<HandshakeRejection> check(String peer, PeerPosition position) {
+            PeerPosition confirmed = node.state().positions().getOrDefault(peer, PeerPosition.NONE);
+            if (!confirmed.isAheadOf(position)) {
                 return Optional.empty();
             }
-            return Optional.of(
-                    new PeerRefusal(
-                            PeerRefusal.Kind.OUTDATED,
-                            "The metadata of peer " + peer + " ends at entry " + position.index() + " of term "
-                                    + position.term()
-                                    + ", but it has confirmed entry " + known.index() + " of term " + known.term()
-                                    + ": its data directory is an older copy (a restored backup?). It cannot take part with what it"
-                                    + " has lost; remove it from the cluster and let it join again with an empty data directory"));
+            String message = "The data directory of peer " + peer
+                    + " is an older copy (a restored backup?): its metadata ends at entry " + position.index()
+                    + " of term " + position.term() + ", but the peer has confirmed entry " + confirmed.index()
+                    + " of term " + confirmed.term()
+                    + ". Remove the broker from the cluster, and let it join again with an empty data directory";
+            return Optional.of(new HandshakeRejection(HandshakeRejection.Kind.OUTDATED, message));
         }
 
         @Override
-        public void refusedBy(String peer, PeerRefusal refusal) {
-            if (refusal.kind() == PeerRefusal.Kind.OUTDATED) {
-                watcher.failed(new IOException(refusal.text()));
+        public void rejectedBy(String peer, HandshakeRejection rejection) {
+            if (rejection.kind() == HandshakeRejection.Kind.OUTDATED) {
+                listener.failed(new IOException(rejection.message()));
             }
         }
     }

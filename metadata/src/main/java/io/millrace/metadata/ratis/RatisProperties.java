@@ -1,5 +1,6 @@
 package io.millrace.metadata.ratis;
 
+import io.millrace.metadata.ratis.state.QuorumEntryCodec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,24 +16,24 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * The settings of Ratis. What is not here is left as it is on purpose; above all {@code async-flush} and
- * {@code unsafe-flush} stay off: with them a failed flush is ignored.
+ * The configuration of Ratis. Everything else deliberately has its default. In particular {@code async-flush} and {@code unsafe-flush} stay off:
+ * with them Ratis ignores failed flushes.
  */
 final class RatisProperties {
-    /** Largest command in bytes: well above one with 10,000 partitions and their replicas. */
+    /** Largest encoded command. One that creates 10,000 partitions with their replicas is much smaller. */
     static final int MAX_COMMAND_BYTES = 4 << 20;
 
-    private static final int APPEND_BYTES = MAX_COMMAND_BYTES + EntryCodec.MAX_SUBMISSION_OVERHEAD + 1024;
+    private static final int APPEND_BYTES = MAX_COMMAND_BYTES + QuorumEntryCodec.MAX_SUBMISSION_OVERHEAD + 1024;
     private static final int FRAMING_BYTES = 8;
     private static final int PREALLOCATED_BYTES = 64 << 10;
     private static final int CACHED_SEGMENTS = 2;
     private static final int PENDING_BYTES = 64 << 20;
     private static final int SNAPSHOT_PART_BYTES = 1 << 20;
-    /** After a pause of the JVM a leader steps down by itself; to shut down for it would make one failure into two. */
+    /** After a long pause of the JVM the leader steps down. Ratis would also shut down, which turns one failure into two. */
     private static final Duration NEVER = Duration.ofDays(365);
 
-    /** Doubled after four votes: an election among three. */
-    private static final double GROWING_PATIENCE = 1.2;
+    /** Doubles the timeout after four requests for votes, which are two elections among three voters. */
+    private static final double VOTE_TIMEOUT_FACTOR = 1.2;
 
     private RatisProperties() {}
 
@@ -40,12 +41,12 @@ final class RatisProperties {
         return metaDirectory.resolve("ratis");
     }
 
-    /** The storage of one cluster's group. */
+    /** Directory of a cluster's Raft group. */
     static Path group(Path metaDirectory, Uuid cluster) {
         return storage(metaDirectory).resolve(RaftNode.group(cluster).getUuid().toString());
     }
 
-    /** Where Ratis has the group's state machine keep its files. */
+    /** Directory of the state machine in that of its group. The name is given by Ratis. */
     static Path snapshots(Path group) {
         return group.resolve("sm");
     }
@@ -60,48 +61,54 @@ final class RatisProperties {
         RaftServerConfigKeys.setCloseThreshold(properties, duration(NEVER));
         RaftServerConfigKeys.setStagingTimeout(
                 properties, duration(settings.timing().catchUp()));
-        timing(properties, settings.timing());
-        log(properties, settings.limits());
-        snapshots(properties, settings.limits());
+        setTiming(properties, settings.timing());
+        setLog(properties, settings.limits());
+        setSnapshots(properties, settings.limits());
         RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(PENDING_BYTES));
         return properties;
     }
 
-    private static void timing(RaftProperties properties, RatisSettings.Timing timing) {
+    private static void setTiming(RaftProperties properties, RatisSettings.Timing timing) {
         Rpc.setTimeoutMin(properties, duration(timing.electionMin()));
         Rpc.setTimeoutMax(properties, duration(timing.electionMax()));
         Rpc.setFirstElectionTimeoutMin(properties, duration(timing.firstElectionMin()));
         Rpc.setFirstElectionTimeoutMax(properties, duration(timing.firstElectionMax()));
         Rpc.setRequestTimeout(properties, duration(timing.call()));
-        // a leader that has lost its majority may stand again as soon as others may: by default it waits 10 s
+        // Ratis skips an election if its timer was late by more than this. On a busy machine, that can go on for
+        // minutes. The other brokers
+        // refuse an unnecessary election anyway, because they still hear from the leader.
+        RaftServerConfigKeys.setSleepDeviationThreshold(properties, duration(NEVER));
+        // a leader that has lost its majority may become a candidate as soon as others; the default is 10 s
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, duration(timing.electionMax()));
     }
 
     /**
-     * For each vote that a broker asks for after its start. Ratis gives votes no longer than the broker had waited for a leader, and does not count
-     * those that come later: on a busy machine nobody was elected for a long time, although all had voted. So patience grows from one to the next.
+     * Called for each request for a vote after startup. Ratis waits for votes only as long as the broker had waited for a leader, which is short
+     * after startup, and ignores later ones. On a busy machine no leader was elected for a long time, although all peers had voted. So the timeout
+     * increases with each request.
      */
-    static void waitLongerForVotes(RaftProperties properties) {
-        TimeDuration longer = Rpc.firstElectionTimeoutMax(properties).multiply(GROWING_PATIENCE);
-        TimeDuration most = Rpc.timeoutMax(properties);
-        Rpc.setFirstElectionTimeoutMax(properties, longer.compareTo(most) < 0 ? longer : most);
+    static void increaseVoteTimeout(RaftProperties properties) {
+        TimeDuration increased = Rpc.firstElectionTimeoutMax(properties).multiply(VOTE_TIMEOUT_FACTOR);
+        TimeDuration max = Rpc.timeoutMax(properties);
+        Rpc.setFirstElectionTimeoutMax(properties, increased.compareTo(max) < 0 ? increased : max);
     }
 
-    private static void log(RaftProperties properties, RatisSettings.Limits limits) {
+    private static void setLog(RaftProperties properties, RatisSettings.Limits limits) {
+        Log.setForceSyncNum(properties, QuorumSegmentReader.MAX_UNFLUSHED_ENTRIES);
         Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(limits.segmentBytes()));
         Log.setPreallocatedSize(properties, SizeInBytes.valueOf(PREALLOCATED_BYTES));
         Log.setSegmentCacheNumMax(properties, CACHED_SEGMENTS);
         Log.setWriteBufferSize(properties, SizeInBytes.valueOf(APPEND_BYTES + FRAMING_BYTES));
         Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(APPEND_BYTES));
         Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(SNAPSHOT_PART_BYTES));
-        // followers learn of a commit by a heartbeat (see Appenders) instead of by a further entry on everybody's disk
+        // followers learn the commit index from a heartbeat (see LogAppenders), not from another entry on every disk
         Log.setLogMetadataEnabled(properties, false);
         Log.setPurgeUptoSnapshotIndex(properties, true);
         Log.setPurgeGap(properties, 1);
         Log.setPurgePreservationLogNum(properties, limits.keptEntries());
     }
 
-    private static void snapshots(RaftProperties properties, RatisSettings.Limits limits) {
+    private static void setSnapshots(RaftProperties properties, RatisSettings.Limits limits) {
         Snapshot.setAutoTriggerEnabled(properties, true);
         Snapshot.setAutoTriggerThreshold(properties, limits.snapshotEntries());
         Snapshot.setCreationGap(properties, 1);

@@ -7,11 +7,9 @@ import java.time.Duration;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What a broker's part of the metadata group needs.
+ * Settings of a broker as a member of the Raft group.
  *
  * @param metaDirectory the broker's {@code DATA/meta}
- * @param identity of the broker and its cluster
- * @param peers how other brokers are reached and where they reach this one
  * @param advertised HOST:PORT at which other brokers reach this one
  */
 public record RatisSettings(
@@ -22,39 +20,40 @@ public record RatisSettings(
         Timing timing,
         Limits limits) {
 
-    /** The id of a broker in the group: another data directory is another peer, for it has not what the former one confirmed. */
-    public static String peerId(NodeIdentity identity) {
-        return peerId(identity.brokerId(), identity.directoryId());
-    }
-
-    public static String peerId(int brokerId, Uuid directoryId) {
-        return brokerId + "." + directoryId;
-    }
-
-    /** Of a peer id. */
-    static int brokerId(String peer) {
-        return Integer.parseInt(peer.substring(0, peer.indexOf('.')));
-    }
-
-    /** Of a peer id. */
-    static Uuid directoryId(String peer) {
-        return Uuid.fromString(peer.substring(peer.indexOf('.') + 1));
-    }
-
-    /** The id of this broker in the group. */
+    /** Id of this broker as a member of the group. */
     public String self() {
         return peerId(identity);
     }
 
+    public static String peerId(NodeIdentity identity) {
+        return peerId(identity.brokerId(), identity.directoryId());
+    }
+
     /**
-     * When what is given up.
+     * Id of a broker as a member of the group. It contains the id of the data directory, because a broker with a new directory does not have the
+     * entries that it confirmed before.
+     */
+    public static String peerId(int brokerId, Uuid directoryId) {
+        return brokerId + "." + directoryId;
+    }
+
+    static int brokerId(String peerId) {
+        return Integer.parseInt(peerId.substring(0, peerId.indexOf('.')));
+    }
+
+    static Uuid directoryId(String peerId) {
+        return Uuid.fromString(peerId.substring(peerId.indexOf('.') + 1));
+    }
+
+    /**
+     * Timeouts and intervals.
      *
-     * @param electionMin a follower that hears nothing for between this and {@code electionMax} calls an election
-     * @param firstElectionMin the same after a start
-     * @param call for an answer of another peer
-     * @param submit for a command to be applied here
-     * @param quiet the leader writes something if nothing was written for so long
-     * @param catchUp a new voter that makes no progress for so long is not taken
+     * @param electionMin a follower that does not hear from the leader for between this and {@code electionMax} starts an election
+     * @param firstElectionMin the same after startup
+     * @param call timeout of a request to another peer
+     * @param submit timeout of a command until it is applied here
+     * @param heartbeat interval of {@link io.millrace.metadata.ratis.state.QuorumEntry.Heartbeat} entries
+     * @param catchUp a new voter that makes no progress for this long is not added
      */
     public record Timing(
             Duration electionMin,
@@ -63,7 +62,7 @@ public record RatisSettings(
             Duration firstElectionMax,
             Duration call,
             Duration submit,
-            Duration quiet,
+            Duration heartbeat,
             Duration catchUp) {
         public static final Timing DEFAULTS = new Timing(
                 Duration.ofMillis(1000),
@@ -79,14 +78,14 @@ public record RatisSettings(
     /**
      * Sizes and numbers.
      *
-     * @param snapshotEntries entries after which a snapshot replaces them
-     * @param keptEntries entries that are kept behind a snapshot for followers that lag a little
-     * @param segmentBytes size from which a new file of the log is begun
-     * @param submissions most that may be under way from this broker
-     * @param submittedBytes most that may be under way from this broker
+     * @param snapshotEntries number of entries after which a snapshot replaces them
+     * @param keptEntries number of entries that are kept before a snapshot, for followers that lag slightly
+     * @param segmentBytes size at which a new segment of the log starts
+     * @param pendingCommands maximum number of this broker's pending commands
+     * @param pendingBytes maximum size of this broker's pending commands
      */
     public record Limits(
-            long snapshotEntries, long keptEntries, long segmentBytes, int submissions, long submittedBytes) {
+            long snapshotEntries, long keptEntries, long segmentBytes, int pendingCommands, long pendingBytes) {
         public static final Limits DEFAULTS = new Limits(10_000, 1_000, 4 << 20, 10_000, 64 << 20);
     }
 }

@@ -1,15 +1,14 @@
 package io.millrace.metadata.ratis;
 
-import io.millrace.metadata.UnknownLevelException;
+import io.millrace.metadata.UnsupportedFeatureLevelException;
 import io.millrace.metadata.codec.MetadataFormatException;
-import java.io.File;
+import io.millrace.metadata.local.DurableFiles;
+import io.millrace.metadata.ratis.state.QuorumLogState;
+import io.millrace.metadata.ratis.state.SnapshotFormatV1;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -27,10 +26,10 @@ import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshots in the group's directory, as files of {@link SnapshotFormatV1}. Written by the state machine's thread. */
+/** The snapshots of the Raft group, in {@link SnapshotFormatV1}. Only the state machine's thread writes them. */
 final class SnapshotFiles implements StateMachineStorage {
     private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
-    /** The one before the newest may be on its way to a follower. */
+    /** Ratis may still be sending the second newest one to a follower. */
     private static final int KEPT = 2;
 
     private Path directory = Path.of("");
@@ -54,7 +53,7 @@ final class SnapshotFiles implements StateMachineStorage {
         return latest;
     }
 
-    /** The newest that is in the directory now. */
+    /** Finds the newest snapshot in the directory. */
     Optional<SingleFileSnapshotInfo> refresh() throws IOException {
         Optional<Path> newest = newest(directory);
         latest = newest.isPresent() ? info(newest.get()) : null;
@@ -62,58 +61,49 @@ final class SnapshotFiles implements StateMachineStorage {
     }
 
     private static Optional<Path> newest(Path directory) throws IOException {
-        return all(directory).stream().reduce((first, second) -> second);
+        return list(directory).stream().reduce((older, newer) -> newer);
     }
 
-    /** Before Ratis opens them, which would say it in many words. */
-    static void requireKnownLevel(Path directory) throws IOException {
+    /** Checked before Ratis starts, because Ratis would hide the message among many stack traces. */
+    static void requireSupportedFeatureLevel(Path directory) throws IOException {
         Optional<Path> newest = Files.exists(directory) ? newest(directory) : Optional.empty();
         if (newest.isPresent()) {
             try {
-                UnknownLevelException.check(read(newest.get()).image().featureLevel());
-            } catch (UnknownLevelException newer) {
-                throw new IOException(newer.getMessage(), newer);
+                UnsupportedFeatureLevelException.check(
+                        read(newest.get()).image().featureLevel());
+            } catch (UnsupportedFeatureLevelException e) {
+                throw new IOException(e.getMessage(), e);
             }
         }
     }
 
-    static GroupState read(Path file) throws IOException {
+    static QuorumLogState read(Path file) throws IOException {
         try {
             return SnapshotFormatV1.decode(Files.readAllBytes(file));
         } catch (MetadataFormatException e) {
-            throw new IOException("Metadata snapshot " + file + ": " + e.getMessage(), e);
+            throw new IOException("Metadata snapshot " + file + ": " + e.getMessage() + QuorumLogRecovery.NEXT_STEP, e);
         }
     }
 
-    void write(GroupState state, TermIndex at) throws IOException {
-        latest = info(write(directory, state, at));
+    void write(QuorumLogState state, TermIndex position) throws IOException {
+        latest = info(write(directory, state, position));
     }
 
-    /** Returns when it is on disk, whole and with its name. */
-    static Path write(Path directory, GroupState state, TermIndex at) throws IOException {
-        Path file = directory.resolve("snapshot." + at.getTerm() + "_" + at.getIndex());
-        Path temporary = directory.resolve(file.getFileName() + ".tmp");
-        ByteBuffer bytes = ByteBuffer.wrap(SnapshotFormatV1.encode(state));
-        try (FileChannel channel = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        StorageNames.force(directory);
+    /** Creates the file atomically, and returns when it is durable. */
+    static Path write(Path directory, QuorumLogState state, TermIndex position) throws IOException {
+        Path file = directory.resolve("snapshot." + position.getTerm() + "_" + position.getIndex());
+        DurableFiles.write(file, ByteBuffer.wrap(SnapshotFormatV1.encode(state)));
         return file;
     }
 
-    /** Makes what has come from a leader durable, before it takes the place of what was here. */
-    void forceReceived() throws IOException {
-        StorageNames.forceAll(received);
+    /** Flushes a snapshot that the leader has sent, before it replaces the local one. */
+    void flushReceived() throws IOException {
+        DurableFileNames.flushTree(received);
     }
 
     @Override
     public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
-        List<Path> snapshots = all(directory);
+        List<Path> snapshots = list(directory);
         for (Path old : snapshots.subList(0, Math.max(0, snapshots.size() - KEPT))) {
             Files.deleteIfExists(old);
             Files.deleteIfExists(digestFile(old));
@@ -125,8 +115,7 @@ final class SnapshotFiles implements StateMachineStorage {
     }
 
     private static SingleFileSnapshotInfo info(Path file) throws IOException {
-        File asFile = file.toFile();
-        MD5Hash digest = MD5FileUtil.computeMd5ForFile(asFile);
+        MD5Hash digest = MD5FileUtil.computeMd5ForFile(file.toFile());
         return new SingleFileSnapshotInfo(new FileInfo(file, digest), position(file));
     }
 
@@ -139,7 +128,7 @@ final class SnapshotFiles implements StateMachineStorage {
     }
 
     /** Oldest first. */
-    private static List<Path> all(Path directory) throws IOException {
+    private static List<Path> list(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file ->
                             NAME.matcher(String.valueOf(file.getFileName())).matches())

@@ -3,14 +3,12 @@ package io.millrace.metadata.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.metadata.AdmittedBroker;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.ClusterImage.Founding;
-import io.millrace.metadata.Commands;
-import io.millrace.metadata.LevelRange;
+import io.millrace.metadata.ClusterMember;
+import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
@@ -19,31 +17,33 @@ import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.AssignDirectories;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MetadataCommand.ChangeVoterEligibility;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreatePartitions;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
-import io.millrace.metadata.MetadataCommand.DeletePassword;
+import io.millrace.metadata.MetadataCommand.DataLoss;
+import io.millrace.metadata.MetadataCommand.DeleteScramCredential;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.metadata.MetadataCommand.DirectoryAssignment;
 import io.millrace.metadata.MetadataCommand.ElectLeaders;
-import io.millrace.metadata.MetadataCommand.FoundCluster;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.MetadataCommand.InSyncReplica;
-import io.millrace.metadata.MetadataCommand.LetVote;
-import io.millrace.metadata.MetadataCommand.LoseDirectories;
-import io.millrace.metadata.MetadataCommand.Loss;
+import io.millrace.metadata.MetadataCommand.MarkDirectoriesOffline;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
-import io.millrace.metadata.MetadataCommand.SetPassword;
+import io.millrace.metadata.MetadataCommand.SetScramCredential;
 import io.millrace.metadata.MetadataCommand.TopicPartitions;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.PartitionImage.Reassignment;
 import io.millrace.metadata.PartitionImage.Recovery;
-import io.millrace.metadata.PasswordVerifier;
 import io.millrace.metadata.RandomCommands;
+import io.millrace.metadata.StoredScramCredential;
+import io.millrace.metadata.TestSeed;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.command.CommandProcessor;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -67,32 +67,32 @@ class CodecTest {
     private static final Uuid ID = new Uuid(0x0102030405060708L, 0x1112131415161718L);
     private static final String ID_BYTES = "0102030405060708" + "1112131415161718";
 
-    private static final PasswordVerifier VERIFIER =
-            new PasswordVerifier(4096, new byte[] {1}, new byte[] {2, 3}, new byte[] {4});
-    private static final String VERIFIER_BYTES = "00001000" + "0000000101" + "000000020203" + "0000000104";
+    private static final StoredScramCredential CREDENTIAL =
+            new StoredScramCredential(4096, new byte[] {1}, new byte[] {2, 3}, new byte[] {4});
+    private static final String CREDENTIAL_BYTES = "00001000" + "0000000101" + "000000020203" + "0000000104";
 
-    /** The bytes of the latest version of each: they may never change. */
-    static Stream<Arguments> golden() {
+    /** Commands with their bytes in the latest format. These must never change. */
+    static Stream<Arguments> commands() {
         BrokerRegistration broker = new BrokerRegistration(
                 3,
                 ID,
                 9,
                 List.of(new Endpoint("SSL", "h", 9092, SecurityProtocol.SSL)),
                 "r",
-                new LevelRange(0, 2),
+                new FeatureLevelRange(0, 2),
                 List.of(ID),
                 BrokerState.CONTROLLED_SHUTDOWN);
-        BrokerRegistration bare = new BrokerRegistration(
-                3, ID, 9, List.of(), null, new LevelRange(0, 2), List.of(), BrokerState.UNFENCED);
+        BrokerRegistration minimal = new BrokerRegistration(
+                3, ID, 9, List.of(), null, new FeatureLevelRange(0, 2), List.of(), BrokerState.UNFENCED);
         return Stream.of(
-                Arguments.of(new FoundCluster(ID, 1), "0101" + ID_BYTES + "00000001"),
+                Arguments.of(new CreateCluster(ID, 1), "0101" + ID_BYTES + "00000001"),
                 Arguments.of(
-                        new RegisterBroker(broker, Loss.OF_MEMORY_TOPICS),
+                        new RegisterBroker(broker, DataLoss.MEMORY_TOPICS),
                         "0202" + "00000003" + ID_BYTES + "0000000000000009" + "00000001" + "0000000353534c"
                                 + "0000000168" + "00002384" + "01" + "0000000172" + "0000000000000002" + "00000001"
                                 + ID_BYTES + "02" + "01"),
                 Arguments.of(
-                        new RegisterBroker(bare, Loss.OF_ALL),
+                        new RegisterBroker(minimal, DataLoss.ALL),
                         "0202" + "00000003" + ID_BYTES + "0000000000000009" + "00000000" + "ffffffff"
                                 + "0000000000000002" + "00000000" + "00" + "03"),
                 Arguments.of(new UnregisterBroker(3), "0801" + "00000003"),
@@ -100,7 +100,7 @@ class CodecTest {
                         new ChangeBrokerState(3, 9, BrokerState.FENCED),
                         "0901" + "00000003" + "0000000000000009" + "01"),
                 Arguments.of(
-                        new LoseDirectories(3, 9, List.of(ID)),
+                        new MarkDirectoriesOffline(3, 9, List.of(ID)),
                         "0a01" + "00000003" + "0000000000000009" + "00000001" + ID_BYTES),
                 Arguments.of(
                         new AssignDirectories(3, 9, List.of(new DirectoryAssignment(ID, ID, List.of(1)))),
@@ -121,9 +121,9 @@ class CodecTest {
                         "0e01" + "01" + "00000002" + "0000000174" + "00000001" + "01" + "00000000" + "0000000174"
                                 + "00000002" + "00" + "00000001" + "00000003"),
                 Arguments.of(new RaiseFeatureLevel(2), "0f01" + "00000002"),
-                Arguments.of(new LetVote(3, ID, false), "1101" + "00000003" + ID_BYTES + "00"),
+                Arguments.of(new ChangeVoterEligibility(3, ID, false), "1101" + "00000003" + ID_BYTES + "00"),
                 Arguments.of(
-                        new AdmitBroker(3, ID, "h", "r", new LevelRange(1, 2)),
+                        new AdmitBroker(3, ID, "h", "r", new FeatureLevelRange(1, 2)),
                         "1001" + "00000003" + ID_BYTES + "0000000168" + "0000000172" + "00000001" + "00000002"),
                 Arguments.of(
                         new CreateTopic("t", ID, List.of(List.of(1, 2)), Map.of("b", "", "a", "ä")),
@@ -141,40 +141,41 @@ class CodecTest {
                 Arguments.of(new AllocateProducerIds(1, 1000), "0701" + "00000001" + "000003e8"));
     }
 
-    static Stream<Arguments> goldenUsers() {
+    static Stream<Arguments> userCommands() {
         return Stream.of(
                 Arguments.of(
-                        new SetPassword("u", ScramMechanism.SCRAM_SHA_512, VERIFIER),
-                        "1201" + "0000000175" + "02" + VERIFIER_BYTES),
-                Arguments.of(new DeletePassword("u", ScramMechanism.SCRAM_SHA_256), "1301" + "0000000175" + "01"));
+                        new SetScramCredential("u", ScramMechanism.SCRAM_SHA_512, CREDENTIAL),
+                        "1201" + "0000000175" + "02" + CREDENTIAL_BYTES),
+                Arguments.of(
+                        new DeleteScramCredential("u", ScramMechanism.SCRAM_SHA_256), "1301" + "0000000175" + "01"));
     }
 
     @ParameterizedTest
-    @MethodSource({"golden", "goldenUsers"})
-    void aCommandHasTheBytesOfItsFormat(MetadataCommand command, String hex) {
+    @MethodSource({"commands", "userCommands"})
+    void encodesAndDecodesCommands(MetadataCommand command, String hex) {
         byte[] encoded = CommandCodec.encode(command);
         assertThat(HexFormat.of().formatHex(encoded)).isEqualTo(hex);
         assertThat(CommandCodec.decode(ByteBuffer.wrap(encoded))).isEqualTo(command);
     }
 
     @ParameterizedTest
-    @MethodSource({"golden", "goldenUsers"})
-    void aCommandThatIsCutOffOrGoesOnIsDamaged(MetadataCommand command, String hex) {
+    @MethodSource({"commands", "userCommands"})
+    void rejectsTruncatedAndExtendedCommands(MetadataCommand command, String hex) {
         byte[] encoded = HexFormat.of().parseHex(hex);
         for (int length = 0; length < encoded.length; length++) {
-            ByteBuffer cut = ByteBuffer.wrap(encoded, 0, length);
-            assertThatThrownBy(() -> CommandCodec.decode(cut)).isInstanceOf(MetadataFormatException.class);
+            ByteBuffer truncated = ByteBuffer.wrap(encoded, 0, length);
+            assertThatThrownBy(() -> CommandCodec.decode(truncated)).isInstanceOf(MetadataFormatException.class);
         }
-        byte[] longer = Arrays.copyOf(encoded, encoded.length + 1);
-        assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(longer)))
+        byte[] extended = Arrays.copyOf(encoded, encoded.length + 1);
+        assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(extended)))
                 .as("%s", command)
                 .isInstanceOf(MetadataFormatException.class)
                 .hasMessageContaining("left over");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1401", "0102", "0200", "0203", "0001", "7f01", "ff01"})
-    void anUnknownTagOrVersionIsFromANewerProgram(String hex) {
+    @ValueSource(strings = {"1a01", "0102", "0200", "0203", "0001", "7f01", "ff01"})
+    void rejectsUnknownTagsAndVersions(String hex) {
         ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(hex + "00".repeat(40)));
         assertThatThrownBy(() -> CommandCodec.decode(bytes))
                 .isInstanceOf(MetadataFormatException.class)
@@ -182,7 +183,7 @@ class CodecTest {
     }
 
     @Test
-    void lyingLengthsTakeNoMemory() {
+    void checksLengthsBeforeAllocatingMemory() {
         ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex("0601" + "7fffffff" + "00".repeat(20)));
         assertThatThrownBy(() -> CommandCodec.decode(bytes))
                 .isInstanceOf(MetadataFormatException.class)
@@ -190,53 +191,55 @@ class CodecTest {
     }
 
     @Test
-    void randomBytesAreACommandOrDamaged() {
-        long seed = new Random().nextLong();
+    void randomBytesAreEitherACommandOrRejected() {
+        long seed = TestSeed.next();
         Random random = new Random(seed);
         for (int i = 0; i < 20_000; i++) {
             byte[] bytes = new byte[2 + random.nextInt(60)];
             random.nextBytes(bytes);
-            bytes[0] = (byte) (1 + random.nextInt(19));
+            bytes[0] = (byte) (1 + random.nextInt(25));
             bytes[1] = (byte) (bytes[0] == 2 ? 2 : 1);
             try {
                 MetadataCommand command = CommandCodec.decode(ByteBuffer.wrap(bytes));
                 assertThat(CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(command))))
-                        .as("seed %d", seed)
+                        .as("-Dseed=%d", seed)
                         .isEqualTo(command);
             } catch (MetadataFormatException expected) {
-                assertThat(expected).as("seed %d", seed).hasMessageNotContaining("null");
+                assertThat(expected).as("-Dseed=%d", seed).hasMessageNotContaining("null");
             }
         }
     }
 
     @Test
-    void randomCommandsAndTheirImagesSurviveTheirBytes() {
-        long seed = new Random().nextLong();
+    void encodesAndDecodesRandomCommandsAndImages() {
+        long seed = TestSeed.next();
         RandomCommands commands = new RandomCommands(seed);
         ClusterImage image = ClusterImage.EMPTY;
-        for (MetadataCommand command : RandomCommands.foundation()) {
-            image = Commands.apply(image, command).image();
+        for (MetadataCommand command : RandomCommands.newCluster()) {
+            image = CommandProcessor.apply(image, command).image();
         }
+        int largest = 0;
         for (int i = 0; i < 500; i++) {
             MetadataCommand command = commands.nextInCluster(image);
             assertThat(CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(command))))
-                    .as("seed %d", seed)
+                    .as("-Dseed=%d", seed)
                     .isEqualTo(command);
-            image = Commands.apply(image, command).image();
+            image = CommandProcessor.apply(image, command).image();
             assertThat(ImageCodec.decode(ByteBuffer.wrap(ImageCodec.encode(image))))
-                    .as("seed %d", seed)
+                    .as("-Dseed=%d", seed)
                     .isEqualTo(image);
+            largest = Math.max(largest, image.topics().size());
         }
-        assertThat(image.topics()).as("seed %d", seed).isNotEmpty();
+        assertThat(largest).as("-Dseed=%d", seed).isPositive();
     }
 
     @Test
-    void aRegistrationOfVersion1IsThatOfASingleNode() {
+    void decodesVersion1OfARegistration() {
         String hex = "0201" + "00000003" + ID_BYTES + "0000000000000009" + "00000000" + "ffffffff";
         BrokerRegistration unfenced = new BrokerRegistration(
-                3, ID, 9, List.of(), null, new LevelRange(0, 1), List.of(), BrokerState.UNFENCED);
-        BrokerRegistration fenced =
-                new BrokerRegistration(3, ID, 9, List.of(), null, new LevelRange(0, 1), List.of(), BrokerState.FENCED);
+                3, ID, 9, List.of(), null, new FeatureLevelRange(0, 1), List.of(), BrokerState.UNFENCED);
+        BrokerRegistration fenced = new BrokerRegistration(
+                3, ID, 9, List.of(), null, new FeatureLevelRange(0, 1), List.of(), BrokerState.FENCED);
         assertThat(CommandCodec.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex + "00"))))
                 .isEqualTo(new RegisterBroker(unfenced));
         assertThat(CommandCodec.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex + "01"))))
@@ -244,7 +247,7 @@ class CodecTest {
     }
 
     @Test
-    void theEmptyImageHasTheBytesOfItsFormat() {
+    void encodesTheEmptyImage() {
         assertThat(HexFormat.of().formatHex(ImageCodec.encode(ClusterImage.EMPTY)))
                 .isEqualTo("02" + "00".repeat(8) + "00".repeat(16) + "00".repeat(4) + "00".repeat(8) + "00".repeat(4)
                         + "00".repeat(4) + "00".repeat(4) + "00".repeat(4));
@@ -257,51 +260,52 @@ class CodecTest {
             + "0000000100000003" + "00000003" + "00000000" + "00000000";
     private static final String CONFIGS = "00000001" + "02" + "0000000174" + "00000001" + "0000000161" + "0000000162";
 
-    private static ClusterImage smallImage(LevelRange levels) {
+    private static ClusterImage smallImage(FeatureLevelRange featureLevels) {
         ClusterImage image = ClusterImage.EMPTY;
         for (MetadataCommand command : List.of(
-                new FoundCluster(ID, 1),
-                new RegisterBroker(
-                        new BrokerRegistration(3, ID, 0, List.of(), null, levels, List.of(), BrokerState.UNFENCED)),
+                new CreateCluster(ID, 1),
+                new RegisterBroker(new BrokerRegistration(
+                        3, ID, 0, List.of(), null, featureLevels, List.of(), BrokerState.UNFENCED)),
                 new CreateTopic("t", ID, List.of(List.of(3)), Map.of("a", "b")),
                 new AllocateProducerIds(3, 5))) {
-            image = Commands.apply(image, command).image();
+            image = CommandProcessor.apply(image, command).image();
         }
         return image;
     }
 
     @Test
-    void anImageHasTheBytesOfItsFormat() {
+    void encodesAndDecodesAnImage() {
         String hex = "02" + IMAGE_HEAD + BROKER_HEAD + "0000000000000002" + "00000000" + "00" + TOPIC + "00" + CONFIGS
                 + "00000001" + "00000003" + ID_BYTES + "0000000168" + "0000000172" + "01";
         ClusterImage image =
-                smallImage(new LevelRange(0, 2)).withAdmitted(List.of(new AdmittedBroker(3, ID, "h", "r", true)));
+                smallImage(new FeatureLevelRange(0, 2)).withMembers(List.of(new ClusterMember(3, ID, "h", "r", true)));
         byte[] encoded = ImageCodec.encode(image);
         assertThat(HexFormat.of().formatHex(encoded)).isEqualTo(hex);
         assertThat(ImageCodec.decode(ByteBuffer.wrap(encoded))).isEqualTo(image);
     }
 
     @Test
-    void anImageWithUsersHasTheBytesOfItsFormat() {
-        ClusterImage bare = ClusterImage.of(4, new Founding(ID, 4), List.of(), List.of(), HashTreePMap.empty(), 5);
-        ClusterImage image = Commands.apply(bare, new SetPassword("u", ScramMechanism.SCRAM_SHA_256, VERIFIER))
+    void encodesAndDecodesAnImageWithUsers() {
+        ClusterImage withoutUsers = ClusterImage.of(4, ID, 4, List.of(), List.of(), HashTreePMap.empty(), 5);
+        ClusterImage image = CommandProcessor.apply(
+                        withoutUsers, new SetScramCredential("u", ScramMechanism.SCRAM_SHA_256, CREDENTIAL))
                 .image();
         byte[] encoded = ImageCodec.encode(image);
         assertThat(HexFormat.of().formatHex(encoded))
                 .isEqualTo("03" + "0000000000000005" + ID_BYTES + "00000004" + "0000000000000005" + "00".repeat(16)
-                        + "00000001" + "0000000175" + "00000001" + "01" + VERIFIER_BYTES);
+                        + "00000001" + "0000000175" + "00000001" + "01" + CREDENTIAL_BYTES);
         assertThat(ImageCodec.decode(ByteBuffer.wrap(encoded))).isEqualTo(image);
     }
 
     @Test
-    void anImageOfVersion1IsRead() {
+    void decodesVersion1OfAnImage() {
         String hex = "01" + IMAGE_HEAD + BROKER_HEAD + "00" + TOPIC + CONFIGS;
         assertThat(ImageCodec.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex))))
-                .isEqualTo(smallImage(new LevelRange(0, 1)));
+                .isEqualTo(smallImage(new FeatureLevelRange(0, 1)));
     }
 
     @Test
-    void aPartitionThatIsNotAtRestHasTheBytesOfItsFormat() {
+    void encodesAndDecodesAPartitionWithRecoveryAndReassignment() {
         PartitionImage partition = new PartitionImage(
                 List.of(1, 2),
                 List.of(),
@@ -312,8 +316,7 @@ class CodecTest {
                 new Reassignment(List.of(1), List.of(2)),
                 List.of(Uuid.ZERO_UUID, ID));
         TopicImage topic = new TopicImage("t", ID, TreePVector.singleton(partition));
-        ClusterImage image =
-                ClusterImage.of(4, new Founding(ID, 1), List.of(), List.of(topic), HashTreePMap.empty(), 5);
+        ClusterImage image = ClusterImage.of(4, ID, 1, List.of(), List.of(topic), HashTreePMap.empty(), 5);
         byte[] encoded = ImageCodec.encode(image);
         assertThat(HexFormat.of().formatHex(encoded))
                 .isEqualTo("02" + IMAGE_HEAD + "00000000" + "00000001" + "0000000174" + ID_BYTES + "00000001"

@@ -2,13 +2,19 @@ package io.millrace.metadata.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.config.ConfigKey.Scope;
+import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.ConfigCatalogue;
+import io.millrace.metadata.config.keys.ConfigKey;
+import io.millrace.metadata.config.keys.GroupConfigs;
+import io.millrace.metadata.config.keys.MetricsSubscriptionConfigs;
+import io.millrace.metadata.config.keys.TopicConfigs;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** docs/configuration.md is made from the catalogues; {@code -Dmillrace.docs=write} makes it anew. */
+/** Generates docs/configuration.md with {@code -Dmillrace.docs=write}, and otherwise checks that it is up to date. */
 class ConfigurationPageTest {
     private static final String COMMAND = "mvn -q -pl metadata -am test -Dtest=ConfigurationPageTest"
             + " -Dsurefire.failIfNoSpecifiedTests=false -Dmillrace.docs=write";
@@ -16,66 +22,108 @@ class ConfigurationPageTest {
     private static final Path PAGE = Path.of("..", "docs", "configuration.md");
 
     @Test
-    void theConfigurationPageIsCurrent() throws Exception {
+    void configurationPageIsUpToDate() throws Exception {
         String expected = page();
         if ("write".equals(System.getProperty("millrace.docs"))) {
             Files.createDirectories(PAGE.toAbsolutePath().normalize().getParent());
             Files.writeString(PAGE, expected);
         }
-        assertThat(PAGE).as("Make it anew with: " + COMMAND).exists();
-        assertThat(Files.readString(PAGE)).as("Make it anew with: " + COMMAND).isEqualTo(expected);
+        assertThat(PAGE).as("Generate it with: " + COMMAND).exists();
+        assertThat(Files.readString(PAGE)).as("Generate it with: " + COMMAND).isEqualTo(expected);
     }
 
+    /** A line break or a vertical bar would break the table. */
     @Test
     void everyKeyHasOneLineOfDocumentation() {
-        for (ConfigCatalogue catalogue : new ConfigCatalogue[] {TopicConfigs.catalogue(), BrokerConfigs.catalogue()}) {
-            assertThat(catalogue.keys()).allMatch(key -> key.doc().matches("[^\\n]{10,140}\\."), "documented");
+        for (ConfigCatalogue catalogue : List.of(
+                TopicConfigs.catalogue(),
+                BrokerConfigs.catalogue(),
+                GroupConfigs.catalogue(),
+                MetricsSubscriptionConfigs.catalogue())) {
+            assertThat(catalogue.keys())
+                    .allSatisfy(key -> assertThat(key.doc()).as(key.name()).matches("[A-Z][^\\n|]{20,320}\\."));
         }
     }
 
     private static String page() {
         return """
-                # Configuration
+            # Configuration
 
-                <!-- Generated from the catalogues in metadata/src/main/java/io/millrace/metadata/config.
-                     %s -->
+            <!-- Generated from metadata/src/main/java/io/millrace/metadata/config/keys. To update this page, run:
+                 %s -->
 
-                Names and defaults are Apache Kafka 4.4's where the thing exists. A Kafka `server.properties` is accepted: a key of
-                Kafka's that is not listed here has no effect and is named in a warning at the start; any other key stops the start.
+            Names and defaults are those of Apache Kafka 4.4 where Kafka has the setting. Only these keys have other defaults:
+            `default.replication.factor`, `listeners`, `log.dir`, `node.id`, `sasl.enabled.mechanisms` and
+            `socket.send.buffer.bytes`.
 
-                Broker keys come from the file given by `--config`, from `--set KEY=VALUE`, or from the environment, where
-                `num.partitions` is `%s`. Those that change while running can be set with Kafka's tools, for one
-                broker or as the default of all. Topic keys are set per topic; what a topic does not say itself, its broker key
-                says.
+            ## Set keys
 
-                ## Broker keys
+            | Keys | Where to set them |
+            |---|---|
+            | Broker keys | In the file of `--config`, with `--set KEY=VALUE`, or in the environment: `%s` sets `num.partitions` |
+            | Broker keys with the update mode `per-broker` or `cluster-wide` | Also while the broker runs, with Kafka's tools; `cluster-wide` ones also as the default of all brokers |
+            | `ssl.*`, `sasl.*`, `max.connections` and `max.connection.creation.rate` of one listener | As `listener.name.NAME.KEY`, with the name of the listener in lower case |
+            | Topic keys and group keys | For each topic or group. The broker key in the same line holds the default |
 
-                | Key | Type | Default | Allowed | Changes while running | What |
-                |---|---|---|---|---|---|
-                %s
-                ## Topic keys
+            ## Use a configuration file of Apache Kafka
 
-                | Key | Type | Default | Allowed | Broker key | What |
-                |---|---|---|---|---|---|
-                %s
-                ## Group keys
+            Millrace accepts a `server.properties` of Kafka 2.0 to 4.4. One warning at startup names the keys that have no effect:
+            those that are missing on this page, and those marked here. A key that is unknown to both Kafka and Millrace prevents
+            startup, unless the file configures a plug-in of Kafka, to which the key may belong.
 
-                Of consumer groups, set per group (`kafka-configs --entity-type groups`).
+            Millrace has its own authorizer, whatever the value of `authorizer.class.name`: [ACLs](security.md#acls). Create users
+            with `millrace user create`. Of the users in a `sasl.jaas.config` only those for PLAIN can log in:
+            `listener.name.NAME.plain.sasl.jaas.config`.
 
-                | Key | Type | Default | Allowed | Broker key | What |
-                |---|---|---|---|---|---|
-                %s""".formatted(
+            ## Broker keys
+
+            | Key | Type | Default | Valid values | Update mode | Description |
+            |---|---|---|---|---|---|
+            %s
+            ## Topic keys
+
+            | Key | Type | Default | Valid values | Broker key | Description |
+            |---|---|---|---|---|---|
+            %s
+            ## Group keys
+
+            Keys that start with `consumer.` apply to consumer groups with the new protocol (`group.protocol=consumer`), those
+            with `streams.` to Kafka Streams applications with `group.protocol=streams`, and all others to share groups. Set
+            them with `kafka-configs --entity-type groups`.
+
+            | Key | Type | Default | Valid values | Broker key | Description |
+            |---|---|---|---|---|---|
+            %s
+            ## Client metrics keys
+
+            The keys of a subscription, with which [clients push their metrics](operations.md#metrics-of-clients). Set them with
+            `kafka-client-metrics`, or `kafka-configs --entity-type client-metrics`.
+
+            | Key | Type | Default | Valid values | Broker key | Description |
+            |---|---|---|---|---|---|
+            %s\
+            """.formatted(
                         COMMAND,
                         StaticConfig.environmentVariable("num.partitions"),
                         brokerRows(),
                         rows(TopicConfigs.catalogue()),
-                        rows(GroupConfigs.catalogue()));
+                        rows(GroupConfigs.catalogue()),
+                        rows(MetricsSubscriptionConfigs.catalogue()));
     }
 
     private static String brokerRows() {
         return BrokerConfigs.catalogue().keys().stream()
-                .map(key -> row(key, key.scope() == Scope.READ_ONLY ? "no" : "yes"))
+                .map(key -> row(key, updateMode(key)))
                 .collect(Collectors.joining());
+    }
+
+    private static String updateMode(ConfigKey key) {
+        return switch (key.scope()) {
+            case PER_BROKER -> "per-broker";
+            case CLUSTER_WIDE -> "cluster-wide";
+            case READ_ONLY -> "read-only";
+            case TOPIC, GROUP, CLIENT_METRICS -> throw new IllegalArgumentException(key.name() + " is no broker key");
+        };
     }
 
     private static String rows(ConfigCatalogue catalogue) {
@@ -88,10 +136,15 @@ class ConfigurationPageTest {
                 .collect(Collectors.joining());
     }
 
-    private static String row(ConfigKey key, String fifth) {
-        String value = key.defaultValue() == null ? "" : "`" + key.defaultValue() + "`";
-        String doc = key.inEffect() ? key.doc() : key.doc() + " *Accepted, without effect yet.*";
+    private static String row(ConfigKey key, String fifthColumn) {
+        String defaultValue = key.defaultValue() == null ? "" : "`" + key.defaultValue() + "`";
         return "| `%s` | %s | %s | %s | %s | %s |\n"
-                .formatted(key.name(), key.type(), value, key.range().allowed(), fifth, doc);
+                .formatted(
+                        key.name(),
+                        key.type(),
+                        defaultValue,
+                        key.validValues().allowed(),
+                        fifthColumn,
+                        key.documentation());
     }
 }

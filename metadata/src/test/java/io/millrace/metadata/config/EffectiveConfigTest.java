@@ -3,12 +3,13 @@ package io.millrace.metadata.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.Commands;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.RandomCommands;
+import io.millrace.metadata.command.CommandProcessor;
+import io.millrace.metadata.config.keys.ConfigKey;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The expected texts are what Apache Kafka 4.4 answered to the same changes, source numbers written as their names. */
+/** The expected descriptions are those of Apache Kafka 4.4 after the same changes, with source names instead of numbers. */
 class EffectiveConfigTest {
     private static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, "t");
     private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "0");
@@ -31,12 +32,13 @@ class EffectiveConfigTest {
 
     private static ClusterImage image(ConfigChange... changes) {
         ClusterImage image = ClusterImage.EMPTY;
-        for (MetadataCommand command : RandomCommands.foundation()) {
-            image = Commands.apply(image, command).image();
+        for (MetadataCommand command : RandomCommands.newCluster()) {
+            image = CommandProcessor.apply(image, command).image();
         }
-        image = Commands.apply(image, new CreateTopic("t", new Uuid(1, 2), List.of(List.of(0)), Map.of()))
+        image = CommandProcessor.apply(image, new CreateTopic("t", new Uuid(1, 2), List.of(List.of(0)), Map.of()))
                 .image();
-        return Commands.apply(image, new ChangeConfigs(List.of(changes))).image();
+        return CommandProcessor.apply(image, new ChangeConfigs(List.of(changes)))
+                .image();
     }
 
     private static ConfigChange set(ConfigResource resource, Map<String, String> values) {
@@ -79,7 +81,7 @@ class EffectiveConfigTest {
                 "segment.bytes|1073741824 STATIC_BROKER_CONFIG [log.segment.bytes=1073741824@STATIC_BROKER_CONFIG,"
                         + " log.segment.bytes=1073741824@DEFAULT_CONFIG]"
             })
-    void anUnchangedTopicIsDescribedAsByKafka(String key, String expected) {
+    void describesUnchangedTopicsAsKafkaDoes(String key, String expected) {
         assertThat(line(effective.describeTopic(image(), "t"), key).strip()).isEqualTo(expected);
     }
 
@@ -98,7 +100,7 @@ class EffectiveConfigTest {
                         + " log.retention.ms=5000@DYNAMIC_DEFAULT_BROKER_CONFIG,"
                         + " log.retention.hours=168@STATIC_BROKER_CONFIG, log.retention.hours=168@DEFAULT_CONFIG]"
             })
-    void aChangedTopicIsDescribedAsByKafka(String key, String expected) {
+    void describesChangedTopicsAsKafkaDoes(String key, String expected) {
         assertThat(line(effective.describeTopic(image(CHANGES), "t"), key)).isEqualTo(expected);
     }
 
@@ -119,19 +121,19 @@ class EffectiveConfigTest {
                         + " message.max.bytes=2000000@DYNAMIC_DEFAULT_BROKER_CONFIG,"
                         + " message.max.bytes=1048588@DEFAULT_CONFIG]"
             })
-    void aBrokerIsDescribedAsByKafka(String key, String expected) {
+    void describesBrokersAsKafkaDoes(String key, String expected) {
         assertThat(line(effective.describeBroker(image(CHANGES)), key)).isEqualTo(expected);
     }
 
     @Test
-    void whatToolsSetOfKafkasKeysIsDescribedToo() {
+    void describesKafkaKeysWithoutEffectThatAreSet() {
         assertThat(line(effective.describeBroker(image(CHANGES)), "log.cleaner.io.buffer.size"))
                 .isEqualTo("600000 DYNAMIC_DEFAULT_BROKER_CONFIG"
                         + " [log.cleaner.io.buffer.size=600000@DYNAMIC_DEFAULT_BROKER_CONFIG]");
     }
 
     @Test
-    void theDefaultOfAllBrokersIsOnlyWhatWasSet() {
+    void describesOnlySetValuesForTheDefaultOfAllBrokers() {
         List<DescribedConfig> described = effective.describeBrokerDefault(image(CHANGES));
         assertThat(described.stream().map(config -> config.key().name()))
                 .containsExactly("log.cleaner.io.buffer.size", "log.retention.ms", "message.max.bytes");
@@ -140,8 +142,27 @@ class EffectiveConfigTest {
                         + " [message.max.bytes=2000000@DYNAMIC_DEFAULT_BROKER_CONFIG]");
     }
 
+    /** The descriptions of thousands of topics must take little memory. */
     @Test
-    void onlyWhatCannotChangeWhileRunningIsReadOnly() {
+    void topicsWithEqualValuesShareDescriptions() {
+        SharedConfigDescriptions topics = effective.describeTopics(image(set(TOPIC, Map.of("retention.ms", "1000"))));
+        List<DescribedConfig> changed = topics.of("t");
+        List<DescribedConfig> unchanged = topics.of("a");
+
+        assertThat(topics.of("b")).isSameAs(unchanged);
+        assertThat(changed).hasSameSizeAs(unchanged);
+        for (int i = 0; i < changed.size(); i++) {
+            if (changed.get(i).key().name().equals("retention.ms")) {
+                assertThat(changed.get(i).value()).isEqualTo("1000");
+                assertThat(unchanged.get(i).value()).isEqualTo("604800000");
+            } else {
+                assertThat(changed.get(i)).isSameAs(unchanged.get(i));
+            }
+        }
+    }
+
+    @Test
+    void describesOnlyKeysThatNeedARestartAsReadOnly() {
         assertThat(effective.describeBroker(image()))
                 .allMatch(config -> config.readOnly() == (config.key().scope() == ConfigKey.Scope.READ_ONLY))
                 .anyMatch(DescribedConfig::readOnly);
@@ -160,13 +181,13 @@ class EffectiveConfigTest {
         "log.flush.scheduler.interval.ms,5,flush.ms,5",
         "message.max.bytes,99,max.message.bytes,99"
     })
-    void aTopicFollowsItsBrokersConfiguration(String brokerKey, String value, String topicKey, long expected) {
+    void topicsUseTheDefaultsOfTheirBroker(String brokerKey, String value, String topicKey, long expected) {
         EffectiveConfig other = new EffectiveConfig(0, StaticConfig.parse(Map.of(brokerKey, value)));
         assertThat(other.topicValues(image(), "t").longValue(topicKey)).isEqualTo(expected);
     }
 
     @Test
-    void millisecondsHoldBeforeMinutesBeforeHours() {
+    void prefersMillisecondsToMinutesAndMinutesToHours() {
         EffectiveConfig other = new EffectiveConfig(
                 0, StaticConfig.parse(Map.of("log.retention.hours", "1", "log.retention.minutes", "1")));
         assertThat(other.topicValues(image(), "t").longValue("retention.ms")).isEqualTo(60_000);
@@ -175,7 +196,7 @@ class EffectiveConfigTest {
     }
 
     @Test
-    void durabilityIsTheTopicsOrTheBrokers() {
+    void prefersTheDurabilityOfATopicToThatOfTheBroker() {
         EffectiveConfig memory = new EffectiveConfig(0, StaticConfig.parse(Map.of("durability", "memory")));
         assertThat(memory.topicValues(image(), "t").string("durability")).isEqualTo("memory");
         assertThat(memory.topicValues(image(set(TOPIC, Map.of("durability", "disk"))), "t")
@@ -184,7 +205,7 @@ class EffectiveConfigTest {
     }
 
     @Test
-    void anotherBrokersConfigurationDoesNotHoldHere() {
+    void ignoresTheDynamicConfigurationOfOtherBrokers() {
         ConfigResource other = new ConfigResource(ConfigResource.Type.BROKER, "1");
         assertThat(effective
                         .topicValues(image(set(other, Map.of("message.max.bytes", "5"))), "t")

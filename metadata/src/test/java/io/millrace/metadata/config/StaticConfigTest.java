@@ -3,15 +3,19 @@ package io.millrace.metadata.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.ConfigValues;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StaticConfigTest {
     @Test
-    void kafkasServerPropertiesAreAcceptedWithWhatMeansNothingNamed() {
+    void acceptsServerPropertiesOfKafkaAndListsKeysWithoutEffect() {
         StaticConfig config = StaticConfig.parse(Map.of(
                 "process.roles", "broker,controller",
                 "node.id", "1",
@@ -50,12 +54,12 @@ class StaticConfigTest {
         "durability,tape,'disk, memory'",
         "auto.create.topics.enable,maybe,true or false",
         "log.cleanup.policy,shred,'compact, delete'",
-        "compression.gzip.level,10,'1 to 9, or -1'",
+        "compression.gzip.level,10,'between 1 and 9 or equal to -1'",
         "log.retention.ms,0,'at least 1, or -1'",
         "node.id,-1,at least 0",
         "socket.request.max.bytes,3000000000,INT"
     })
-    void anImpossibleValueIsNamedWithKeyAndRange(String key, String value, String range) {
+    void errorOfAnInvalidValueNamesKeyValueAndValidValues(String key, String value, String range) {
         assertThatThrownBy(() -> StaticConfig.parse(Map.of(key, value)))
                 .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContaining(key)
@@ -65,21 +69,68 @@ class StaticConfigTest {
 
     @ParameterizedTest
     @CsvSource({"num.partition,num.partitions", "log.retention.mss,log.retention.ms", "num.io.thread,num.io.threads"})
-    void anUnknownKeyIsRefusedWithTheNearestOne(String key, String nearest) {
+    void errorOfAnUnknownKeySuggestsASimilarOne(String key, String nearest) {
         assertThatThrownBy(() -> StaticConfig.parse(Map.of(key, "1")))
                 .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContaining(key)
-                .hasMessageContaining("did you mean " + nearest + "?");
+                .hasMessageContaining("Did you mean " + nearest + "?");
     }
 
     @Test
-    void aKeyNearNothingGetsNoHint() {
+    void errorOfAnUnknownKeyHasNoSuggestionIfNoKeyIsSimilar() {
         assertThatThrownBy(() -> StaticConfig.parse(Map.of("nonsense", "1")))
                 .hasMessage("Unknown broker config name: nonsense");
     }
 
     @Test
-    void everyProblemHasALine() {
+    void errorOfATopicKeySuggestsTheBrokerKeyWithItsDefault() {
+        assertThatThrownBy(() -> StaticConfig.parse(Map.of("retention.ms", "1")))
+                .hasMessage("Unknown broker config name: retention.ms. Did you mean log.retention.ms?");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "zookeeper.connect",
+                "inter.broker.protocol.version",
+                "log.message.format.version",
+                "broker.id.generation.enable",
+                "control.plane.listener.name",
+                "delegation.token.master.key",
+                "group.share.enable",
+                "host.name",
+                "listener.name.internal.sasl.login.class",
+                "confluent.balancer.enable",
+                "log.preallocate"
+            })
+    void acceptsKeysOfAllKafkaVersionsWithoutEffect(String key) {
+        assertThat(StaticConfig.parse(Map.of(key, "true")).withoutEffect()).containsExactly(key);
+    }
+
+    @Test
+    void acceptsUnknownKeysOnlyIfAPluginIsConfigured() {
+        Map<String, String> plugin = Map.of("acme.reporter.url", "x", "metric.reporters", "acme.Reporter");
+        assertThat(StaticConfig.parse(plugin).withoutEffect()).containsExactly("acme.reporter.url", "metric.reporters");
+        assertThatThrownBy(() -> StaticConfig.parse(Map.of("acme.reporter.url", "x")))
+                .hasMessage("Unknown broker config name: acme.reporter.url");
+        assertThatThrownBy(() -> StaticConfig.parse(Map.of("num.partition", "1", "metric.reporters", "acme.Reporter")))
+                .hasMessageContaining("Did you mean num.partitions?");
+    }
+
+    @Test
+    void warnsThatKafkasAuthorizerIsNotUsed() {
+        assertThat(KeysWithoutEffect.warning(List.of("authorizer.class.name", "num.io.threads")))
+                .hasValueSatisfying(warning -> assertThat(warning)
+                        .startsWith("authorizer.class.name is ignored: Millrace checks ACLs itself")
+                        .endsWith("authorizer.class.name, num.io.threads")
+                        .doesNotContain("\n"));
+        assertThat(KeysWithoutEffect.warning(List.of("num.io.threads")))
+                .hasValue("Configurations without effect in Millrace: num.io.threads");
+        assertThat(KeysWithoutEffect.warning(List.of())).isEmpty();
+    }
+
+    @Test
+    void reportsEachProblemInItsOwnLine() {
         assertThatThrownBy(() ->
                         StaticConfig.parse(Map.of("num.partitions", "0", "nonsense", "1", "fetch.max.bytes", "1")))
                 .satisfies(
@@ -87,7 +138,7 @@ class StaticConfigTest {
     }
 
     @Test
-    void valuesThatContradictEachOtherAreRefused() {
+    void rejectsValuesThatContradictEachOther() {
         assertThatThrownBy(() -> StaticConfig.parse(Map.of("queued.max.request.bytes", "1000")))
                 .hasMessageContaining("queued.max.request.bytes=1000")
                 .hasMessageContaining("socket.request.max.bytes=104857600");
@@ -96,7 +147,7 @@ class StaticConfigTest {
     }
 
     @Test
-    void theOldNameOfNodeIdIsTheSameKey() {
+    void acceptsTheFormerNameOfNodeId() {
         assertThat(StaticConfig.parse(Map.of("broker.id", "3")).values()).isEqualTo(Map.of("node.id", "3"));
         assertThat(StaticConfig.parse(Map.of("broker.id", "3", "node.id", "3")).values())
                 .isEqualTo(Map.of("node.id", "3"));
@@ -106,7 +157,7 @@ class StaticConfigTest {
     }
 
     @Test
-    void keysComeFromTheEnvironmentToo() {
+    void readsKeysFromTheEnvironment() {
         assertThat(StaticConfig.fromEnvironment(Map.of(
                         "MILLRACE_NUM_PARTITIONS",
                         "3",
@@ -121,14 +172,14 @@ class StaticConfigTest {
     }
 
     @Test
-    void aValueLearntDuringTheStartIsChecked() {
+    void validatesValuesThatAreAddedDuringStartup() {
         assertThat(StaticConfig.EMPTY.with("node.id", "0").values()).isEqualTo(Map.of("node.id", "0"));
         assertThatThrownBy(() -> StaticConfig.EMPTY.with("node.id", "x"))
                 .isInstanceOf(InvalidConfigurationException.class);
     }
 
     @Test
-    void typedValuesCarryTheDefaults() {
+    void typedValuesIncludeDefaults() {
         ConfigValues values = EffectiveConfig.staticValues(StaticConfig.parse(Map.of("num.partitions", "7")));
         assertThat(values.intValue(BrokerConfigs.NUM_PARTITIONS)).isEqualTo(7);
         assertThat(values.intValue(BrokerConfigs.OFFSETS_TOPIC_REPLICATION_FACTOR))

@@ -6,19 +6,19 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
-import io.millrace.metadata.Commands;
 import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.LevelRange;
+import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
+import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
-import io.millrace.metadata.MetadataCommand.FoundCluster;
-import io.millrace.metadata.MetadataCommand.LoseDirectories;
+import io.millrace.metadata.MetadataCommand.MarkDirectoriesOffline;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.RandomCommands;
-import io.millrace.metadata.controller.BrokerLiveness.Answer;
+import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.controller.BrokerLiveness.Heartbeat;
+import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,14 +33,14 @@ class BrokerLivenessTest {
     private ClusterImage image = ClusterImage.EMPTY;
 
     BrokerLivenessTest() {
-        apply(new FoundCluster(new Uuid(1, 1), FeatureLevel.LATEST));
+        apply(new CreateCluster(new Uuid(1, 1), FeatureLevel.LATEST));
         apply(new RegisterBroker(RandomCommands.broker(0, null, false)));
         apply(new RegisterBroker(RandomCommands.broker(1, null, true)));
-        liveness.lead(image, 0);
+        liveness.reset(image, 0);
     }
 
     private void apply(MetadataCommand command) {
-        Applied applied = Commands.apply(image, command);
+        Applied applied = CommandProcessor.apply(image, command);
         assertThat(applied.result()).isNotInstanceOf(CommandResult.Refused.class);
         image = applied.image();
     }
@@ -49,110 +49,110 @@ class BrokerLivenessTest {
         return Objects.requireNonNull(image.brokers().get(id));
     }
 
-    private Answer heartbeat(int id, long version, long now, boolean wantShutdown) {
-        Answer answer = liveness.heartbeat(
+    private HeartbeatResponse heartbeat(int id, long version, long now, boolean wantShutdown) {
+        HeartbeatResponse response = liveness.heartbeat(
                 new Heartbeat(id, broker(id).epoch(), version, false, wantShutdown, List.of()), image, now);
-        answer.commands().forEach(this::apply);
-        return answer;
+        response.commands().forEach(this::apply);
+        return response;
     }
 
-    private void look(long now) {
-        liveness.overdue(image, now).forEach(this::apply);
+    private void check(long now) {
+        liveness.fenceExpired(image, now).forEach(this::apply);
     }
 
-    /** Looks as often as a leader does. */
-    private void lookUntil(long from, long to) {
+    /** Checks as often as the controller does. */
+    private void checkUntil(long from, long to) {
         for (long now = from; now <= to; now += SESSION / 9) {
-            look(now);
+            check(now);
         }
     }
 
     @Test
-    void aBrokerAtWhoseAddressNobodyListensAnyMoreIsFencedAtOnce() {
+    void fencesABrokerEarlyWhenItsAddressRefusesConnections() {
         heartbeat(0, 5, 1_000, false);
         heartbeat(1, broker(1).epoch(), 1_000, false);
-        liveness.deserted(Map.of(1, 1_200L));
-        look(1_500);
+        liveness.setRefusedSince(Map.of(1, 1_200L));
+        check(1_500);
         assertThat(broker(1).state()).isEqualTo(BrokerState.UNFENCED);
-        look(1_700);
+        check(1_700);
         assertThat(broker(1).state()).isEqualTo(BrokerState.FENCED);
         assertThat(broker(0).state()).isEqualTo(BrokerState.UNFENCED);
         assertThat(liveness.mayRegister(1, new Uuid(9, 9), image, 1_700)).isEqualTo(Errors.NONE);
     }
 
     @Test
-    void aBrokerThatIsHeardOfIsNotFencedThoughItCannotBeReached() {
-        liveness.deserted(Map.of(1, 100L));
+    void keepsAnUnreachableBrokerThatSendsHeartbeats() {
+        liveness.setRefusedSince(Map.of(1, 100L));
         for (long now = 500; now < 3 * SESSION; now += 2_000) {
             heartbeat(0, 5, now, false);
             heartbeat(1, broker(1).epoch(), now, false);
-            lookUntil(now + 1, now + 2_000);
+            checkUntil(now + 1, now + 2_000);
             assertThat(broker(1).state()).isEqualTo(BrokerState.UNFENCED);
         }
     }
 
     @Test
-    void aNewLeaderGivesBrokersTheTimeToBeHeardOfFirst() {
+    void waitsForAFirstHeartbeatBeforeItFencesEarly() {
         heartbeat(1, broker(1).epoch(), 100, false);
-        liveness.lead(image, 1_000);
-        liveness.deserted(Map.of(1, 900L));
-        lookUntil(1_000, 1_900);
+        liveness.reset(image, 1_000);
+        liveness.setRefusedSince(Map.of(1, 900L));
+        checkUntil(1_000, 1_900);
         assertThat(broker(1).state()).isEqualTo(BrokerState.UNFENCED);
-        look(2_000);
+        check(2_000);
         assertThat(broker(1).state()).isEqualTo(BrokerState.FENCED);
     }
 
     @Test
-    void aFencedBrokerIsLetInWhenItHasSeenItsRegistration() {
+    void unfencesABrokerThatHasAppliedItsRegistration() {
         assertThat(heartbeat(1, broker(1).epoch() - 1, 1, false))
-                .isEqualTo(new Answer(Errors.NONE, false, true, false, List.of()));
-        Answer letIn = heartbeat(1, broker(1).epoch(), 2, false);
-        assertThat(letIn.caughtUp()).isTrue();
-        assertThat(letIn.fenced()).isFalse();
+                .isEqualTo(new HeartbeatResponse(Errors.NONE, false, true, false, List.of()));
+        HeartbeatResponse unfenced = heartbeat(1, broker(1).epoch(), 2, false);
+        assertThat(unfenced.caughtUp()).isTrue();
+        assertThat(unfenced.fenced()).isFalse();
         assertThat(broker(1).state()).isEqualTo(BrokerState.UNFENCED);
     }
 
     @Test
-    void aBrokerThatDoesNotWantToServeIsFencedUnlessNobodyElseServes() {
+    void fencesABrokerOnRequestUnlessItIsTheLastActiveOne() {
         Heartbeat notReady = new Heartbeat(1, broker(1).epoch(), image.version(), true, false, List.of());
         assertThat(liveness.heartbeat(notReady, image, 1).commands()).isEmpty();
-        Heartbeat tired = new Heartbeat(0, broker(0).epoch(), image.version(), true, false, List.of());
-        assertThat(liveness.heartbeat(tired, image, 1).fenced()).isFalse();
+        Heartbeat wantsFence = new Heartbeat(0, broker(0).epoch(), image.version(), true, false, List.of());
+        assertThat(liveness.heartbeat(wantsFence, image, 1).fenced()).isFalse();
         assertThat(heartbeat(1, broker(1).epoch(), 1, false).fenced()).isFalse();
-        assertThat(liveness.heartbeat(tired, image, 1).commands())
+        assertThat(liveness.heartbeat(wantsFence, image, 1).commands())
                 .containsExactly(new ChangeBrokerState(0, broker(0).epoch(), BrokerState.FENCED));
     }
 
     @Test
-    void aBrokerNotHeardOfIsFencedAfterItsSession() {
+    void fencesABrokerWhenItsSessionExpires() {
         heartbeat(1, image.version(), 5_000, false);
-        lookUntil(0, SESSION - 1);
+        checkUntil(0, SESSION - 1);
         assertThat(broker(0).fenced()).isFalse();
-        look(SESSION);
+        check(SESSION);
         assertThat(broker(0).fenced()).isTrue();
         assertThat(broker(1).fenced()).isFalse();
     }
 
     @Test
-    void aLeaderThatWasAsleepFencesNobody() {
-        lookUntil(0, SESSION - 1);
-        assertThat(liveness.overdue(image, 10 * SESSION)).isEmpty();
-        lookUntil(10 * SESSION, 11 * SESSION - 1);
+    void startsNewSessionsAfterTheControllerWasSuspended() {
+        checkUntil(0, SESSION - 1);
+        assertThat(liveness.fenceExpired(image, 10 * SESSION)).isEmpty();
+        checkUntil(10 * SESSION, 11 * SESSION - 1);
         assertThat(broker(0).fenced()).isFalse();
-        look(11 * SESSION);
+        check(11 * SESSION);
         assertThat(broker(0).fenced()).isTrue();
     }
 
     @Test
-    void aNewLeaderGivesEverybodyAWholeSession() {
-        lookUntil(0, SESSION - 1_000);
-        liveness.lead(image, SESSION - 1_000);
-        lookUntil(SESSION - 1_000, 2 * SESSION - 1_001);
+    void startsNewSessionsOnANewController() {
+        checkUntil(0, SESSION - 1_000);
+        liveness.reset(image, SESSION - 1_000);
+        checkUntil(SESSION - 1_000, 2 * SESSION - 1_001);
         assertThat(broker(0).fenced()).isFalse();
     }
 
     @Test
-    void anEarlierRunIsTold() {
+    void rejectsHeartbeatsOfEarlierRegistrations() {
         Heartbeat stale = new Heartbeat(0, broker(0).epoch() - 1, image.version(), false, false, List.of());
         assertThat(liveness.heartbeat(stale, image, 1).error()).isEqualTo(Errors.STALE_BROKER_EPOCH);
         Heartbeat unknown = new Heartbeat(5, 1, image.version(), false, false, List.of());
@@ -160,39 +160,40 @@ class BrokerLivenessTest {
     }
 
     @Test
-    void aBrokerStopsWhenItsLeadershipHasMovedAndAllHaveSeenIt() {
+    void allowsShutdownWhenAllBrokersHaveAppliedTheNewLeaders() {
         heartbeat(1, image.version(), 1, false);
         apply(new CreateTopic("t", new Uuid(2, 2), List.of(List.of(0, 1)), Map.of()));
         long before = image.version();
-        assertThat(heartbeat(0, image.version(), 2, true).mayStop()).isFalse();
+        assertThat(heartbeat(0, image.version(), 2, true).shouldShutDown()).isFalse();
         assertThat(broker(0).state()).isEqualTo(BrokerState.CONTROLLED_SHUTDOWN);
         assertThat(image.topic("t").orElseThrow().partitions().getFirst().leader())
                 .isEqualTo(1);
         heartbeat(1, before, 3, false);
-        assertThat(heartbeat(0, image.version(), 4, true).mayStop())
-                .as("1 has not seen it")
+        assertThat(heartbeat(0, image.version(), 4, true).shouldShutDown())
+                .as("broker 1 has not applied the new leader")
                 .isFalse();
         heartbeat(1, image.version(), 5, false);
-        Answer last = heartbeat(0, image.version(), 6, true);
-        assertThat(last.mayStop()).isTrue();
+        HeartbeatResponse last = heartbeat(0, image.version(), 6, true);
+        assertThat(last.shouldShutDown()).isTrue();
         assertThat(last.fenced()).isTrue();
         assertThat(broker(0).fenced()).isTrue();
-        assertThat(heartbeat(0, image.version(), 7, true).mayStop())
-                .as("asked again")
+        assertThat(heartbeat(0, image.version(), 7, true).shouldShutDown())
+                .as("repeated request")
                 .isTrue();
     }
 
     @Test
-    void whoIsNotHeardOfIsNotWaitedFor() {
+    void ignoresExpiredBrokersDuringAControlledShutdown() {
         heartbeat(1, 0, 1, false);
         heartbeat(1, image.version(), 2, false);
         heartbeat(0, image.version(), 3, true);
-        assertThat(heartbeat(0, image.version(), 4, true).mayStop()).isFalse();
-        assertThat(heartbeat(0, image.version(), 2 + SESSION, true).mayStop()).isTrue();
+        assertThat(heartbeat(0, image.version(), 4, true).shouldShutDown()).isFalse();
+        assertThat(heartbeat(0, image.version(), 2 + SESSION, true).shouldShutDown())
+                .isTrue();
     }
 
     @Test
-    void aSecondBrokerOfOneIdWaitsUntilTheFirstIsNotHeardOf() {
+    void rejectsASecondBrokerWithTheSameIdUntilTheFirstExpires() {
         heartbeat(0, image.version(), 100, false);
         Uuid other = new Uuid(7, 7);
         assertThat(liveness.mayRegister(0, other, image, 101)).isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
@@ -203,15 +204,23 @@ class BrokerLivenessTest {
     }
 
     @Test
-    void failedDirectoriesAreReportedOnce() {
+    void reportsFailedDirectoriesOnce() {
         Uuid one = new Uuid(8, 1);
         Uuid two = new Uuid(8, 2);
         apply(new RegisterBroker(new BrokerRegistration(
-                0, new Uuid(3, 3), 0, List.of(), null, LevelRange.KNOWN, List.of(one, two), BrokerState.UNFENCED)));
+                0,
+                new Uuid(3, 3),
+                0,
+                List.of(),
+                null,
+                FeatureLevelRange.KNOWN,
+                List.of(one, two),
+                BrokerState.UNFENCED)));
         Heartbeat failed =
                 new Heartbeat(0, broker(0).epoch(), image.version(), false, false, List.of(two, new Uuid(9, 9)));
         List<MetadataCommand> commands = liveness.heartbeat(failed, image, 1).commands();
-        assertThat(commands).containsExactly(new LoseDirectories(0, broker(0).epoch(), List.of(two)));
+        assertThat(commands)
+                .containsExactly(new MarkDirectoriesOffline(0, broker(0).epoch(), List.of(two)));
         commands.forEach(this::apply);
         assertThat(liveness.heartbeat(failed, image, 2).commands()).isEmpty();
     }

@@ -7,6 +7,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
 import io.millrace.metadata.RandomCommands;
+import io.millrace.metadata.TestSeed;
 import io.millrace.metadata.codec.CommandCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What recovery makes of files that a crash or a bad disk left. */
+/** Recovery of the local metadata log from torn writes, damaged files and crashes at any point. */
 class CrashRecoveryTest {
     @TempDir
     private Path directory;
@@ -32,18 +33,18 @@ class CrashRecoveryTest {
     private Path file = Path.of("");
     private byte[] written = {};
 
-    /** A command file with one entry per write, and the images it went through. */
+    /** Writes a command file with one entry per write, and records the image after each. */
     @BeforeEach
-    void write() throws Exception {
-        long seed = new Random().nextLong();
+    void writeCommands() throws Exception {
+        long seed = TestSeed.next();
         RandomCommands random = new RandomCommands(seed);
         try (LocalMetadataLog log = LocalMetadataLog.open(directory)) {
-            RandomCommands.foundation().forEach(command -> apply(log, command));
+            RandomCommands.newCluster().forEach(command -> apply(log, command));
             while (images.size() < 12) {
                 apply(log, random.next(log.image()));
             }
         }
-        file = new MetaDirectory(directory).commands(0);
+        file = new MetadataDirectory(directory).commands(0);
         written = Files.readAllBytes(file);
     }
 
@@ -57,10 +58,10 @@ class CrashRecoveryTest {
     }
 
     private ClusterImage recovered() throws IOException {
-        return Recovery.recover(new MetaDirectory(directory)).image();
+        return LocalLogRecovery.recover(new MetadataDirectory(directory)).image();
     }
 
-    /** Offsets of the entries and the end. */
+    /** Offsets of the entries, and the end of the file. */
     private List<Integer> boundaries() {
         List<Integer> boundaries = new ArrayList<>(List.of(FileHeader.BYTES));
         while (boundaries.getLast() < written.length) {
@@ -72,19 +73,19 @@ class CrashRecoveryTest {
     }
 
     @Test
-    void aFileCutAnywhereGivesTheCommandsBeforeTheCut() throws Exception {
+    void recoversTheCompleteEntriesOfAFileTruncatedAtAnyByte() throws Exception {
         List<Integer> boundaries = boundaries();
         for (int length = FileHeader.BYTES; length <= written.length; length++) {
             Files.write(file, Arrays.copyOf(written, length));
             int end = length;
             int entries = (int) boundaries.stream().filter(b -> b <= end).count() - 1;
-            assertThat(recovered()).as("cut at %d", length).isEqualTo(images.get(entries));
+            assertThat(recovered()).as("truncated at %d", length).isEqualTo(images.get(entries));
             assertThat(Files.size(file)).isEqualTo((long) boundaries.get(entries));
         }
     }
 
     @Test
-    void aLogCutAnywhereGoesOn() throws Exception {
+    void acceptsCommandsAfterRecoveryFromAnyTruncation() throws Exception {
         for (int length = FileHeader.BYTES; length <= written.length; length += 23) {
             Files.write(file, Arrays.copyOf(written, length));
             ClusterImage expected;
@@ -100,31 +101,31 @@ class CrashRecoveryTest {
     }
 
     @Test
-    void zerosOrNoiseBehindTheLastEntryAreCut() throws Exception {
+    void truncatesZerosAndGarbageAfterTheLastEntry() throws Exception {
         Random random = new Random(5);
         for (int length : new int[] {1, 23, 24, 25, 4096}) {
             byte[] longer = Arrays.copyOf(written, written.length + length);
             Files.write(file, longer);
             assertThat(recovered()).isEqualTo(images.getLast());
-            byte[] noise = new byte[length];
-            random.nextBytes(noise);
-            System.arraycopy(noise, 0, longer, written.length, length);
+            byte[] garbage = new byte[length];
+            random.nextBytes(garbage);
+            System.arraycopy(garbage, 0, longer, written.length, length);
             Files.write(file, longer);
             assertThat(recovered()).isEqualTo(images.getLast());
         }
     }
 
     @Test
-    void aFlippedBitBeforeTheLastEntryStopsTheStartWithFileAndPosition() throws Exception {
+    void rejectsDamageBeforeTheLastEntryWithFileAndPosition() throws Exception {
         List<Integer> boundaries = boundaries();
         int lastEntry = boundaries.get(boundaries.size() - 2);
         for (int at = FileHeader.BYTES; at < lastEntry; at++) {
             byte[] damaged = written.clone();
             damaged[at] ^= 0x10;
             Files.write(file, damaged);
-            int flipped = at;
+            int position = at;
             int entry = boundaries.stream()
-                    .filter(b -> b <= flipped)
+                    .filter(b -> b <= position)
                     .max(Integer::compare)
                     .orElseThrow();
             assertThatThrownBy(this::recovered)
@@ -137,12 +138,12 @@ class CrashRecoveryTest {
     }
 
     @Test
-    void aTornWriteOfSeveralCommandsIsCutEvenIfItsEndArrivedFirst() throws Exception {
+    void truncatesATornWriteWhoseEndReachedTheDiskBeforeItsStart() throws Exception {
         CommandBatch batch = new CommandBatch(0);
         for (int i = 0; i < 3; i++) {
             batch.add(i + 1, ByteBuffer.wrap(CommandCodec.encode(commands.get(i))));
         }
-        ByteBuffer entries = batch.toWrite();
+        ByteBuffer entries = batch.toBytes();
         byte[] torn = Arrays.copyOf(written, FileHeader.BYTES + entries.remaining());
         entries.get(torn, FileHeader.BYTES, entries.remaining());
         Arrays.fill(torn, FileHeader.BYTES, FileHeader.BYTES + 30, (byte) 0);
@@ -151,7 +152,7 @@ class CrashRecoveryTest {
     }
 
     @Test
-    void aDamagedHeaderStopsTheStart() throws Exception {
+    void rejectsADamagedHeader() throws Exception {
         for (int at = 0; at < FileHeader.BYTES; at++) {
             byte[] damaged = written.clone();
             damaged[at] ^= 0x01;
@@ -163,10 +164,10 @@ class CrashRecoveryTest {
     }
 
     @Test
-    void aCommandOfANewerProgramStopsTheStart() throws Exception {
+    void rejectsACommandOfANewerVersion() throws Exception {
         CommandBatch batch = new CommandBatch(11);
         batch.add(12, ByteBuffer.wrap(HexFormat.of().parseHex("6301")));
-        ByteBuffer entry = batch.toWrite();
+        ByteBuffer entry = batch.toBytes();
         byte[] longer = Arrays.copyOf(written, written.length + entry.remaining());
         entry.get(longer, written.length, entry.remaining());
         Files.write(file, longer);
@@ -177,14 +178,14 @@ class CrashRecoveryTest {
     }
 
     @Test
-    void aCrashBetweenSnapshotAndNewCommandFileLosesNothing() throws Exception {
-        MetaDirectory meta = new MetaDirectory(directory);
+    void losesNothingWhenACrashFollowsASnapshot() throws Exception {
+        MetadataDirectory meta = new MetadataDirectory(directory);
         SnapshotFile.write(meta, images.get(6));
         assertThat(recovered()).isEqualTo(images.getLast());
         SnapshotFile.write(meta, images.getLast());
         assertThat(recovered()).isEqualTo(images.getLast());
         assertThat(meta.snapshots()).hasSize(1);
-        Recovery.createCommandFile(
+        LocalLogRecovery.createCommandFile(
                 meta,
                 meta.commands(images.getLast().version()),
                 images.getLast().version());
@@ -195,8 +196,8 @@ class CrashRecoveryTest {
     }
 
     @Test
-    void snapshotAndTailGiveTheSameImageAsAllCommands() throws Exception {
-        MetaDirectory meta = new MetaDirectory(directory);
+    void recoversTheSameImageFromEverySnapshot() throws Exception {
+        MetadataDirectory meta = new MetadataDirectory(directory);
         for (int version = 1; version < images.size(); version++) {
             SnapshotFile.write(meta, images.get(version));
             assertThat(recovered()).isEqualTo(images.getLast());
@@ -204,8 +205,8 @@ class CrashRecoveryTest {
     }
 
     @Test
-    void aDamagedSnapshotStopsTheStart() throws Exception {
-        MetaDirectory meta = new MetaDirectory(directory);
+    void rejectsADamagedSnapshot() throws Exception {
+        MetadataDirectory meta = new MetadataDirectory(directory);
         SnapshotFile.write(meta, images.getLast());
         Path snapshot = meta.snapshot(images.getLast().version());
         byte[] good = Files.readAllBytes(snapshot);
@@ -223,14 +224,14 @@ class CrashRecoveryTest {
     }
 
     @Test
-    void missingCommandsStopTheStart() throws Exception {
-        MetaDirectory meta = new MetaDirectory(directory);
+    void rejectsASnapshotWithoutTheCommandsAfterIt() throws Exception {
+        MetadataDirectory meta = new MetadataDirectory(directory);
         SnapshotFile.write(meta, images.get(5));
         Files.delete(file);
         assertThatThrownBy(this::recovered)
                 .isInstanceOf(CorruptMetadataException.class)
                 .hasMessageContaining("missing");
-        Recovery.createCommandFile(meta, meta.commands(7), 7);
+        LocalLogRecovery.createCommandFile(meta, meta.commands(7), 7);
         assertThatThrownBy(this::recovered)
                 .isInstanceOf(CorruptMetadataException.class)
                 .hasMessageContaining("starts from version 7");

@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
-import io.millrace.metadata.Commands;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.RandomCommands;
+import io.millrace.metadata.TestSeed;
+import io.millrace.metadata.command.CommandProcessor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -53,8 +54,8 @@ class LocalMetadataLogTest {
         return log.submit(command).get(30, TimeUnit.SECONDS);
     }
 
-    private static void found(LocalMetadataLog log) throws Exception {
-        for (MetadataCommand command : RandomCommands.foundation()) {
+    private static void createCluster(LocalMetadataLog log) throws Exception {
+        for (MetadataCommand command : RandomCommands.newCluster()) {
             apply(log, command);
         }
     }
@@ -65,10 +66,10 @@ class LocalMetadataLogTest {
     }
 
     @Test
-    void whatWasAppliedIsThereAfterReopening() throws Exception {
+    void keepsTheImageWhenItIsReopened() throws Exception {
         ClusterImage before;
         try (LocalMetadataLog log = LocalMetadataLog.open(directory)) {
-            found(log);
+            createCluster(log);
             assertThat(apply(log, new AllocateProducerIds(0, 10)).result())
                     .isEqualTo(new CommandResult.ProducerIds(0, 10));
             before = apply(log, topic(1)).image();
@@ -80,9 +81,9 @@ class LocalMetadataLogTest {
     }
 
     @Test
-    void aRefusedCommandIsAnsweredAndLeavesNoTrace() throws Exception {
+    void completesARefusedCommandWithoutChangingTheImage() throws Exception {
         try (LocalMetadataLog log = LocalMetadataLog.open(directory)) {
-            found(log);
+            createCluster(log);
             ClusterImage before = log.image();
             Applied applied = apply(log, new DeleteTopic(new Uuid(5, 5)));
             assertThat(applied.result())
@@ -94,15 +95,15 @@ class LocalMetadataLogTest {
     }
 
     @Test
-    void listenersSeeEveryImageOnceAndInOrder() throws Exception {
+    void notifiesListenersOfEveryImageOnceAndInOrder() throws Exception {
         List<Long> seen = Collections.synchronizedList(new ArrayList<>());
         try (LocalMetadataLog log = LocalMetadataLog.open(directory)) {
-            found(log);
+            createCluster(log);
             List<CompletableFuture<Applied>> futures = new ArrayList<>();
             for (int i = 0; i < 200; i++) {
                 futures.add(log.submit(topic(i)));
                 if (i == 100) {
-                    log.subscribe((before, after, touched) -> seen.add(after.version()));
+                    log.subscribe((before, after, delta) -> seen.add(after.version()));
                 }
             }
             CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new)).get(30, TimeUnit.SECONDS);
@@ -115,24 +116,24 @@ class LocalMetadataLogTest {
     }
 
     @Test
-    void aListenerThatFailsHarmsNobodyElse() throws Exception {
+    void notifiesOtherListenersWhenOneFails() throws Exception {
         List<Long> seen = Collections.synchronizedList(new ArrayList<>());
         try (LocalMetadataLog log = LocalMetadataLog.open(directory)) {
-            log.subscribe((before, after, touched) -> {
+            log.subscribe((before, after, delta) -> {
                 if (after.version() > 0) {
                     throw new IllegalStateException("a bug");
                 }
             });
-            log.subscribe((before, after, touched) -> seen.add(after.version()));
-            found(log);
+            log.subscribe((before, after, delta) -> seen.add(after.version()));
+            createCluster(log);
         }
         assertThat(seen).containsExactly(0L, 1L, 2L);
     }
 
     @Test
-    void theImageIsPublishedBeforeTheFutureCompletes() throws Exception {
+    void publishesTheImageBeforeItCompletesTheFuture() throws Exception {
         try (LocalMetadataLog log = LocalMetadataLog.open(directory)) {
-            found(log);
+            createCluster(log);
             long version = log.submit(topic(1))
                     .thenApply(
                             applied -> log.image().version() - applied.image().version())
@@ -142,104 +143,104 @@ class LocalMetadataLogTest {
     }
 
     @Test
-    void commandsThatWaitShareOneForce() throws Exception {
-        AtomicInteger forces = new AtomicInteger();
-        CountDownLatch firstForce = new CountDownLatch(1);
-        CountDownLatch goOn = new CountDownLatch(1);
+    void flushesPendingCommandsTogether() throws Exception {
+        AtomicInteger flushes = new AtomicInteger();
+        CountDownLatch firstFlush = new CountDownLatch(1);
+        CountDownLatch proceed = new CountDownLatch(1);
         CommandFile.Opener opener = file -> new FaultyFile(CommandFile.open(file), () -> {
-            forces.incrementAndGet();
-            firstForce.countDown();
-            await(goOn);
+            flushes.incrementAndGet();
+            firstFlush.countDown();
+            await(proceed);
         });
         try (LocalMetadataLog log = open(directory, LogLimits.DEFAULTS, opener)) {
             List<CompletableFuture<Applied>> futures = new ArrayList<>();
-            RandomCommands.foundation().forEach(command -> futures.add(log.submit(command)));
-            await(firstForce);
+            RandomCommands.newCluster().forEach(command -> futures.add(log.submit(command)));
+            await(firstFlush);
             for (int i = 0; i < 100; i++) {
                 futures.add(log.submit(topic(i)));
             }
-            goOn.countDown();
+            proceed.countDown();
             CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new)).get(30, TimeUnit.SECONDS);
         }
-        assertThat(forces.get()).isBetween(2, 3);
+        assertThat(flushes.get()).isBetween(2, 3);
     }
 
     @Test
-    void aSnapshotReplacesTheCommandsBeforeIt() throws Exception {
+    void replacesCommandsByASnapshot() throws Exception {
         ClusterImage before;
         try (LocalMetadataLog log = open(directory, SMALL, CommandFile::open)) {
-            found(log);
+            createCluster(log);
             for (int i = 0; i < 100; i++) {
                 apply(log, topic(i));
             }
             before = log.image();
         }
-        assertThat(names()).hasSize(3).anyMatch(name -> name.matches("snapshot-\\d{20}\\.image"));
+        assertThat(fileNames()).hasSize(3).anyMatch(name -> name.matches("snapshot-\\d{20}\\.image"));
         try (LocalMetadataLog log = LocalMetadataLog.open(directory)) {
             assertThat(log.image()).isEqualTo(before);
         }
     }
 
     @Test
-    void closingLeavesASnapshotOfMuchThatWouldHaveToBeReplayed() throws Exception {
+    void writesASnapshotOnCloseWhenManyCommandsWouldBeReplayed() throws Exception {
         LogLimits limits = new LogLimits(1 << 20, 1000, 5, 64 << 20, 4 << 20);
         ClusterImage before;
         try (LocalMetadataLog log = open(directory, limits, CommandFile::open)) {
-            found(log);
+            createCluster(log);
             for (int i = 0; i < 3; i++) {
                 apply(log, topic(i));
             }
             before = log.image();
         }
-        assertThat(names()).anyMatch(name -> name.startsWith("snapshot-"));
+        assertThat(fileNames()).anyMatch(name -> name.startsWith("snapshot-"));
         try (LocalMetadataLog log = LocalMetadataLog.open(directory)) {
             assertThat(log.image()).isEqualTo(before);
         }
     }
 
     @Test
-    void randomCommandsAreThereAfterEveryReopeningWithAndWithoutSnapshots(@TempDir Path other) throws Exception {
-        long seed = new Random().nextLong();
+    void recoversRandomCommandsWithAndWithoutSnapshots(@TempDir Path other) throws Exception {
+        long seed = TestSeed.next();
         RandomCommands commands = new RandomCommands(seed);
         Random random = new Random(seed);
         ClusterImage expected = ClusterImage.EMPTY;
         for (int round = 0; round < 10 || (!hasSnapshot() && round < 200); round++) {
             try (LocalMetadataLog snapshots = open(directory, SMALL, CommandFile::open);
-                    LocalMetadataLog full = LocalMetadataLog.open(other)) {
-                assertThat(snapshots.image()).as("seed %d", seed).isEqualTo(expected);
-                assertThat(full.image()).as("seed %d", seed).isEqualTo(expected);
-                List<MetadataCommand> next = round == 0 ? RandomCommands.foundation() : List.of();
+                    LocalMetadataLog complete = LocalMetadataLog.open(other)) {
+                assertThat(snapshots.image()).as("-Dseed=%d", seed).isEqualTo(expected);
+                assertThat(complete.image()).as("-Dseed=%d", seed).isEqualTo(expected);
+                List<MetadataCommand> next = round == 0 ? RandomCommands.newCluster() : List.of();
                 for (int i = 0; i < next.size() + random.nextInt(60); i++) {
                     MetadataCommand command = i < next.size() ? next.get(i) : commands.next(expected);
-                    expected = Commands.apply(expected, command).image();
+                    expected = CommandProcessor.apply(expected, command).image();
                     apply(snapshots, command);
-                    apply(full, command);
+                    apply(complete, command);
                 }
-                assertThat(snapshots.image()).as("seed %d", seed).isEqualTo(expected);
+                assertThat(snapshots.image()).as("-Dseed=%d", seed).isEqualTo(expected);
             }
         }
-        assertThat(names()).as("seed %d", seed).anyMatch(name -> name.startsWith("snapshot-"));
+        assertThat(fileNames()).as("-Dseed=%d", seed).anyMatch(name -> name.startsWith("snapshot-"));
     }
 
     private boolean hasSnapshot() throws IOException {
-        return names().stream().anyMatch(name -> name.startsWith("snapshot-"));
+        return fileNames().stream().anyMatch(name -> name.startsWith("snapshot-"));
     }
 
     @Test
-    void aFailedForceFailsWhatWaitsAndClosesTheLogForGood() throws Exception {
-        AtomicBoolean broken = new AtomicBoolean();
+    void rejectsAllCommandsAfterAFailedFlush() throws Exception {
+        AtomicBoolean isBroken = new AtomicBoolean();
         CommandFile.Opener opener = file -> new FaultyFile(CommandFile.open(file), () -> {
-            if (broken.get()) {
+            if (isBroken.get()) {
                 throw new IOException("Input/output error");
             }
         });
         ClusterImage before;
         try (LocalMetadataLog log = open(directory, LogLimits.DEFAULTS, opener)) {
-            found(log);
+            createCluster(log);
             before = log.image();
-            broken.set(true);
+            isBroken.set(true);
             assertFails(log.submit(topic(1)), KafkaStorageException.class);
-            broken.set(false);
+            isBroken.set(false);
             assertFails(log.submit(topic(2)), KafkaStorageException.class);
             assertThat(log.image()).isEqualTo(before);
             assertThat(log.failure()).succeedsWithin(Duration.ofSeconds(10));
@@ -250,16 +251,16 @@ class LocalMetadataLogTest {
     }
 
     @Test
-    void withoutSpaceAChangeIsRefusedWithoutATraceAndTheNextOneIsTaken() throws Exception {
-        AtomicBoolean full = new AtomicBoolean();
-        CommandFile.Opener opener = file -> new FullFile(CommandFile.open(file), full);
+    void rejectsCommandsOnlyWhileTheDiskIsFull() throws Exception {
+        AtomicBoolean isFull = new AtomicBoolean();
+        CommandFile.Opener opener = file -> new FullFile(CommandFile.open(file), isFull);
         try (LocalMetadataLog log = open(directory, LogLimits.DEFAULTS, opener)) {
-            found(log);
+            createCluster(log);
             ClusterImage before = log.image();
-            full.set(true);
+            isFull.set(true);
             assertFails(log.submit(topic(1)), KafkaStorageException.class);
             assertThat(log.image()).isEqualTo(before);
-            full.set(false);
+            isFull.set(false);
             log.submit(topic(2)).get();
             assertThat(log.failure()).isNotDone();
         }
@@ -269,7 +270,7 @@ class LocalMetadataLogTest {
     }
 
     @Test
-    void aClosedLogTakesNothing() throws Exception {
+    void rejectsCommandsWhenClosed() throws Exception {
         LocalMetadataLog log = LocalMetadataLog.open(directory);
         log.close();
         log.close();
@@ -277,10 +278,10 @@ class LocalMetadataLogTest {
     }
 
     @Test
-    void whatWaitsWhenItIsClosedIsWritten() throws Exception {
+    void writesPendingCommandsOnClose() throws Exception {
         List<CompletableFuture<Applied>> futures = new ArrayList<>();
         try (LocalMetadataLog log = LocalMetadataLog.open(directory)) {
-            RandomCommands.foundation().forEach(command -> futures.add(log.submit(command)));
+            RandomCommands.newCluster().forEach(command -> futures.add(log.submit(command)));
             for (int i = 0; i < 50; i++) {
                 futures.add(log.submit(topic(i)));
             }
@@ -292,25 +293,25 @@ class LocalMetadataLogTest {
     }
 
     @Test
-    void tooMuchThatWaitsIsRefusedUntilThereIsRoom() throws Exception {
-        CountDownLatch goOn = new CountDownLatch(1);
+    void rejectsCommandsWhileTooManyArePending() throws Exception {
+        CountDownLatch proceed = new CountDownLatch(1);
         LogLimits limits = new LogLimits(4 << 20, 10_000, 1_000, 2_000, 1_000);
-        CommandFile.Opener opener = file -> new FaultyFile(CommandFile.open(file), () -> await(goOn));
+        CommandFile.Opener opener = file -> new FaultyFile(CommandFile.open(file), () -> await(proceed));
         try (LocalMetadataLog log = open(directory, limits, opener)) {
             List<CompletableFuture<Applied>> futures = new ArrayList<>();
-            RandomCommands.foundation().forEach(command -> futures.add(log.submit(command)));
+            RandomCommands.newCluster().forEach(command -> futures.add(log.submit(command)));
             for (int i = 0; i < 100; i++) {
                 futures.add(log.submit(topic(i)));
             }
             assertFails(futures.getLast(), TimeoutException.class);
-            goOn.countDown();
+            proceed.countDown();
             futures.getFirst().get(30, TimeUnit.SECONDS);
             assertThat(futures.get(2).get(30, TimeUnit.SECONDS).result()).isEqualTo(new CommandResult.Done());
         }
     }
 
     @Test
-    void aCommandThatIsTooLargeIsRefused() throws Exception {
+    void rejectsACommandThatIsTooLarge() throws Exception {
         try (LocalMetadataLog log = LocalMetadataLog.open(directory)) {
             CreateTopic large = new CreateTopic(
                     "t",
@@ -322,26 +323,26 @@ class LocalMetadataLogTest {
     }
 
     @Test
-    void aDirectoryInUseIsRefused() throws Exception {
+    void rejectsADirectoryInUse() throws Exception {
         try (LocalMetadataLog log = LocalMetadataLog.open(directory)) {
             assertThatThrownBy(() -> LocalMetadataLog.open(directory))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("in use")
                     .hasMessageContaining(directory.toString());
-            found(log);
+            createCluster(log);
         }
     }
 
-    private List<String> names() throws IOException {
+    private List<String> fileNames() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> String.valueOf(file.getFileName())).toList();
         }
     }
 
-    private static void assertFails(CompletableFuture<?> future, Class<? extends Exception> with) {
+    private static void assertFails(CompletableFuture<?> future, Class<? extends Exception> cause) {
         assertThatThrownBy(() -> future.get(30, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
-                .hasCauseInstanceOf(with);
+                .hasCauseInstanceOf(cause);
     }
 
     private static void await(CountDownLatch latch) {
@@ -352,26 +353,26 @@ class LocalMetadataLogTest {
         }
     }
 
-    /** What happens before a force. */
-    private interface BeforeForce {
+    /** Runs before each flush, and may block or fail it. */
+    private interface BeforeFlush {
         void run() throws IOException;
     }
 
-    private record FaultyFile(CommandFile file, BeforeForce beforeForce) implements CommandFile {
+    private record FaultyFile(CommandFile file, BeforeFlush beforeFlush) implements CommandFile {
         @Override
         public void append(ByteBuffer bytes) throws IOException {
             file.append(bytes);
         }
 
         @Override
-        public void cutTo(long size) throws IOException {
-            file.cutTo(size);
+        public void truncate(long size) throws IOException {
+            file.truncate(size);
         }
 
         @Override
-        public void force() throws IOException {
-            beforeForce.run();
-            file.force();
+        public void flush() throws IOException {
+            beforeFlush.run();
+            file.flush();
         }
 
         @Override
@@ -380,11 +381,11 @@ class LocalMetadataLogTest {
         }
     }
 
-    /** Has space for half of what comes, when it is full. */
-    private record FullFile(CommandFile file, AtomicBoolean full) implements CommandFile {
+    /** Has space for only half of each write while the disk is full. */
+    private record FullFile(CommandFile file, AtomicBoolean isFull) implements CommandFile {
         @Override
         public void append(ByteBuffer bytes) throws IOException {
-            if (full.get()) {
+            if (isFull.get()) {
                 file.append(bytes.slice(bytes.position(), bytes.remaining() / 2));
                 throw new IOException("No space left on device");
             }
@@ -392,13 +393,13 @@ class LocalMetadataLogTest {
         }
 
         @Override
-        public void cutTo(long size) throws IOException {
-            file.cutTo(size);
+        public void truncate(long size) throws IOException {
+            file.truncate(size);
         }
 
         @Override
-        public void force() throws IOException {
-            file.force();
+        public void flush() throws IOException {
+            file.flush();
         }
 
         @Override

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.Commands;
-import io.millrace.metadata.MetadataCommand.FoundCluster;
+import io.millrace.metadata.MetadataCommand.CreateCluster;
+import io.millrace.metadata.command.CommandProcessor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,15 +26,15 @@ class NodeIdentityTest {
     }
 
     @Test
-    void theFirstBrokerIsNumber0() throws Exception {
+    void givesTheFirstBrokerId0() throws Exception {
         NodeIdentity identity = NodeIdentity.readOrCreate(directory, OptionalInt.empty());
         assertThat(identity.brokerId()).isZero();
         assertThat(identity.clusterId()).isNotEqualTo(identity.directoryId()).isNotEqualTo(Uuid.ZERO_UUID);
     }
 
-    /** What passwords can be guessed from lies there, also where the directory is from before that mattered. */
+    /** The directory contains password verifiers, and may be from a version that did not restrict access. */
     @Test
-    void nobodyElseReadsTheDirectory() throws Exception {
+    void restrictsTheDirectoryToItsOwner() throws Exception {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         NodeIdentity.readOrCreate(directory, OptionalInt.empty());
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
@@ -42,23 +42,23 @@ class NodeIdentityTest {
     }
 
     @Test
-    void anIdentityStays() throws Exception {
+    void keepsTheIdentity() throws Exception {
         NodeIdentity first = NodeIdentity.readOrCreate(directory, OptionalInt.of(5));
         assertThat(NodeIdentity.readOrCreate(directory, OptionalInt.empty())).isEqualTo(first);
         assertThat(NodeIdentity.readOrCreate(directory, OptionalInt.of(5))).isEqualTo(first);
     }
 
     @Test
-    void anotherBrokersDirectoryIsRefused() throws Exception {
+    void rejectsTheDirectoryOfAnotherBroker() throws Exception {
         NodeIdentity.readOrCreate(directory, OptionalInt.of(5));
         assertThatThrownBy(() -> NodeIdentity.readOrCreate(directory, OptionalInt.of(6)))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("broker 6")
+                .hasMessageContaining("broker id is 6")
                 .hasMessageContaining("broker 5");
     }
 
     @Test
-    void aDamagedIdentityIsRefused() throws Exception {
+    void rejectsADamagedIdentity() throws Exception {
         NodeIdentity.readOrCreate(directory, OptionalInt.empty());
         byte[] good = Files.readAllBytes(file());
         for (int at = 0; at < good.length; at++) {
@@ -73,7 +73,7 @@ class NodeIdentityTest {
     }
 
     @Test
-    void aLostIdentityBesideMetadataIsRefused() throws Exception {
+    void rejectsMetadataWithoutAnIdentity() throws Exception {
         LocalMetadataLog.open(directory).close();
         assertThatThrownBy(() -> NodeIdentity.readOrCreate(directory, OptionalInt.empty()))
                 .isInstanceOf(CorruptMetadataException.class)
@@ -81,11 +81,11 @@ class NodeIdentityTest {
     }
 
     @Test
-    void metadataOfAnotherClusterIsRefused() throws Exception {
+    void rejectsMetadataOfAnotherCluster() throws Exception {
         NodeIdentity identity = NodeIdentity.readOrCreate(directory, OptionalInt.empty());
-        ClusterImage own = Commands.apply(ClusterImage.EMPTY, new FoundCluster(identity.clusterId(), 1))
+        ClusterImage own = CommandProcessor.apply(ClusterImage.EMPTY, new CreateCluster(identity.clusterId(), 1))
                 .image();
-        ClusterImage other = Commands.apply(ClusterImage.EMPTY, new FoundCluster(new Uuid(1, 1), 1))
+        ClusterImage other = CommandProcessor.apply(ClusterImage.EMPTY, new CreateCluster(new Uuid(1, 1), 1))
                 .image();
         assertThatCode(() -> identity.requireCluster(own)).doesNotThrowAnyException();
         assertThatCode(() -> identity.requireCluster(ClusterImage.EMPTY)).doesNotThrowAnyException();
@@ -93,7 +93,7 @@ class NodeIdentityTest {
     }
 
     @Test
-    void theFileHasTheBytesOfFormat1() throws Exception {
+    void readsFormat1() throws Exception {
         String header = "4d524d4554414944" + "00000001" + "0000000000000000" + "f6cb35b1";
         String body = "00000007" + "0000000000000001" + "0000000000000002" + "0000000000000003" + "0000000000000004";
         Files.write(file(), HexFormat.of().parseHex(header + body + "36ad69fb"));

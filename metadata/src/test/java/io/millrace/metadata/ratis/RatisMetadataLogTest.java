@@ -1,18 +1,20 @@
 package io.millrace.metadata.ratis;
 
-import static io.millrace.metadata.ratis.TestGroup.apply;
+import static io.millrace.metadata.ratis.TestQuorum.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
-import io.millrace.metadata.Commands;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.RandomCommands;
+import io.millrace.metadata.command.CommandProcessor;
+import io.millrace.metadata.local.DurableFiles;
+import io.millrace.metadata.ratis.state.QuorumLogState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,27 +39,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A group of one. */
+/** A Raft group with one broker. */
 @Timeout(60)
 class RatisMetadataLogTest {
     @TempDir
     private Path directory;
 
-    private TestGroup group = new TestGroup(Path.of(""));
+    private TestQuorum group = new TestQuorum(Path.of(""));
 
     @BeforeEach
-    void begin() {
-        group = new TestGroup(directory);
+    void createGroup() {
+        group = new TestQuorum(directory);
     }
 
     @AfterEach
-    void end() {
+    void closeGroup() {
         group.close();
     }
 
-    private RatisMetadataLog founded() throws Exception {
-        RatisMetadataLog log = group.found(0, ClusterImage.EMPTY);
-        for (MetadataCommand command : RandomCommands.foundation()) {
+    private RatisMetadataLog created() throws Exception {
+        RatisMetadataLog log = group.create(0, ClusterImage.EMPTY);
+        for (MetadataCommand command : RandomCommands.newCluster()) {
             assertThat(apply(log, command).result()).isEqualTo(new CommandResult.Done());
         }
         return log;
@@ -68,48 +70,48 @@ class RatisMetadataLogTest {
     }
 
     @Test
-    void theGroupBeginsWithItsImageAndFindsAgainWhatItAcknowledged() throws Exception {
-        RatisMetadataLog log = founded();
+    void recoversAcknowledgedCommands() throws Exception {
+        RatisMetadataLog log = created();
         ClusterImage image = apply(log, topic(1)).image();
         assertThat(image.topics()).containsKey("topic-1");
         assertThat(log.image()).isEqualTo(image);
         log.close();
-        assertThat(group.start(0).caughtUp().get(30, TimeUnit.SECONDS)).isEqualTo(image);
+        assertThat(group.start(0).latest().get(30, TimeUnit.SECONDS)).isEqualTo(image);
     }
 
     @Test
-    void anImageThatWasThereBeforeIsTheFirst() throws Exception {
+    void startsWithAnExistingImage() throws Exception {
         RandomCommands random = new RandomCommands(3);
-        GroupState state = GroupState.of(ClusterImage.EMPTY);
+        QuorumLogState state = QuorumLogState.of(ClusterImage.EMPTY);
         ClusterImage image = state.image();
         for (int i = 0; i < 50; i++) {
-            image = Commands.apply(image, random.next(image)).image();
+            image = CommandProcessor.apply(image, random.next(image)).image();
         }
-        RatisMetadataLog log = group.found(0, image);
+        RatisMetadataLog log = group.create(0, image);
         assertThat(log.image()).isEqualTo(image);
         assertThat(apply(log, new AllocateProducerIds(0, 1)).image().version()).isEqualTo(image.version() + 1);
     }
 
     @Test
-    void aRefusedCommandLeavesTheImageAndIsAnswered() throws Exception {
-        RatisMetadataLog log = founded();
+    void completesARefusedCommandWithoutChangingTheImage() throws Exception {
+        RatisMetadataLog log = created();
         ClusterImage before = log.image();
         assertThat(apply(log, new AllocateProducerIds(0, -1)).result()).isInstanceOf(CommandResult.Refused.class);
         assertThat(log.image()).isSameAs(before);
     }
 
     @Test
-    void listenersSeeEveryImageOnceInOrderWithWhatWasTouched() throws Exception {
-        RatisMetadataLog log = founded();
+    void notifiesListenersOfEveryImageOnceAndInOrder() throws Exception {
+        RatisMetadataLog log = created();
         List<Long> seen = Collections.synchronizedList(new ArrayList<>());
-        List<String> touchedTopics = Collections.synchronizedList(new ArrayList<>());
+        List<String> changedTopics = Collections.synchronizedList(new ArrayList<>());
         List<CompletableFuture<?>> futures = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
             futures.add(log.submit(topic(i)));
             if (i == 100) {
-                log.subscribe((before, after, touched) -> {
+                log.subscribe((before, after, delta) -> {
                     seen.add(after.version());
-                    touchedTopics.addAll(touched.topics());
+                    changedTopics.addAll(delta.topics());
                 });
             }
         }
@@ -118,25 +120,25 @@ class RatisMetadataLogTest {
         assertThat(seen)
                 .containsExactlyElementsOf(
                         LongStream.rangeClosed(first, 202).boxed().toList());
-        assertThat(touchedTopics).hasSize(200).doesNotHaveDuplicates();
+        assertThat(changedTopics).hasSize(200).doesNotHaveDuplicates();
     }
 
     @Test
-    void commandsThatDoNotWaitForEachOtherKeepTheirOrder() throws Exception {
-        RatisMetadataLog log = founded();
-        List<CompletableFuture<Long>> firsts = new ArrayList<>();
+    void keepsTheOrderOfConcurrentCommands() throws Exception {
+        RatisMetadataLog log = created();
+        List<CompletableFuture<Long>> producerIds = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
-            firsts.add(log.submit(new AllocateProducerIds(0, 1))
+            producerIds.add(log.submit(new AllocateProducerIds(0, 1))
                     .thenApply(applied -> ((CommandResult.ProducerIds) applied.result()).first()));
         }
         for (int i = 0; i < 300; i++) {
-            assertThat(firsts.get(i).get(30, TimeUnit.SECONDS)).isEqualTo(i);
+            assertThat(producerIds.get(i).get(30, TimeUnit.SECONDS)).isEqualTo(i);
         }
     }
 
     @Test
-    void aLargeCommandIsTakenAndOneAboveTheLimitIsRefusedBeforeItGoesAnywhere() throws Exception {
-        RatisMetadataLog log = founded();
+    void rejectsOnlyCommandsAboveTheMaximumSize() throws Exception {
+        RatisMetadataLog log = created();
         ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, "g");
         String large = "x".repeat(RatisProperties.MAX_COMMAND_BYTES - 1000);
         apply(log, new ChangeConfigs(List.of(new ConfigChange(resource, Map.of("k", large), List.of()))));
@@ -148,20 +150,20 @@ class RatisMetadataLogTest {
     }
 
     @Test
-    void whenTheDiskFailsNothingMoreIsAcknowledgedAndTheLogSaysSo() throws Exception {
-        founded().close();
-        AtomicBoolean broken = new AtomicBoolean();
+    void rejectsAllCommandsAfterAFailedFlush() throws Exception {
+        created().close();
+        AtomicBoolean isBroken = new AtomicBoolean();
         RatisMetadataLog log = RatisMetadataLog.open(group.settings(0), directory -> {
-            if (broken.get()) {
+            if (isBroken.get()) {
                 throw new IOException("Input/output error");
             }
-            StorageNames.force(directory);
+            DurableFiles.flush(directory);
         });
         ClusterImage last = apply(log, topic(0)).image();
-        broken.set(true);
+        isBroken.set(true);
         List<CompletableFuture<?>> futures = new ArrayList<>();
         for (int i = 1; i <= 500; i++) {
-            // new segments make new names, which are to be forced
+            // enough for new segments, whose names are flushed
             futures.add(log.submit(new ChangeConfigs(List.of(new ConfigChange(
                     new ConfigResource(ConfigResource.Type.GROUP, "g" + i),
                     Map.of("k", "v".repeat(500)),
@@ -171,20 +173,43 @@ class RatisMetadataLogTest {
         assertThatThrownBy(() -> futures.getLast().get(30, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(KafkaStorageException.class);
-        broken.set(false);
+        isBroken.set(false);
         assertThatThrownBy(() -> apply(log, topic(2))).hasCauseInstanceOf(KafkaStorageException.class);
         long acknowledged = last.version()
                 + futures.stream()
                         .filter(future -> !future.isCompletedExceptionally())
                         .count();
         log.close();
-        assertThat(group.start(0).caughtUp().get(30, TimeUnit.SECONDS).version())
-                .isGreaterThanOrEqualTo(acknowledged);
+        assertThat(group.start(0).latest().get(30, TimeUnit.SECONDS).version()).isGreaterThanOrEqualTo(acknowledged);
     }
 
     @Test
-    void aDamagedSnapshotStopsTheStart() throws Exception {
-        RatisMetadataLog log = founded();
+    void failsToStartWhenExistingFilesCannotBeFlushed() throws Exception {
+        created().close();
+        List<String> names = List.of("log_inprogress_", "raft-meta", "snapshot.", "current");
+        for (String name : names) {
+            assertThatThrownBy(() -> RatisMetadataLog.open(group.settings(0), file -> {
+                        if (String.valueOf(file.getFileName()).startsWith(name)) {
+                            throw new IOException("Input/output error");
+                        }
+                    }))
+                    .as(name)
+                    .hasMessage("Input/output error");
+        }
+    }
+
+    @Test
+    void truncatesATornWrite() throws Exception {
+        RatisMetadataLog log = created();
+        ClusterImage last = apply(log, topic(0)).image();
+        log.close();
+        TestQuorum.tearLastWrite(group.metaDirectory(0));
+        assertThat(group.start(0).latest().get(30, TimeUnit.SECONDS)).isEqualTo(last);
+    }
+
+    @Test
+    void rejectsADamagedSnapshot() throws Exception {
+        RatisMetadataLog log = created();
         log.close();
         Path snapshot = newestSnapshot();
         byte[] bytes = Files.readAllBytes(snapshot);
@@ -194,7 +219,7 @@ class RatisMetadataLogTest {
     }
 
     private Path newestSnapshot() throws IOException {
-        try (Stream<Path> files = Files.walk(group.home(0))) {
+        try (Stream<Path> files = Files.walk(group.metaDirectory(0))) {
             return files.filter(file -> file.toString().matches(".*/snapshot\\.\\d+_\\d+"))
                     .max(Comparator.comparingInt(
                             file -> Integer.parseInt(file.toString().replaceAll(".*_", ""))))

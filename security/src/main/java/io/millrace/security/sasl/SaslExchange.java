@@ -5,63 +5,88 @@ import java.util.List;
 import java.util.Objects;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.jspecify.annotations.Nullable;
 
-/** One attempt to log in, token by token: SCRAM (RFC 5802) or PLAIN (RFC 4616). For one thread at a time. */
+/** One login attempt of a client, with SCRAM (RFC 5802), PLAIN (RFC 4616) or OAUTHBEARER (RFC 7628). Not thread-safe. */
 public final class SaslExchange {
     public static final String PLAIN = "PLAIN";
 
-    /** All there are. */
-    public static final List<String> MECHANISMS =
-            List.of(ScramMechanism.SCRAM_SHA_256.mechanismName(), ScramMechanism.SCRAM_SHA_512.mechanismName(), PLAIN);
+    public static final String OAUTHBEARER = "OAUTHBEARER";
+
+    /** All supported mechanisms. */
+    public static final List<String> MECHANISMS = List.of(
+            ScramMechanism.SCRAM_SHA_256.mechanismName(),
+            ScramMechanism.SCRAM_SHA_512.mechanismName(),
+            PLAIN,
+            OAUTHBEARER);
 
     private final String mechanism;
-    private final Users users;
-    private final LoginServer server;
-    private boolean refused;
+    private final SaslMechanismServer server;
+    private boolean failed;
 
     /** @param mechanism one of {@link #MECHANISMS} */
-    public SaslExchange(String mechanism, Users users) {
+    public SaslExchange(String mechanism, SaslServers servers) {
         this.mechanism = mechanism;
-        this.users = users;
-        this.server = mechanism.equals(PLAIN)
-                ? new PlainServer(users)
-                : new ScramServer(ScramMechanism.fromMechanismName(mechanism), users);
+        this.server = servers.create(mechanism);
     }
 
     /**
-     * What to answer to the client's next token. May take some ms.
+     * Processes the client's next token, and returns the server's. May take some milliseconds.
      *
-     * @throws SaslAuthenticationException if the client is not let in; it says the same whatever was wrong, and nothing of what came
+     * @throws SaslAuthenticationException if authentication failed. The message is the same for every cause, and
+     *     contains nothing of the token. The cause, which only the broker may see, says what is wrong with a JWT
+     * @throws NetworkException if the client should try again later
      */
     public byte[] evaluate(byte[] token) {
-        if (!refused && !isComplete()) {
+        @Nullable Throwable reason = null;
+        if (!failed && !isComplete()) {
             try {
-                byte[] answer = server.evaluate(token);
-                String user = server.user();
-                if (user == null || users.contains(user)) {
-                    return answer;
+                byte[] response = server.evaluate(token);
+                if (server.user() == null || server.isUserKnown()) {
+                    return response;
                 }
+            } catch (NetworkException tryAgain) {
+                failed = true;
+                throw tryAgain;
             } catch (SaslException | GeneralSecurityException | RuntimeException | StackOverflowError e) {
-                // what was wrong helps who guesses; and tokens are matched by expressions that some are too long for
+                // The cause would help an attacker. A long token can overflow the stack of the regular expressions that
+                // parse it.
+                reason = mechanism.equals(OAUTHBEARER) ? e : null;
             }
         }
-        refused = true;
+        failed = true;
         throw new SaslAuthenticationException(
-                "Authentication failed: wrong user or password, or no proper " + mechanism);
+                "Authentication failed: unknown user or wrong password, or an invalid " + mechanism + " token", reason);
     }
 
-    /** Whether the client is let in. */
+    /** Whether the client is authenticated. */
     public boolean isComplete() {
-        return !refused && server.user() != null;
+        return !failed && server.user() != null;
+    }
+
+    /** Whether the authenticated user has not been deleted since. */
+    public boolean isUserKnown() {
+        return server.isUserKnown();
+    }
+
+    /** Whether the client has logged in with a delegation token. */
+    public boolean usesDelegationToken() {
+        return server.usesDelegationToken();
+    }
+
+    /** Time at which the client's credential expires, in ms since 1970. */
+    public long expiryMs() {
+        return server.expiryMs();
     }
 
     public String mechanism() {
         return mechanism;
     }
 
-    /** Who it is, when it is {@link #isComplete complete}. */
+    /** Name of the authenticated user. */
     public String user() {
-        return Objects.requireNonNull(server.user(), "nobody has logged in");
+        return Objects.requireNonNull(server.user(), "the client is not authenticated");
     }
 }

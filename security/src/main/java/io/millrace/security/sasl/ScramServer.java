@@ -1,6 +1,7 @@
 package io.millrace.security.sasl;
 
-import io.millrace.metadata.PasswordVerifier;
+import io.millrace.metadata.StoredScramCredential;
+import io.millrace.metadata.access.DelegationTokenImage;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import javax.security.sasl.SaslException;
@@ -13,24 +14,32 @@ import org.apache.kafka.common.security.scram.internals.ScramMessages.ServerFirs
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's side of SCRAM (RFC 5802), without channel binding, as Kafka's clients speak it.
+ * Server side of SCRAM (RFC 5802), without channel binding, which Kafka's clients do not use.
  *
- * <p>librdkafka before 2.6.1, which is what Linux distributions have, puts its own part of the nonce in front of the whole once more. Apache Kafka 4
- * refuses that; it does no harm as long as all of the server's part is there, and the proof is over what was really sent.
+ * <p>Accepts a mistake of librdkafka before 2.6.1, the version in many Linux distributions: it repeats the client's
+ * part of the nonce in front of the whole nonce. Apache Kafka 4 rejects that. It is harmless, since the server's part
+ * must be complete, and the proof covers what was sent.
+ *
+ * <p>Clients can also log in with a delegation token: its id is the user name, and its secret the password.
  */
-final class ScramServer implements LoginServer {
+final class ScramServer implements SaslMechanismServer {
     private final ScramMechanism mechanism;
-    private final Users users;
+    private final UserCredentials users;
+    private final @Nullable DelegationTokens tokens;
     private final ScramFormatter formatter;
-    private @Nullable Question question;
+    private @Nullable Challenge challenge;
     private @Nullable String user;
+    /** The token that the client logs in with, if it uses one. */
+    private @Nullable DelegationTokenImage token;
 
-    private record Question(
-            ClientFirstMessage client, ServerFirstMessage server, String user, PasswordVerifier verifier) {}
+    private record Challenge(
+            ClientFirstMessage client, ServerFirstMessage server, String user, StoredScramCredential verifier) {}
 
-    ScramServer(ScramMechanism mechanism, Users users) {
+    /** @param tokens null if delegation tokens are disabled */
+    ScramServer(ScramMechanism mechanism, UserCredentials users, @Nullable DelegationTokens tokens) {
         this.mechanism = mechanism;
         this.users = users;
+        this.tokens = tokens;
         this.formatter = Passwords.formatter(mechanism);
     }
 
@@ -40,35 +49,68 @@ final class ScramServer implements LoginServer {
     }
 
     @Override
-    public byte[] evaluate(byte[] token) throws SaslException, GeneralSecurityException {
-        return question == null ? ask(new ClientFirstMessage(token)) : judge(question, new ClientFinalMessage(token));
+    public boolean isUserKnown() {
+        if (token != null && tokens != null) {
+            return tokens.contains(token);
+        }
+        return user != null && users.contains(user);
     }
 
-    private byte[] ask(ClientFirstMessage client) throws SaslException {
+    @Override
+    public boolean usesDelegationToken() {
+        return token != null;
+    }
+
+    @Override
+    public long expiryMs() {
+        return token == null ? Long.MAX_VALUE : token.expiryMs();
+    }
+
+    @Override
+    public byte[] evaluate(byte[] token) throws SaslException, GeneralSecurityException {
+        return challenge == null
+                ? challenge(new ClientFirstMessage(token))
+                : verify(challenge, new ClientFinalMessage(token));
+    }
+
+    private byte[] challenge(ClientFirstMessage client) throws SaslException {
         String name = ScramFormatter.username(client.saslName());
         if (!client.authorizationId().isEmpty() && !client.authorizationId().equals(name)) {
             throw new SaslException("One user cannot act for another");
         }
-        PasswordVerifier verifier = users.verifier(name, mechanism);
+        StoredScramCredential verifier = verifier(name, client.extensions().tokenAuthenticated());
         ServerFirstMessage server = new ServerFirstMessage(
                 client.nonce(), formatter.secureRandomString(), verifier.salt(), verifier.iterations());
-        question = new Question(client, server, name, verifier);
+        challenge = new Challenge(
+                client, server, token == null ? name : token.owner().getName(), verifier);
         return server.toBytes();
     }
 
-    private byte[] judge(Question asked, ClientFinalMessage answer) throws SaslException, GeneralSecurityException {
-        String nonce = asked.server.nonce();
-        if (!answer.nonce().equals(nonce) && !answer.nonce().equals(asked.client.nonce() + nonce)) {
-            throw new SaslException("It is the answer to another question");
+    /** @param withToken whether the client gives the id of a delegation token instead of a user name */
+    private StoredScramCredential verifier(String name, boolean withToken) throws SaslException {
+        if (!withToken) {
+            return users.verifier(name, mechanism);
         }
-        byte[] storedKey = asked.verifier.storedKey();
-        byte[] signature = formatter.clientSignature(storedKey, asked.client, asked.server, answer);
-        if (!MessageDigest.isEqual(formatter.storedKey(signature, answer.proof()), storedKey)) {
-            throw new SaslException("It is not the password");
+        if (tokens == null) {
+            throw new SaslException("Delegation tokens are disabled");
         }
-        user = asked.user;
+        token = tokens.valid(name);
+        return tokens.verifier(token, mechanism);
+    }
+
+    private byte[] verify(Challenge sent, ClientFinalMessage response) throws SaslException, GeneralSecurityException {
+        String nonce = sent.server.nonce();
+        if (!response.nonce().equals(nonce) && !response.nonce().equals(sent.client.nonce() + nonce)) {
+            throw new SaslException("The nonce differs from the server's");
+        }
+        byte[] storedKey = sent.verifier.storedKey();
+        byte[] signature = formatter.clientSignature(storedKey, sent.client, sent.server, response);
+        if (!MessageDigest.isEqual(formatter.storedKey(signature, response.proof()), storedKey)) {
+            throw new SaslException("Unknown user or wrong password");
+        }
+        user = sent.user;
         return new ServerFinalMessage(
-                        null, formatter.serverSignature(asked.verifier.serverKey(), asked.client, asked.server, answer))
+                        null, formatter.serverSignature(sent.verifier.serverKey(), sent.client, sent.server, response))
                 .toBytes();
     }
 }

@@ -1,12 +1,13 @@
 /**
- * Who a client is, by name and password (SASL). Nothing here owns a socket or a thread.
+ * Authentication of clients by user name and password, or by a token (SASL).
  *
  * <pre>
- * a client's tokens --> {@link io.millrace.security.sasl.SaslExchange} --> its name
- *                                  |
- *                       {@link io.millrace.security.sasl.Users}   who there is, without telling who is not
- *                                  |
- *                       {@link io.millrace.security.sasl.Passwords}   from a password to what the cluster keeps of it
+ * SaslExchange      login attempt of one client, with ScramServer or PlainServer
+ * UserCredentials   credentials of the cluster's users, which do not reveal who exists
+ * ConfiguredUsers   users of the broker's configuration
+ * DelegationTokens  secrets of the cluster's delegation tokens
+ * BearerTokens      verifies JSON Web Tokens
+ * Passwords         creates and verifies credentials
  * </pre>
  */
 @NullMarked

@@ -20,34 +20,41 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * TLS between the brokers of a cluster. Who connects names {@link #SERVER_NAME}, is asked for no certificate and believes any; then, before
- * anything else, both greet each other, the one who has connected first:
+ * TLS between the brokers of a cluster. The connecting broker sends {@link #SERVER_NAME} as the server name (SNI),
+ * needs no certificate and accepts any. After the handshake each end sends a greeting, the connecting broker first:
  *
  * <pre>
  *  0  magic  8 bytes of ASCII: MRPEkey1
- *  8  proof  32 bytes: that the end knows the cluster's key, for this connection alone (RFC 9266, hence TLS 1.3)
+ *  8  proof  32 bytes; see {@link ClusterKey}
  * </pre>
  *
- * Who stands between the two has two connections and cannot pass on the proof of either. Safe for any thread.
+ * The proof covers the channel binding of this connection (RFC 9266, which needs TLS 1.3). A man in the middle has two
+ * connections, with different bindings, and cannot forward a proof. Safe for any thread.
  */
 public final class BrokerTls {
-    /** What brokers ask for (SNI): no host can have that name. */
+    /**
+     * Server name (SNI) that marks a connection as a broker's. No host can have it, since {@code .internal} is
+     * reserved.
+     */
     public static final String SERVER_NAME = "broker.millrace.internal";
 
     public static final int GREETING_BYTES = Long.BYTES + ClusterKey.PROOF_BYTES;
 
-    /** What an operator reads if the other end closes the connection during the handshake. */
-    public static final String NO_TLS = "it speaks no TLS; all brokers of a cluster do, or none does";
+    /** Error message if the handshake fails. */
+    public static final String NO_TLS =
+            "it does not accept TLS connections from brokers. Use TLS for the first listener of all brokers of a"
+                    + " cluster, or of none";
 
-    /** The same, if it closes it after the greeting, or gives another proof. */
+    /** Error message if the other broker closes the connection after the greeting, or sends a wrong proof. */
     public static final String OTHER_KEY =
-            "its cluster has another key than this broker has (meta/cluster.key, --join-key-file, MILLRACE_JOIN_KEY)";
+            "its cluster has another key than this broker. Start this broker with a copy of"
+                    + " that cluster's meta/cluster.key, in --join-key-file or MILLRACE_JOIN_KEY";
 
     static final String[] PROTOCOLS = {"TLSv1.3"};
 
     private static final long MAGIC = 0x4d525045_6b657931L;
-    private static final String BINDING = "EXPORTER-Channel-Binding";
-    private static final int BINDING_BYTES = 32;
+    private static final String CHANNEL_BINDING = "EXPORTER-Channel-Binding";
+    private static final int CHANNEL_BINDING_BYTES = 32;
 
     private final ClusterKey key;
     private final SSLContext context;
@@ -56,13 +63,13 @@ public final class BrokerTls {
         this.key = key;
         try {
             context = SSLContext.getInstance(PROTOCOLS[0]);
-            context.init(null, new TrustManager[] {new Anybody()}, new SecureRandom());
+            context.init(null, new TrustManager[] {new TrustAll()}, new SecureRandom());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Every JDK has " + PROTOCOLS[0], e);
+            throw new IllegalStateException("The JDK must support " + PROTOCOLS[0], e);
         }
     }
 
-    /** For a connection to another broker. */
+    /** Creates the engine for a connection to another broker. */
     public SSLEngine engine() {
         SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(true);
@@ -70,7 +77,7 @@ public final class BrokerTls {
         return engine;
     }
 
-    /** For blocking connections to other brokers: their sockets want {@link #parameters}. */
+    /** Factory for blocking connections to other brokers. The caller has to set {@link #parameters} on each socket. */
     public SSLSocketFactory sockets() {
         return context.getSocketFactory();
     }
@@ -81,31 +88,32 @@ public final class BrokerTls {
         return from;
     }
 
-    /** What an end says first. */
+    /** Creates the greeting of this broker. */
     public byte[] greeting(End self, SSLSession session) throws SSLException {
         return ByteBuffer.allocate(GREETING_BYTES)
                 .putLong(MAGIC)
-                .put(key.proof(self, binding(session)))
+                .put(key.proof(self, channelBinding(session)))
                 .array();
     }
 
-    /** Whether the other end knows the cluster's key. */
+    /** Whether a received greeting proves that the other end knows the cluster key. */
     public boolean isGreeting(byte[] greeting, End other, SSLSession session) throws SSLException {
-        ByteBuffer said = ByteBuffer.wrap(greeting);
-        if (greeting.length != GREETING_BYTES || said.getLong() != MAGIC) {
+        ByteBuffer received = ByteBuffer.wrap(greeting);
+        if (greeting.length != GREETING_BYTES || received.getLong() != MAGIC) {
             return false;
         }
         byte[] proof = new byte[ClusterKey.PROOF_BYTES];
-        said.get(proof);
-        return key.isProof(proof, other, binding(session));
+        received.get(proof);
+        return key.isProof(proof, other, channelBinding(session));
     }
 
-    private static byte[] binding(SSLSession session) throws SSLException {
-        return ((ExtendedSSLSession) session).exportKeyingMaterialData(BINDING, new byte[0], BINDING_BYTES);
+    private static byte[] channelBinding(SSLSession session) throws SSLException {
+        return ((ExtendedSSLSession) session)
+                .exportKeyingMaterialData(CHANNEL_BINDING, new byte[0], CHANNEL_BINDING_BYTES);
     }
 
-    /** The certificate tells nothing here: the proof does. */
-    private static final class Anybody extends X509ExtendedTrustManager {
+    /** Accepts all certificates, since the greeting authenticates the other broker. */
+    private static final class TrustAll extends X509ExtendedTrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
 

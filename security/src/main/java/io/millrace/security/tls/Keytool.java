@@ -16,20 +16,25 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The JDK's keytool, and a key store for it that is gone afterwards: nothing else in the JDK makes certificates. One thread, which waits. */
+/**
+ * Runs the JDK's keytool, since the JDK has no public API that creates certificates. Uses a temporary key store, which
+ * {@link #close} deletes. Blocks; not thread-safe.
+ */
 final class Keytool implements AutoCloseable {
     static final String AUTHORITY = "authority";
     static final String BROKER = "broker";
 
-    private static final String TYPE = "PKCS12";
-    private static final String PASSWORD = "MILLRACE_KEYTOOL_PASSWORD";
-    private static final int PATIENCE_S = 60;
+    private static final String STORE_TYPE = "PKCS12";
+    private static final String PASSWORD_VARIABLE = "MILLRACE_KEYTOOL_PASSWORD";
+    private static final int TIMEOUT_S = 60;
+    /** Certificates are valid from this many days ago, for clients whose clocks are slow. */
+    private static final int BACKDATED_DAYS = 1;
 
     private final Path directory;
     private final Path file;
     private final String password;
 
-    /** @param authority who signs, in PEM; empty if it is to be made */
+    /** @param authority private key and certificate of the issuer in PEM; empty to create an authority */
     Keytool(String authority) throws IOException {
         byte[] random = new byte[24];
         new SecureRandom().nextBytes(random);
@@ -43,44 +48,53 @@ final class Keytool implements AutoCloseable {
                 store.setKeyEntry(AUTHORITY, Pem.key(authority), password.toCharArray(), signer);
                 store.store(out, password.toCharArray());
             } catch (GeneralSecurityException e) {
-                throw new IOException("The cluster's authority cannot be used", e);
+                throw new IOException(
+                        "Cannot use the cluster's certificate authority, which is in meta/cluster.key", e);
             }
         }
     }
 
     private KeyStore load(@Nullable InputStream in) throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(TYPE);
+        KeyStore store = KeyStore.getInstance(STORE_TYPE);
         store.load(in, password.toCharArray());
         return store;
     }
 
-    void generate(String alias, String name, int days, List<String> more) throws IOException {
+    /**
+     * Creates a private key and its certificate.
+     *
+     * @param days validity of the certificate from now on
+     * @param options further options of keytool -genkeypair
+     */
+    void generate(String alias, String name, int days, List<String> options) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair"));
-        command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC")); // it runs for a moment
-        command.addAll(List.of("-alias", alias, "-dname", name, "-validity", Integer.toString(days)));
-        command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-storetype", TYPE));
-        command.addAll(List.of("-keystore", file.toString(), "-storepass:env", PASSWORD));
-        command.addAll(more);
+        command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC")); // for a fast start
+        command.addAll(List.of("-alias", alias, "-dname", name));
+        command.addAll(List.of("-startdate", "-" + BACKDATED_DAYS + "d"));
+        command.addAll(List.of("-validity", Integer.toString(days + BACKDATED_DAYS)));
+        command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-storetype", STORE_TYPE));
+        command.addAll(List.of("-keystore", file.toString(), "-storepass:env", PASSWORD_VARIABLE));
+        command.addAll(options);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("output").toFile());
-        builder.environment().put(PASSWORD, password);
+        builder.environment().put(PASSWORD_VARIABLE, password);
         Process process = builder.start();
         try {
-            if (!process.waitFor(PATIENCE_S, TimeUnit.SECONDS) || process.exitValue() != 0) {
+            if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS) || process.exitValue() != 0) {
                 process.destroyForcibly();
-                String said = Files.readString(directory.resolve("output"), StandardCharsets.UTF_8);
-                throw new IOException("The JDK's keytool makes no certificate: " + said.strip());
+                String output = Files.readString(directory.resolve("output"), StandardCharsets.UTF_8);
+                throw new IOException("Cannot create a certificate; the JDK's keytool failed: " + output.strip());
             }
         } catch (InterruptedException e) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();
-            throw new IOException("Interrupted while a certificate is made", e);
+            throw new IOException("Interrupted while creating a certificate", e);
         }
     }
 
-    /** An entry's key, its certificate and those above it. */
+    /** Returns the private key and the certificate chain of an entry. */
     String pem(String alias) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             KeyStore store = load(in);
@@ -90,7 +104,7 @@ final class Keytool implements AutoCloseable {
             }
             return text.toString();
         } catch (GeneralSecurityException e) {
-            throw new IOException("What the JDK's keytool has made cannot be read", e);
+            throw new IOException("Cannot read the key store that the JDK's keytool has created", e);
         }
     }
 

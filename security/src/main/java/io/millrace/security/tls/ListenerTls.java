@@ -1,17 +1,20 @@
 package io.millrace.security.tls;
 
+import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.Principal;
 import java.security.cert.Certificate;
-import java.util.Base64;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -25,15 +28,15 @@ import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A listener's certificate, and whom it lets in by theirs. Safe for any thread. */
+/** TLS of one listener: its certificate, and the authentication of clients by theirs. Safe for any thread. */
 public final class ListenerTls {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerTls.class);
     private static final String PEM = "PEM";
-    /** Of clients that cannot keep their session's state themselves, as all of today can. */
-    private static final int SESSIONS_MAX = 1_000;
+    /** Limit for cached sessions. Only old clients need them; others keep the session state in a ticket. */
+    private static final int CACHED_SESSIONS_MAX = 1_000;
 
     static {
-        // Who has been let in stays who it is, and has no second handshake's work done for one connection.
+        // A client must not change its certificate after authentication, nor cause the work of more handshakes.
         if (System.getProperty("jdk.tls.rejectClientInitiatedRenegotiation") == null) {
             System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
         }
@@ -41,80 +44,89 @@ public final class ListenerTls {
 
     private final String listener;
     private final Map<String, Object> settings;
-    private final SslPrincipalMapper users;
+    private final SslPrincipalMapper principalMapper;
+    private final Optional<AlternativeName> principalName;
     private volatile DefaultSslEngineFactory engines;
     private volatile String lastProblem = "";
 
     /**
-     * @param settings Kafka's ssl.* with their values, without those that have none
-     * @throws IOException if the certificate cannot be used: a line for the operator, without secrets
+     * @param settings values of Kafka's ssl.* keys, as far as they are configured
+     * @throws IOException if the configuration is invalid. The message is one line and contains no secrets
      */
     public ListenerTls(String listener, Map<String, Object> settings) throws IOException {
         this.listener = listener;
-        this.settings = withTypes(settings);
+        this.settings = withDefaults(settings);
         try {
-            users = SslPrincipalMapper.fromRules(String.valueOf(
+            principalMapper = SslPrincipalMapper.fromRules(String.valueOf(
                     settings.getOrDefault(BrokerSecurityConfigs.SSL_PRINCIPAL_MAPPING_RULES_CONFIG, "DEFAULT")));
-            engines = read();
+            principalName =
+                    AlternativeName.of(String.valueOf(settings.getOrDefault(BrokerTlsKeys.PRINCIPAL_NAMES, "none")));
+            engines = load();
         } catch (KafkaException | IllegalArgumentException e) {
-            throw new IOException("Listener " + listener + " cannot speak TLS: " + said(e), e);
+            throw new IOException("Invalid TLS configuration (ssl.*) of listener " + listener + ": " + message(e), e);
         }
     }
 
-    /** A PEM file needs no word of what it is. */
-    private static Map<String, Object> withTypes(Map<String, Object> settings) {
-        Map<String, Object> whole = new HashMap<>(settings);
-        whole.putIfAbsent(SslConfigs.SSL_PROTOCOL_CONFIG, SslConfigs.DEFAULT_SSL_PROTOCOL);
-        whole.putIfAbsent(SslConfigs.SSL_ENABLED_PROTOCOLS_CONFIG, List.of());
-        whole.putIfAbsent(SslConfigs.SSL_CIPHER_SUITES_CONFIG, List.of());
-        type(whole, SslConfigs.SSL_KEYSTORE_TYPE_CONFIG, SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG);
-        type(whole, SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG);
-        if (whole.containsKey(SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG)) {
-            whole.put(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG, PEM);
+    /** Adds defaults, and the store type of PEM files, which need no configured type. */
+    private static Map<String, Object> withDefaults(Map<String, Object> settings) {
+        Map<String, Object> complete = new HashMap<>(settings);
+        complete.putIfAbsent(SslConfigs.SSL_PROTOCOL_CONFIG, SslConfigs.DEFAULT_SSL_PROTOCOL);
+        complete.putIfAbsent(SslConfigs.SSL_ENABLED_PROTOCOLS_CONFIG, List.of());
+        complete.putIfAbsent(SslConfigs.SSL_CIPHER_SUITES_CONFIG, List.of());
+        detectPem(complete, SslConfigs.SSL_KEYSTORE_TYPE_CONFIG, SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG);
+        detectPem(complete, SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG);
+        if (complete.containsKey(SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG)) {
+            complete.put(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG, PEM);
         }
-        if (whole.containsKey(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG)) {
-            whole.put(SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, PEM);
+        if (complete.containsKey(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG)) {
+            complete.put(SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, PEM);
         }
-        return Map.copyOf(whole);
+        return Map.copyOf(complete);
     }
 
-    private static void type(Map<String, Object> settings, String type, String location) {
-        String file = String.valueOf(settings.get(location)).toLowerCase(Locale.ROOT);
-        if (file.endsWith(".pem") && "JKS".equals(settings.getOrDefault(type, "JKS"))) {
-            settings.put(type, PEM);
+    private static void detectPem(Map<String, Object> settings, String typeKey, String locationKey) {
+        String file = String.valueOf(settings.get(locationKey)).toLowerCase(Locale.ROOT);
+        if (file.endsWith(".pem") && "JKS".equals(settings.getOrDefault(typeKey, "JKS"))) {
+            settings.put(typeKey, PEM);
         }
     }
 
-    private DefaultSslEngineFactory read() {
-        DefaultSslEngineFactory read = new DefaultSslEngineFactory();
-        read.configure(settings);
-        if (read.keystore() == null) {
-            throw new KafkaException("there is no certificate");
+    private DefaultSslEngineFactory load() {
+        DefaultSslEngineFactory factory = new DefaultSslEngineFactory();
+        factory.configure(settings);
+        if (factory.keystore() == null) {
+            throw new KafkaException("no certificate is configured (ssl.keystore.location)");
         }
-        read.createServerSslEngine("", 0); // fails if a protocol or cipher does not exist, now and not for every client
-        read.sslContext().getServerSessionContext().setSessionCacheSize(SESSIONS_MAX);
-        return read;
+        // Fails for unknown protocols and ciphers, which would otherwise fail each connection.
+        factory.createServerSslEngine("", 0);
+        factory.sslContext().getServerSessionContext().setSessionCacheSize(CACHED_SESSIONS_MAX);
+        return factory;
     }
 
-    /** Reads files that have changed, for connections to come. If they cannot be used, those from before are. Waits for the disk. */
+    /**
+     * Loads changed key and trust stores, for new connections. Keeps the old ones if that fails. Blocks on the disk.
+     */
     public void refresh() {
         try {
             if (engines.shouldBeRebuilt(settings)) {
-                engines = read();
-                LOG.info("Listener {} has a new certificate, or trusts others", listener);
+                engines = load();
+                LOG.info("Listener {}: loaded the changed key store or trust store", listener);
             }
             lastProblem = "";
         } catch (KafkaException e) {
-            String problem = said(e);
+            String problem = message(e);
             if (!problem.equals(lastProblem)) {
-                LOG.warn("Listener {} goes on with its former certificate: {}", listener, problem);
+                LOG.warn(
+                        "Listener {}: cannot load the changed key store or trust store; keeping the old ones: {}",
+                        listener,
+                        problem);
             }
             lastProblem = problem;
         }
     }
 
-    /** What Kafka says, and the reason, which it has in a cause. */
-    private static String said(Throwable failure) {
+    /** Message of an exception and of its root cause, which has the reason in Kafka's exceptions. */
+    private static String message(Throwable failure) {
         Throwable cause = failure;
         while (cause.getCause() != null) {
             cause = cause.getCause();
@@ -123,31 +135,28 @@ public final class ListenerTls {
         return cause.equals(failure) ? message : message + " (" + cause.getMessage() + ')';
     }
 
-    /** The certificate that clients have to trust, in PEM: whose name stands under the listener's, or that itself. */
+    /** The certificate that clients have to trust, in PEM: the last one of the listener's chain. */
     public String issuer() throws IOException {
         try {
             KeyStore store = Objects.requireNonNull(engines.keystore());
             for (String alias : Collections.list(store.aliases())) {
                 Certificate[] chain = store.getCertificateChain(alias);
                 if (chain != null) {
-                    return "-----BEGIN CERTIFICATE-----\n"
-                            + Base64.getMimeEncoder(64, new byte[] {'\n'})
-                                    .encodeToString(chain[chain.length - 1].getEncoded())
-                            + "\n-----END CERTIFICATE-----\n";
+                    return Pem.of(chain[chain.length - 1]);
                 }
             }
         } catch (GeneralSecurityException e) {
-            throw new IOException("The certificate of listener " + listener + " cannot be written down", e);
+            throw new IOException("Cannot read the key store of listener " + listener, e);
         }
         throw new IOException("Listener " + listener + " has no certificate");
     }
 
-    /** For a client's connection. */
+    /** Creates the engine for a connection from a client. */
     public SSLEngine forClient() {
         return engines.createServerSslEngine("", 0);
     }
 
-    /** For another broker's, which proves what it is over TLS and needs no certificate. */
+    /** Creates the engine for a connection from a broker, which needs no certificate: see {@link BrokerTls}. */
     public SSLEngine forBroker() {
         SSLEngine engine = engines.sslContext().createSSLEngine();
         engine.setUseClientMode(false);
@@ -156,18 +165,34 @@ public final class ListenerTls {
     }
 
     /**
-     * Who a client is, as Kafka names it: by its certificate, or nobody in particular without one.
+     * Returns the client's principal according to ssl.principal.alternative.name and ssl.principal.mapping.rules;
+     * ANONYMOUS without a client certificate.
      *
-     * @throws IOException if no rule has a name for the certificate
+     * @throws IOException if no rule matches the certificate
      */
     public KafkaPrincipal principal(SSLSession session) throws IOException {
         Principal peer;
         try {
+            Optional<String> alternative = alternativeName(session);
+            if (alternative.isPresent()) {
+                return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, alternative.get());
+            }
             peer = session.getPeerPrincipal();
         } catch (SSLPeerUnverifiedException e) {
             return KafkaPrincipal.ANONYMOUS;
         }
-        String name = peer instanceof X500Principal ? users.getName(peer.getName()) : peer.getName();
+        String name = peer instanceof X500Principal ? principalMapper.getName(peer.getName()) : peer.getName();
         return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, Objects.requireNonNull(name));
+    }
+
+    private Optional<String> alternativeName(SSLSession session) throws IOException {
+        if (principalName.isEmpty() || !(session.getPeerCertificates()[0] instanceof X509Certificate certificate)) {
+            return Optional.empty();
+        }
+        try {
+            return principalName.get().in(certificate);
+        } catch (CertificateParsingException e) {
+            throw new IOException("The alternative names of the client certificate cannot be read", e);
+        }
     }
 }

@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Keys and certificates as text (RFC 7468). */
+/** Encodes and decodes private keys and certificates in PEM (RFC 7468). */
 final class Pem {
     private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z ]+)-----([^-]+)-----END \\1-----");
     private static final String CERTIFICATE = "CERTIFICATE";
     private static final String KEY = "PRIVATE KEY";
-    private static final int LINE = 64;
+    private static final int LINE_LENGTH = 64;
 
     private Pem() {}
 
@@ -30,7 +30,7 @@ final class Pem {
         try {
             return block(CERTIFICATE, certificate.getEncoded());
         } catch (CertificateException e) {
-            throw new IOException("A certificate cannot be written", e);
+            throw new IOException("Cannot encode a certificate", e);
         }
     }
 
@@ -38,9 +38,9 @@ final class Pem {
         return block(KEY, key.getEncoded());
     }
 
-    private static String block(String kind, byte[] content) {
-        String lines = Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(content);
-        return "-----BEGIN " + kind + "-----\n" + lines + "\n-----END " + kind + "-----\n";
+    private static String block(String label, byte[] content) {
+        String lines = Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(content);
+        return "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
     }
 
     static List<Certificate> certificates(String text) throws IOException {
@@ -51,27 +51,27 @@ final class Pem {
                         CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(content)));
             }
             if (found.isEmpty()) {
-                throw new IOException("There is no certificate where one should be");
+                throw new IOException("The PEM text contains no certificate");
             }
             return found;
         } catch (CertificateException e) {
-            throw new IOException("A certificate is damaged", e);
+            throw new IOException("The PEM text contains an invalid certificate", e);
         }
     }
 
-    /** An EC key: the authority's. */
+    /** Returns the first private key, which must be an EC key. */
     static PrivateKey key(String text) throws IOException, GeneralSecurityException {
         List<byte[]> found = blocks(text, KEY);
         if (found.isEmpty()) {
-            throw new IOException("There is no key where one should be");
+            throw new IOException("The PEM text contains no private key");
         }
         return KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(found.getFirst()));
     }
 
-    private static List<byte[]> blocks(String text, String kind) {
+    private static List<byte[]> blocks(String text, String label) {
         List<byte[]> found = new ArrayList<>();
         for (Matcher block = BLOCK.matcher(text); block.find(); ) {
-            if (kind.equals(block.group(1))) {
+            if (label.equals(block.group(1))) {
                 found.add(Base64.getMimeDecoder().decode(block.group(2).getBytes(StandardCharsets.US_ASCII)));
             }
         }

@@ -1,13 +1,11 @@
 /**
- * TLS: certificates, engines, and what they tell of the other end. The broker's network has the bytes.
+ * TLS of listeners and between brokers. A broker without TLS loads none of these classes.
  *
  * <pre>
- * {@link io.millrace.security.tls.ListenerTls}  how a listener meets clients: its certificate, and who they are by theirs
- * {@link io.millrace.security.tls.BrokerTls}    how brokers meet each other: without certificates, by the cluster's key
- * {@link io.millrace.security.tls.OwnCertificate}  for a broker that brings none: from the cluster's own authority
+ * ListenerTls               certificate of a listener, and authentication of clients by certificate
+ * BrokerTls                 authentication between brokers by cluster key
+ * ClusterIssuedCertificate  certificate of a broker without a configured one, created by Keytool
  * </pre>
- *
- * No class of it is loaded where nobody speaks TLS.
  */
 @NullMarked
 package io.millrace.security.tls;

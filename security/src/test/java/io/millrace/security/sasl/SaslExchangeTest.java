@@ -3,7 +3,7 @@ package io.millrace.security.sasl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.metadata.PasswordVerifier;
+import io.millrace.metadata.StoredScramCredential;
 import io.millrace.security.ClusterKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
@@ -29,15 +29,16 @@ import org.pcollections.PMap;
 class SaslExchangeTest {
     private static final byte[] SALT = "0123456789abcdefghijklmno".getBytes(StandardCharsets.UTF_8);
 
-    private PMap<String, PMap<ScramMechanism, PasswordVerifier>> present = HashTreePMap.singleton(
+    private PMap<String, PMap<ScramMechanism, StoredScramCredential>> credentials = HashTreePMap.singleton(
             "ann",
-            HashTreePMap.<ScramMechanism, PasswordVerifier>empty()
+            HashTreePMap.<ScramMechanism, StoredScramCredential>empty()
                     .plus(ScramMechanism.SCRAM_SHA_256, verifier(ScramMechanism.SCRAM_SHA_256))
                     .plus(ScramMechanism.SCRAM_SHA_512, verifier(ScramMechanism.SCRAM_SHA_512)));
     private final ClusterKey key = ClusterKey.random();
-    private final Users users = new Users(() -> present, key);
+    private final UserCredentials users = new UserCredentials(() -> credentials, key);
+    private final SaslServers servers = new SaslServers(users, ConfiguredUsers.NONE, null, null);
 
-    private static PasswordVerifier verifier(ScramMechanism mechanism) {
+    private static StoredScramCredential verifier(ScramMechanism mechanism) {
         try {
             byte[] salted = Passwords.formatter(mechanism).saltedPassword("geheim, ä=", SALT, 4096);
             return Passwords.verifier(mechanism, 4096, SALT, salted);
@@ -50,83 +51,82 @@ class SaslExchangeTest {
         return new ScramSaslClient(
                 org.apache.kafka.common.security.scram.internals.ScramMechanism.forMechanismName(
                         mechanism.mechanismName()),
-                questions -> answer(questions, user, password));
+                callbacks -> handle(callbacks, user, password));
     }
 
-    private static void answer(Callback[] questions, String user, String password) {
-        for (Callback question : questions) {
-            if (question instanceof NameCallback name) {
+    private static void handle(Callback[] callbacks, String user, String password) {
+        for (Callback callback : callbacks) {
+            if (callback instanceof NameCallback name) {
                 name.setName(user);
-            } else if (question instanceof PasswordCallback asked) {
-                asked.setPassword(password.toCharArray());
+            } else if (callback instanceof PasswordCallback passwordCallback) {
+                passwordCallback.setPassword(password.toCharArray());
             }
         }
     }
 
-    /** The server's first answer is of interest to who wants to find out who there is. */
-    private byte[] logIn(SaslExchange exchange, SaslClient client) throws SaslException {
+    private void logIn(SaslExchange exchange, SaslClient client) throws SaslException {
         byte[] first = exchange.evaluate(client.evaluateChallenge(new byte[0]));
         byte[] last = exchange.evaluate(client.evaluateChallenge(first));
         client.evaluateChallenge(last);
         assertThat(client.isComplete()).isTrue();
-        return first;
     }
 
     @ParameterizedTest
     @EnumSource(names = {"SCRAM_SHA_256", "SCRAM_SHA_512"})
-    void whoKnowsThePasswordIsIn(ScramMechanism mechanism) throws Exception {
-        SaslExchange exchange = new SaslExchange(mechanism.mechanismName(), users);
+    void authenticatesUserWithCorrectPassword(ScramMechanism mechanism) throws Exception {
+        SaslExchange exchange = new SaslExchange(mechanism.mechanismName(), servers);
         logIn(exchange, client(mechanism, "ann", "geheim, ä="));
         assertThat(exchange.isComplete()).isTrue();
         assertThat(exchange.user()).isEqualTo("ann");
     }
 
     @Test
-    void aStrangerAndAWrongPasswordLookTheSame() throws Exception {
+    void unknownUserAndWrongPasswordGetSameResponses() throws Exception {
         ScramMechanism mechanism = ScramMechanism.SCRAM_SHA_256;
         for (String user : new String[] {"ann", "bob"}) {
-            SaslExchange exchange = new SaslExchange(mechanism.mechanismName(), users);
+            SaslExchange exchange = new SaslExchange(mechanism.mechanismName(), servers);
             SaslClient client = client(mechanism, user, "wrong");
             byte[] first = exchange.evaluate(client.evaluateChallenge(new byte[0]));
             assertThat(new String(first, StandardCharsets.UTF_8)).matches("r=.+,s=[A-Za-z0-9+/=]{32,36},i=4096");
             byte[] proof = client.evaluateChallenge(first);
             assertThatThrownBy(() -> exchange.evaluate(proof))
                     .isInstanceOf(SaslAuthenticationException.class)
-                    .hasMessage("Authentication failed: wrong user or password, or no proper SCRAM-SHA-256")
+                    .hasMessage(
+                            "Authentication failed: unknown user or wrong password, or an invalid SCRAM-SHA-256 token")
                     .hasNoCause();
             assertThat(exchange.isComplete()).isFalse();
         }
     }
 
     @Test
-    void aStrangersSaltIsTheSameEachTimeAndNobodyElses() {
-        PasswordVerifier bob = users.verifier("bob", ScramMechanism.SCRAM_SHA_256);
+    void unknownUserHasConstantSaltOfItsOwn() {
+        StoredScramCredential bob = users.verifier("bob", ScramMechanism.SCRAM_SHA_256);
         assertThat(users.verifier("bob", ScramMechanism.SCRAM_SHA_256)).isEqualTo(bob);
         assertThat(users.verifier("bert", ScramMechanism.SCRAM_SHA_256).salt()).isNotEqualTo(bob.salt());
-        present = HashTreePMap.empty();
+        credentials = HashTreePMap.empty();
         assertThat(users.verifier("bob", ScramMechanism.SCRAM_SHA_256).salt()).hasSizeBetween(20, 26);
     }
 
-    /** Or a salt would be a code over a known name, made with something on which passwords can be tried at home. */
+    /** Otherwise salts of known names would allow an attacker to guess real passwords offline. */
     @Test
-    void aStrangersSaltFollowsFromTheClustersKeyAndFromNothingThatUsersHave() {
+    void saltOfUnknownUserDependsOnlyOnClusterKey() {
         for (ScramMechanism mechanism :
                 new ScramMechanism[] {ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512}) {
-            PasswordVerifier bob = users.verifier("bob", mechanism);
-            assertThat(new Users(HashTreePMap::empty, key).verifier("bob", mechanism))
+            StoredScramCredential bob = users.verifier("bob", mechanism);
+            assertThat(new UserCredentials(HashTreePMap::empty, key).verifier("bob", mechanism))
                     .isEqualTo(bob);
-            assertThat(new Users(() -> present, ClusterKey.random()).verifier("bob", mechanism))
+            assertThat(new UserCredentials(() -> credentials, ClusterKey.random()).verifier("bob", mechanism))
                     .isNotEqualTo(bob);
         }
     }
 
     @Test
-    void whoIsDeletedMeanwhileIsNotLetIn() throws Exception {
-        SaslExchange exchange = new SaslExchange("SCRAM-SHA-512", users);
+    void rejectsUserThatIsDeletedDuringLogin() throws Exception {
+        SaslExchange exchange = new SaslExchange("SCRAM-SHA-512", servers);
         SaslClient client = client(ScramMechanism.SCRAM_SHA_512, "ann", "geheim, ä=");
         byte[] first = exchange.evaluate(client.evaluateChallenge(new byte[0]));
         byte[] proof = client.evaluateChallenge(first);
-        present = HashTreePMap.empty();
+        credentials = HashTreePMap.empty();
         assertThatThrownBy(() -> exchange.evaluate(proof)).isInstanceOf(SaslAuthenticationException.class);
     }
 
@@ -134,12 +134,12 @@ class SaslExchangeTest {
         return String.join("\0", words).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** As librdkafka answers before 2.6.1. */
+    /** librdkafka before 2.6.1 repeats its part of the nonce. */
     @Test
-    void theClientsPartOfTheNonceMayBeThereTwiceAndTheServersMustBeThere() throws Exception {
+    void acceptsRepeatedClientNonceButRequiresServerNonce() throws Exception {
         ScramFormatter formatter = Passwords.formatter(ScramMechanism.SCRAM_SHA_256);
         for (String prefix : new String[] {"abc", "ab", "abcabc"}) {
-            SaslExchange exchange = new SaslExchange("SCRAM-SHA-256", users);
+            SaslExchange exchange = new SaslExchange("SCRAM-SHA-256", servers);
             ClientFirstMessage first = new ClientFirstMessage("n,,n=ann,r=abc".getBytes(StandardCharsets.UTF_8));
             ServerFirstMessage question = new ServerFirstMessage(exchange.evaluate(first.toBytes()));
             ClientFinalMessage answer =
@@ -157,8 +157,8 @@ class SaslExchangeTest {
     }
 
     @Test
-    void plainPasswordsAreCheckedAgainstTheSameUsers() {
-        SaslExchange right = new SaslExchange(SaslExchange.PLAIN, users);
+    void plainAuthenticatesSameUsers() {
+        SaslExchange right = new SaslExchange(SaslExchange.PLAIN, servers);
         assertThat(right.evaluate(plain("", "ann", "geheim, ä="))).isEmpty();
         assertThat(right.user()).isEqualTo("ann");
         for (byte[] token : new byte[][] {
@@ -170,7 +170,7 @@ class SaslExchangeTest {
             plain("", "ann", "geheim, ä=", "more"),
             new byte[0]
         }) {
-            SaslExchange wrong = new SaslExchange(SaslExchange.PLAIN, users);
+            SaslExchange wrong = new SaslExchange(SaslExchange.PLAIN, servers);
             assertThatThrownBy(() -> wrong.evaluate(token))
                     .isInstanceOf(SaslAuthenticationException.class)
                     .hasMessageNotContainingAny("geheim", "ann")
@@ -181,8 +181,8 @@ class SaslExchangeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"SCRAM-SHA-256", "SCRAM-SHA-512", "PLAIN"})
-    void whateverComesIsATokenOrRefused(String mechanism) {
-        long seed = new Random().nextLong();
+    void rejectsRandomTokens(String mechanism) {
+        long seed = Long.getLong("seed", System.nanoTime());
         Random random = new Random(seed);
         String[] parts = {"n,,", "n=ann", ",", "r=", "=2C", "=", "c=biws", "p=", "tokenauth=true", "y,a=ann,", "\0", "é"
         };
@@ -191,19 +191,19 @@ class SaslExchangeTest {
             for (int part = random.nextInt(8); part >= 0; part--) {
                 token.append(parts[random.nextInt(parts.length)].repeat(random.nextInt(20) == 0 ? 4000 : 1));
             }
-            SaslExchange exchange = new SaslExchange(mechanism, users);
+            SaslExchange exchange = new SaslExchange(mechanism, servers);
             try {
                 exchange.evaluate(token.toString().getBytes(StandardCharsets.UTF_8));
-            } catch (SaslAuthenticationException refused) {
-                assertThat(refused).as("seed %d", seed).hasNoCause();
+            } catch (SaslAuthenticationException failure) {
+                assertThat(failure).as("-Dseed=%d", seed).hasNoCause();
             }
-            assertThat(exchange.isComplete()).as("seed %d", seed).isFalse();
+            assertThat(exchange.isComplete()).as("-Dseed=%d", seed).isFalse();
         }
     }
 
     @Test
-    void aTokenOfAnotherMechanismIsRefused() {
-        SaslExchange exchange = new SaslExchange("SCRAM-SHA-256", users);
+    void rejectsTokenOfOtherMechanism() {
+        SaslExchange exchange = new SaslExchange("SCRAM-SHA-256", servers);
         assertThatThrownBy(() -> exchange.evaluate(plain("", "ann", "geheim, ä=")))
                 .isInstanceOf(SaslAuthenticationException.class);
     }

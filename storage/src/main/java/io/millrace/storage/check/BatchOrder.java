@@ -5,8 +5,8 @@ import java.util.OptionalInt;
 import java.util.function.LongFunction;
 
 /**
- * Offsets and leader epochs of a log's batches, in order. Both lie outside a batch's checksum, so that only their order, and what a
- * checkpoint says of the epochs, tells whether they are right.
+ * Checks the offsets and leader epochs of a log's batches. Both are outside the checksum of a batch. So they can only be compared with
+ * those of the previous batches, and the epochs with the checkpoint.
  */
 public final class BatchOrder {
     private static final long UNKNOWN = -1;
@@ -14,61 +14,63 @@ public final class BatchOrder {
     private final long gapsUpTo;
     private final LongFunction<OptionalInt> knownEpochs;
     private long expected = UNKNOWN;
-    private long otherwise = UNKNOWN;
+
+    /** The next offset if the base offset of the last batch is wrong. Only the next batch shows which one it is. */
+    private long alternative = UNKNOWN;
+
     private int epoch = -1;
 
     /**
-     * Begins before the first batch.
+     * Starts before the first batch.
      *
-     * @param gapsUpTo up to here offsets may be missing, as in a compacted log
-     * @param knownEpochs the epoch under which the record at an offset was written, where that is known for certain
+     * @param gapsUpTo offset up to which offsets may be missing, as in a compacted log
+     * @param knownEpochs returns the leader epoch in which the record at an offset was written, empty if it is unknown
      */
     public BatchOrder(long gapsUpTo, LongFunction<OptionalInt> knownEpochs) {
         this.gapsUpTo = gapsUpTo;
         this.knownEpochs = knownEpochs;
     }
 
-    /** The offset behind the last batch; -1 if there was none, or what it says cannot be relied on. */
+    /** Returns the offset behind the last batch, -1 if there was none or if it is damaged. */
     public long nextOffset() {
         return expected;
     }
 
-    /** The next segment begins. */
-    void segment(SegmentFiles files, Report report) {
+    /** Checks the base offset of the next segment. */
+    void startSegment(SegmentFiles files, ProblemReport report) {
         long base = files.baseOffset();
-        if (expected != UNKNOWN && base != expected && base != otherwise && !mayBeGapBefore(base)) {
+        if (expected != UNKNOWN && base != expected && base != alternative && !mayBeGapBefore(base)) {
             report.problem(
                     files.log(),
                     0,
                     base < expected
-                            ? "the segment begins at offset " + base + ", but the one before it ends at "
+                            ? "the segment starts at offset " + base + ", but the previous one ends at offset "
                                     + (expected - 1)
                             : missing(expected, base));
         }
         if (base > expected || expected == UNKNOWN) {
             expected = base;
-            otherwise = UNKNOWN;
+            alternative = UNKNOWN;
         }
     }
 
-    /** A batch whose checksum matches. */
-    void batch(SegmentFiles files, BatchCursor batch, Report report) {
+    /** Checks the next batch, whose checksum matches. */
+    void checkBatch(SegmentFiles files, BatchCursor batch, ProblemReport report) {
         long base = batch.baseOffset();
         long next = batch.lastOffset() + 1;
-        boolean follows = base == expected || base == otherwise || expected == UNKNOWN;
-        boolean fine = follows || mayBeGapBefore(base);
-        if (!fine) {
+        boolean follows = base == expected || base == alternative || expected == UNKNOWN;
+        boolean valid = follows || mayBeGapBefore(base);
+        if (!valid) {
             report.problem(
                     files.log(),
                     batch.position(),
                     base < expected
-                            ? "a batch at offset " + base + " where " + expected + " follows"
+                            ? "the batch has offset " + base + " instead of " + expected
                             : missing(expected, base));
         }
-        // which of two is wrong, if one is, only the next batch can tell
-        otherwise = fine ? UNKNOWN : expected + (batch.lastOffset() - base) + 1;
+        alternative = valid ? UNKNOWN : expected + (batch.lastOffset() - base) + 1;
         expected = next;
-        epoch(files, batch, report);
+        checkEpoch(files, batch, report);
     }
 
     private boolean mayBeGapBefore(long base) {
@@ -77,10 +79,10 @@ public final class BatchOrder {
 
     private static String missing(long from, long to) {
         return "offsets " + from + " to " + (to - 1)
-                + " are missing (in a compacted log that is as it should be: --compacted)";
+                + " are missing. If the log is compacted, verify it with --compacted";
     }
 
-    private void epoch(SegmentFiles files, BatchCursor batch, Report report) {
+    private void checkEpoch(SegmentFiles files, BatchCursor batch, ProblemReport report) {
         OptionalInt known = knownEpochs.apply(batch.baseOffset());
         int written = batch.leaderEpoch();
         if (known.isPresent() && known.getAsInt() != written) {
@@ -93,15 +95,16 @@ public final class BatchOrder {
             report.problem(
                     files.log(),
                     batch.position(),
-                    "the batch at offset " + batch.baseOffset() + " has leader epoch " + written + " behind " + epoch);
+                    "the batch at offset " + batch.baseOffset() + " has leader epoch " + written
+                            + ", but the previous one has epoch " + epoch);
         } else {
             epoch = written;
         }
     }
 
-    /** A batch that is damaged: nothing in it can be relied on. */
-    void damaged() {
+    /** Skips a damaged batch. */
+    void skipDamaged() {
         expected = UNKNOWN;
-        otherwise = UNKNOWN;
+        alternative = UNKNOWN;
     }
 }

@@ -4,16 +4,16 @@ import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.EntryCursor;
 import java.io.IOException;
 
-/** Every entry of a segment's offset index names the last offset of a batch, and where the batch begins. */
+/** Checks that each entry of an offset index has the position and the last offset of a batch. */
 final class OffsetIndexCheck {
     private static final int POSITION = 4;
 
     private final SegmentFiles files;
     private final EntryCursor entries;
-    private final Report report;
-    private boolean more;
+    private final ProblemReport report;
+    private boolean hasEntry;
 
-    OffsetIndexCheck(SegmentFiles files, EntryCursor entries, Report report) throws IOException {
+    OffsetIndexCheck(SegmentFiles files, EntryCursor entries, ProblemReport report) throws IOException {
         this.files = files;
         this.entries = entries;
         this.report = report;
@@ -24,47 +24,47 @@ final class OffsetIndexCheck {
     }
 
     private void next() throws IOException {
-        more = entries.next() && !entries.isSpaceSetAside();
+        hasEntry = entries.next() && !entries.isPreallocated();
     }
 
-    void batch(BatchCursor batch) throws IOException {
-        while (more && position() < batch.position()) {
-            leadsNowhere();
+    void checkBatch(BatchCursor batch) throws IOException {
+        while (hasEntry && position() < batch.position()) {
+            reportWithoutBatch();
         }
-        if (more && position() == batch.position()) {
+        if (hasEntry && position() == batch.position()) {
             if (offset() != batch.lastOffset()) {
                 report.problem(
                         files.offsetIndex(),
                         entries.position(),
-                        "the entry for position " + position() + " names offset " + offset()
-                                + ", the batch there ends at " + batch.lastOffset());
+                        "the entry for position " + position() + " has offset " + offset()
+                                + ", but the batch there ends at offset " + batch.lastOffset());
             }
             next();
         }
     }
 
-    /** A batch that cannot be relied on. */
-    void damaged(int position) throws IOException {
-        while (more && position() < position) {
-            leadsNowhere();
+    /** Skips the entries of a damaged batch. */
+    void skipDamaged(int position) throws IOException {
+        while (hasEntry && position() < position) {
+            reportWithoutBatch();
         }
-        while (more && position() == position) {
+        while (hasEntry && position() == position) {
             next();
         }
     }
 
-    /** The segment has been seen up to its end, or to where nothing more could be made of it. */
-    void end(boolean whole) throws IOException {
-        while (more && whole) {
-            leadsNowhere();
+    /** @param complete whether all of the segment could be read, so that the remaining entries are wrong */
+    void finish(boolean complete) throws IOException {
+        while (hasEntry && complete) {
+            reportWithoutBatch();
         }
     }
 
-    private void leadsNowhere() throws IOException {
+    private void reportWithoutBatch() throws IOException {
         report.problem(
                 files.offsetIndex(),
                 entries.position(),
-                "the entry for offset " + offset() + " leads to position " + position() + ", where no batch begins");
+                "the entry for offset " + offset() + " has position " + position() + ", but no batch starts there");
         next();
     }
 

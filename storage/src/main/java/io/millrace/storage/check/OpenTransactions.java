@@ -12,75 +12,78 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transactions that are under way while a log's batches are walked through, as far as the batches that are there can tell: one
- * may have begun in what retention or compaction has taken, or in what is damaged.
+ * Tracks the open transactions of a log while its batches are checked in order. The start of a transaction can be unknown, because
+ * retention or compaction has removed its first batches, or because they are damaged.
  */
 public final class OpenTransactions {
-    private static final long NOT_YET = -1;
+    private static final long NOT_STARTED = -1;
 
     private final Map<Long, Long> firstOffsets = new HashMap<>();
     private final long gapsUpTo;
-    private final long onDiskTo;
-    private long unseenTo = NOT_YET;
-    private boolean hole;
+    private final long indexedUpTo;
+
+    /** Transactions that started before this offset may be unknown. */
+    private long unknownUpTo = NOT_STARTED;
+
+    private boolean afterGap;
 
     /**
-     * Begins before the first batch.
+     * Starts before the first batch.
      *
-     * @param gapsUpTo up to here batches may be missing, as in a compacted log
-     * @param onDiskTo up to here indexes are complete for certain; -1 if that is not known
+     * @param gapsUpTo offset up to which batches may be missing, as in a compacted log
+     * @param indexedUpTo offset up to which the indexes must be complete, -1 if it is unknown
      */
-    public OpenTransactions(long gapsUpTo, long onDiskTo) {
+    public OpenTransactions(long gapsUpTo, long indexedUpTo) {
         this.gapsUpTo = gapsUpTo;
-        this.onDiskTo = onDiskTo;
+        this.indexedUpTo = indexedUpTo;
     }
 
     /**
-     * A transaction that has been aborted, as the batches have it.
+     * An aborted transaction, as its batches show it.
      *
-     * @param firstOffset where its first batch begins, -1 if none was seen
-     * @param lastStableOffset the log's, behind the marker
+     * @param firstOffset offset of its first batch, -1 if there was none
+     * @param lastStableOffset last stable offset after the marker
      */
-    record Ended(long firstOffset, long lastStableOffset) {
+    record Aborted(long firstOffset, long lastStableOffset) {
         boolean hasRecords() {
             return firstOffset >= 0;
         }
     }
 
-    /** A segment begins. */
-    void segment(long baseOffset) {
-        if (unseenTo == NOT_YET) {
-            unseenTo = Math.max(baseOffset, gapsUpTo);
+    /** Starts with the first segment. Later ones change nothing. */
+    void startSegment(long baseOffset) {
+        if (unknownUpTo == NOT_STARTED) {
+            unknownUpTo = Math.max(baseOffset, gapsUpTo);
         }
     }
 
-    /** Something that cannot be relied on, or is not looked at: what began and ended there, nobody knows. */
-    public void unknown() {
+    /** Skips batches that are damaged or not checked. Any transaction may have started or ended there. */
+    public void skipUnknown() {
         firstOffsets.clear();
-        hole = true;
+        afterGap = true;
     }
 
-    /** The next batch that can be relied on; what it aborts, if it does. */
+    /** Processes the next valid batch. Returns the transaction that it aborts, null if it aborts none. */
     @Nullable
-    Ended batch(BatchCursor batch) throws IOException {
-        if (hole) {
-            hole = false;
-            unseenTo = Math.max(unseenTo, batch.baseOffset());
+    Aborted add(BatchCursor batch) throws IOException {
+        if (afterGap) {
+            afterGap = false;
+            unknownUpTo = Math.max(unknownUpTo, batch.baseOffset());
         }
         ByteBuffer header = batch.header();
-        int at = batch.headerAt();
-        if (!RecordBatchFormat.isTransactional(header, at)) {
+        int index = batch.headerIndex();
+        if (!RecordBatchFormat.isTransactional(header, index)) {
             return null;
         }
-        long producerId = RecordBatchFormat.producerId(header, at);
-        if (RecordBatchFormat.isControl(header, at)) {
-            return marker(batch, producerId);
+        long producerId = RecordBatchFormat.producerId(header, index);
+        if (RecordBatchFormat.isControl(header, index)) {
+            return endTransaction(batch, producerId);
         }
         firstOffsets.putIfAbsent(producerId, batch.baseOffset());
         return null;
     }
 
-    private @Nullable Ended marker(BatchCursor batch, long producerId) throws IOException {
+    private @Nullable Aborted endTransaction(BatchCursor batch, long producerId) throws IOException {
         TransactionMarker marker = TransactionMarker.read(batch.batch(), 0);
         if (marker == null) {
             return null;
@@ -91,16 +94,20 @@ public final class OpenTransactions {
         }
         Collection<Long> others = firstOffsets.values();
         long stable = others.isEmpty() ? batch.lastOffset() + 1 : Collections.min(others);
-        return new Ended(first == null ? -1 : first, stable);
+        return new Aborted(first == null ? -1 : first, stable);
     }
 
-    /** Whether a transaction may have begun at an offset without our having seen it. */
-    boolean mayHaveBegunUnseen(long offset) {
-        return offset >= 0 && offset < unseenTo;
+    /** Whether a transaction may have started at an offset whose batch is missing or damaged. */
+    boolean mayHaveStartedUnknown(long offset) {
+        return offset >= 0 && offset < unknownUpTo;
     }
 
-    /** Whether the index must know of a marker at an offset, in a segment to which nothing more is written or in one to which it is. */
+    /**
+     * Whether the transaction index must have an entry for the marker at an offset.
+     *
+     * @param finished whether nothing more is written to the segment of the marker
+     */
     boolean mustBeIndexed(long markerOffset, boolean finished) {
-        return markerOffset >= gapsUpTo && (onDiskTo < 0 ? finished : markerOffset < onDiskTo);
+        return markerOffset >= gapsUpTo && (indexedUpTo < 0 ? finished : markerOffset < indexedUpTo);
     }
 }

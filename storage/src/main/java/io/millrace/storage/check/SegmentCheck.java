@@ -7,46 +7,46 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 
 /**
- * Checks one segment: walks over its batches, from which all else can be told. What the indexes contain is looked at before the
- * batches, and how long the file is before it is read, so that a broker may go on writing meanwhile.
+ * Checks one segment: its batches, and the indexes against them. A running broker may append at the same time, because the indexes are
+ * opened before the batches are read, and the size of the file is read first.
  */
 public final class SegmentCheck {
     private final Disk disk;
     private final SegmentFiles files;
     private final SegmentRules rules;
-    private final Report report;
+    private final ProblemReport report;
     private long batches;
 
     /**
-     * How a segment is checked.
+     * The extent of the check.
      *
-     * @param finished whether nothing more is written to the segment
-     * @param records whether the records in the batches are looked at
+     * @param finished whether nothing more is written to the segment, so that its indexes must be complete
+     * @param records whether the records in the batches are checked too
      */
     public record SegmentRules(boolean finished, boolean records) {}
 
-    public SegmentCheck(Disk disk, SegmentFiles files, SegmentRules rules, Report report) {
+    public SegmentCheck(Disk disk, SegmentFiles files, SegmentRules rules, ProblemReport report) {
         this.disk = disk;
         this.files = files;
         this.rules = rules;
         this.report = report;
     }
 
-    /** Batches seen. */
+    /** Number of batches in the segment. */
     public long batches() {
         return batches;
     }
 
     /**
-     * Checks it.
+     * Checks the segment.
      *
-     * @param order what came before; goes on to what comes behind
-     * @param open the transactions that are under way; goes on as well
-     * @return bytes of the segment
+     * @param order the check of the previous segments, which continues with this one
+     * @param open the open transactions at the start of the segment. Afterwards it has those at the end
+     * @return size of the segment in bytes
      */
     public long run(BatchOrder order, OpenTransactions open) throws IOException {
-        order.segment(files, report);
-        open.segment(files.baseOffset());
+        order.startSegment(files, report);
+        open.startSegment(files.baseOffset());
         try (EntryCursor offsets = EntryCursor.open(disk, files.offsetIndex(), EntryCursor.OFFSET_ENTRY);
                 EntryCursor times = EntryCursor.open(disk, files.timeIndex(), EntryCursor.TIME_ENTRY);
                 EntryCursor aborted = EntryCursor.open(disk, files.transactionIndex(), EntryCursor.TRANSACTION_ENTRY);
@@ -57,59 +57,59 @@ public final class SegmentCheck {
                     new TransactionIndexCheck(files, aborted, open, rules.finished(), report);
             int size = Math.toIntExact(log.size());
             BatchCursor cursor = new BatchCursor(log, 0, size, BatchCursor.SCAN_BYTES);
-            boolean allIntact = true;
+            boolean allValid = true;
             while (cursor.next()) {
                 batches++;
                 if (check(cursor, order)) {
-                    offsetIndex.batch(cursor);
-                    timeIndex.batch(cursor);
-                    transactions.batch(cursor);
+                    offsetIndex.checkBatch(cursor);
+                    timeIndex.checkBatch(cursor);
+                    transactions.checkBatch(cursor);
                 } else {
-                    allIntact = false;
-                    offsetIndex.damaged(cursor.position());
-                    timeIndex.damaged();
-                    transactions.damaged();
+                    allValid = false;
+                    offsetIndex.skipDamaged(cursor.position());
+                    timeIndex.skipDamaged();
+                    transactions.skipDamaged();
                 }
             }
-            boolean whole = cursor.position() == size || isGrowing(log, size);
-            if (!whole) {
-                report.problem(files.log(), cursor.position(), restOf(size - cursor.position()));
-                order.damaged();
+            boolean complete = cursor.position() == size || isGrowing(log, size);
+            if (!complete) {
+                report.problem(files.log(), cursor.position(), incompleteEnd(size - cursor.position()));
+                order.skipDamaged();
             }
-            offsetIndex.end(whole);
-            timeIndex.end(whole && allIntact, rules.finished());
-            transactions.end(whole);
+            offsetIndex.finish(complete);
+            timeIndex.finish(complete && allValid, rules.finished());
+            transactions.finish(complete);
             return size;
         }
     }
 
-    /** Whether the end was still being written when it was read. */
+    /** Whether the broker was appending the last batch when it was read. */
     private boolean isGrowing(FileChannel log, int size) throws IOException {
         return !rules.finished() && log.size() > size;
     }
 
-    private static String restOf(int bytes) {
-        return "the last " + bytes + " bytes are not a whole batch; what they were cannot be told";
+    private static String incompleteEnd(int bytes) {
+        return "the last " + bytes + " bytes are not a complete batch";
     }
 
-    /** Whether the batch can be relied on. */
+    /** Checks a batch. Returns false if its checksum does not match, so that its contents mean nothing. */
     private boolean check(BatchCursor batch, BatchOrder order) throws IOException {
-        if (!batch.isIntact()) {
+        if (!batch.hasValidChecksum()) {
             report.problem(
                     files.log(),
                     batch.position(),
                     "the checksum of the batch at offset " + batch.baseOffset() + " does not match its "
                             + batch.sizeInBytes() + " bytes");
-            order.damaged();
+            order.skipDamaged();
             return false;
         }
-        order.batch(files, batch, report);
+        order.checkBatch(files, batch, report);
         if (rules.records()) {
             int position = batch.position();
             long offset = batch.baseOffset();
             RecordsCheck.problem(batch.batch())
-                    .ifPresent(what ->
-                            report.problem(files.log(), position, "the batch at offset " + offset + ": " + what));
+                    .ifPresent(problem ->
+                            report.problem(files.log(), position, "the batch at offset " + offset + ": " + problem));
         }
         return true;
     }

@@ -4,18 +4,18 @@ import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.EntryCursor;
 import java.io.IOException;
 
-/** Every entry of a segment's time index is the largest timestamp up to there, with the last offset of the first batch that has it. */
+/** Checks that each entry of a time index has the largest timestamp so far and the last offset of the first batch with it. */
 final class TimeIndexCheck {
     private static final int OFFSET = 8;
 
     private final SegmentFiles files;
     private final EntryCursor entries;
-    private final Report report;
-    private boolean more;
+    private final ProblemReport report;
+    private boolean hasEntry;
     private long largest = -1;
     private long lastEntry = -1;
 
-    TimeIndexCheck(SegmentFiles files, EntryCursor entries, Report report) throws IOException {
+    TimeIndexCheck(SegmentFiles files, EntryCursor entries, ProblemReport report) throws IOException {
         this.files = files;
         this.entries = entries;
         this.report = report;
@@ -26,20 +26,20 @@ final class TimeIndexCheck {
     }
 
     private void next() throws IOException {
-        more = entries.next() && !entries.isSpaceSetAside();
+        hasEntry = entries.next() && !entries.isPreallocated();
     }
 
-    void batch(BatchCursor batch) throws IOException {
-        while (more && offset() < batch.lastOffset()) {
-            names("no batch ends there");
+    void checkBatch(BatchCursor batch) throws IOException {
+        while (hasEntry && offset() < batch.lastOffset()) {
+            reportEntry("no batch ends there");
         }
         boolean larger = batch.maxTimestamp() > largest;
         largest = Math.max(largest, batch.maxTimestamp());
-        while (more && offset() == batch.lastOffset()) {
+        while (hasEntry && offset() == batch.lastOffset()) {
             if (!larger) {
-                names("a batch before it has a timestamp as large");
+                reportEntry("an earlier batch has the same or a larger timestamp");
             } else if (timestampMs() != batch.maxTimestamp()) {
-                names("its batch's largest timestamp is " + batch.maxTimestamp());
+                reportEntry("the largest timestamp of the batch is " + batch.maxTimestamp());
             } else {
                 lastEntry = timestampMs();
                 next();
@@ -48,34 +48,36 @@ final class TimeIndexCheck {
         }
     }
 
-    /** A batch that cannot be relied on: what the largest timestamp is, nobody knows from here on. */
-    void damaged() {
-        more = false;
+    /** Skips a damaged batch. The largest timestamp is unknown from here on, so the remaining entries are not checked. */
+    void skipDamaged() {
+        hasEntry = false;
         largest = lastEntry;
     }
 
     /**
-     * The segment has been seen up to its end, or to where nothing more could be made of it.
+     * Checks the end of the index.
      *
-     * @param finished whether nothing more is written to the segment, so that its index is complete
+     * @param complete whether all of the segment could be read
+     * @param finished whether nothing more is written to the segment, so that its index must be complete
      */
-    void end(boolean whole, boolean finished) throws IOException {
-        while (more && whole) {
-            names("no batch ends there");
+    void finish(boolean complete, boolean finished) throws IOException {
+        while (hasEntry && complete) {
+            reportEntry("no batch ends there");
         }
-        if (whole && finished && lastEntry != largest) {
+        if (complete && finished && lastEntry != largest) {
             report.problem(
                     files.timeIndex(),
                     -1,
-                    "its last entry is for " + lastEntry + ", the segment's largest timestamp is " + largest);
+                    "the last entry has timestamp " + lastEntry + ", but the largest timestamp of the segment is "
+                            + largest);
         }
     }
 
-    private void names(String why) throws IOException {
+    private void reportEntry(String reason) throws IOException {
         report.problem(
                 files.timeIndex(),
                 entries.position(),
-                "the entry for timestamp " + timestampMs() + " names offset " + offset() + ": " + why);
+                "the entry for timestamp " + timestampMs() + " has offset " + offset() + ": " + reason);
         next();
     }
 

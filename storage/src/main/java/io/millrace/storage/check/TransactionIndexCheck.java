@@ -1,13 +1,13 @@
 package io.millrace.storage.check;
 
 import io.millrace.protocol.RecordBatchFormat;
-import io.millrace.storage.check.OpenTransactions.Ended;
+import io.millrace.storage.check.OpenTransactions.Aborted;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.EntryCursor;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Every entry of a segment's transaction index is what the batches say of a transaction whose abort marker lies in the segment. */
+/** Checks that a transaction index has the aborted transactions of its segment, with the offsets that the batches show. */
 final class TransactionIndexCheck {
     private static final int PRODUCER_ID = 2;
     private static final int FIRST_OFFSET = 10;
@@ -18,12 +18,12 @@ final class TransactionIndexCheck {
     private final EntryCursor entries;
     private final OpenTransactions open;
     private final boolean finished;
-    private final Report report;
-    private boolean more;
-    private boolean hole;
+    private final ProblemReport report;
+    private boolean hasEntry;
+    private boolean afterDamaged;
 
     TransactionIndexCheck(
-            SegmentFiles files, EntryCursor entries, OpenTransactions open, boolean finished, Report report)
+            SegmentFiles files, EntryCursor entries, OpenTransactions open, boolean finished, ProblemReport report)
             throws IOException {
         this.files = files;
         this.entries = entries;
@@ -37,87 +37,92 @@ final class TransactionIndexCheck {
     }
 
     private void next() throws IOException {
-        more = entries.next();
-        if (more && entries.shortAt(0) != 0) {
+        hasEntry = entries.next();
+        if (hasEntry && entries.shortAt(0) != 0) {
             report.problem(
-                    files.transactionIndex(), entries.position(), "an entry of unknown version " + entries.shortAt(0));
+                    files.transactionIndex(),
+                    entries.position(),
+                    "the entry has an unknown version: " + entries.shortAt(0));
         }
     }
 
-    void batch(BatchCursor batch) throws IOException {
-        while (more && markerOffset() < batch.baseOffset() && hole) {
-            next(); // its marker may be what is damaged
+    void checkBatch(BatchCursor batch) throws IOException {
+        while (hasEntry && markerOffset() < batch.baseOffset() && afterDamaged) {
+            next(); // the damaged batch may be its marker
         }
-        hole = false;
-        while (more && markerOffset() < batch.lastOffset()) {
-            leadsNowhere();
+        afterDamaged = false;
+        while (hasEntry && markerOffset() < batch.lastOffset()) {
+            reportWithoutMarker();
         }
-        Ended ended = open.batch(batch);
-        if (more && markerOffset() == batch.lastOffset()) {
-            compare(batch, ended);
+        Aborted aborted = open.add(batch);
+        if (hasEntry && markerOffset() == batch.lastOffset()) {
+            compare(batch, aborted);
             next();
-        } else if (ended != null && ended.hasRecords() && open.mustBeIndexed(batch.lastOffset(), finished)) {
+        } else if (aborted != null && aborted.hasRecords() && open.mustBeIndexed(batch.lastOffset(), finished)) {
             report.problem(
                     files.transactionIndex(),
                     -1,
                     "there is no entry for the transaction that ends at offset " + batch.lastOffset()
-                            + ": its records count as committed");
+                            + ", so consumers read its records as committed");
         }
     }
 
-    private void compare(BatchCursor batch, @Nullable Ended ended) {
+    private void compare(BatchCursor batch, @Nullable Aborted aborted) {
         long producerId = producerIdOf(batch);
-        if (ended == null) {
-            problem("no transaction is aborted there");
+        if (aborted == null) {
+            report("no transaction is aborted there");
         } else if (entries.longAt(PRODUCER_ID) != producerId) {
-            problem("the marker there is of producer " + producerId + ", not " + entries.longAt(PRODUCER_ID));
+            report("the marker there has producer id " + producerId + ", but the entry has "
+                    + entries.longAt(PRODUCER_ID));
         } else {
             long first = entries.longAt(FIRST_OFFSET);
             long stable = entries.longAt(LAST_STABLE_OFFSET);
-            if (first != ended.firstOffset() && !open.mayHaveBegunUnseen(first)) {
-                problem("it begins at offset " + first + ", " + begins(ended));
+            if (first != aborted.firstOffset() && !open.mayHaveStartedUnknown(first)) {
+                report("the entry has first offset " + first + ", " + actualStart(aborted));
             }
-            if (stable != ended.lastStableOffset()
-                    && !(stable < ended.lastStableOffset() && open.mayHaveBegunUnseen(stable))) {
-                problem("last stable offset " + stable + ", not " + ended.lastStableOffset());
+            if (stable != aborted.lastStableOffset()
+                    && !(stable < aborted.lastStableOffset() && open.mayHaveStartedUnknown(stable))) {
+                report("the entry has last stable offset " + stable + " instead of " + aborted.lastStableOffset());
             }
         }
     }
 
-    private static String begins(Ended ended) {
-        return ended.hasRecords() ? "not " + ended.firstOffset() : "where its producer has written nothing";
+    private static String actualStart(Aborted aborted) {
+        return aborted.hasRecords()
+                ? "but the transaction starts at offset " + aborted.firstOffset()
+                : "but the producer has no records in the transaction";
     }
 
     private static long producerIdOf(BatchCursor batch) {
-        return RecordBatchFormat.producerId(batch.header(), batch.headerAt());
+        return RecordBatchFormat.producerId(batch.header(), batch.headerIndex());
     }
 
-    /** A batch that cannot be relied on. */
-    void damaged() {
-        hole = true;
-        open.unknown();
+    /** Skips a damaged batch. */
+    void skipDamaged() {
+        afterDamaged = true;
+        open.skipUnknown();
     }
 
-    /** The segment has been seen up to its end, or to where nothing more could be made of it. */
-    void end(boolean whole) throws IOException {
-        while (more && whole && !hole) {
-            leadsNowhere();
+    /** @param complete whether all of the segment could be read, so that the remaining entries are wrong */
+    void finish(boolean complete) throws IOException {
+        while (hasEntry && complete && !afterDamaged) {
+            reportWithoutMarker();
         }
-        if (!whole) {
-            open.unknown();
+        if (!complete) {
+            open.skipUnknown();
         }
     }
 
-    private void leadsNowhere() throws IOException {
-        problem("no marker is there");
+    private void reportWithoutMarker() throws IOException {
+        report("no marker is there");
         next();
     }
 
-    private void problem(String why) {
+    private void report(String reason) {
         report.problem(
                 files.transactionIndex(),
                 entries.position(),
-                "the entry for a transaction that ends at offset " + markerOffset() + ": " + why);
+                "the entry for a transaction that ends at offset " + markerOffset() + ": " + reason);
     }
 
     private long markerOffset() {

@@ -1,14 +1,14 @@
 /**
- * What must hold between the files of a log, as checks that are shown batch after batch. They own no thread and no clock, keep no
- * more than the place where they are, and change nothing.
+ * Checks the files of a log against each other, for {@code millrace log verify}. The checks read the batches in order, keep only their
+ * position, and change nothing. They have no threads and no clock.
  *
  * <pre>
- * {@link io.millrace.storage.check.SegmentCheck}      walks over one segment and shows each batch to
- * {@link io.millrace.storage.check.BatchOrder}        offsets and leader epochs, from the first segment to the last
- * {@link io.millrace.storage.check.OffsetIndexCheck}  every entry leads to the batch it names
- * {@link io.millrace.storage.check.TimeIndexCheck}    every entry is the largest timestamp up to its batch
- * {@link io.millrace.storage.check.AbortedCheck}      every entry is a transaction that was aborted there
- * {@link io.millrace.storage.check.RecordsCheck}      the records in a batch are what its header says
+ * {@link io.millrace.storage.check.SegmentCheck}           reads the batches of a segment and passes them to the others
+ * {@link io.millrace.storage.check.BatchOrder}             offsets and leader epochs, over all segments
+ * {@link io.millrace.storage.check.OffsetIndexCheck}       positions in the offset index
+ * {@link io.millrace.storage.check.TimeIndexCheck}         timestamps in the time index
+ * {@link io.millrace.storage.check.TransactionIndexCheck}  aborted transactions in the transaction index
+ * {@link io.millrace.storage.check.RecordsCheck}           records against the headers of their batches
  * </pre>
  */
 @NullMarked

@@ -17,38 +17,40 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes of a batch what {@link RecordRetention} leave of it. Offsets, timestamps, codec and producer stay. A batch of which all
- * remains stays byte for byte. Goes through a batch's records twice rather than hold them in memory. For one thread.
+ * Removes records from batches as {@link RecordRetention} decides. Offsets, timestamps, compression and producer stay. A batch
+ * that keeps all of its records stays byte for byte. Reads the records twice instead of holding them in memory. Used by one
+ * thread.
  */
-public final class BatchRewriter implements AutoCloseable {
-    private static final int FIRST_BYTES = 16 * 1024;
+final class BatchRewriter implements AutoCloseable {
+    private static final int INITIAL_BYTES = 16 * 1024;
 
     private final RecordRetention rules;
     private final BufferSupplier decompression = BufferSupplier.create();
-    private ByteBuffer output = ByteBuffer.allocate(FIRST_BYTES);
+    private ByteBuffer output = ByteBuffer.allocate(INITIAL_BYTES);
 
-    /** What the first look at a batch's records came to. */
+    /** The result of the first pass over a batch's records. */
     private static final class Count {
         private int records;
         private int kept;
         private boolean hasTombstone;
     }
 
-    public BatchRewriter(RecordRetention rules) {
+    BatchRewriter(RecordRetention rules) {
         this.rules = rules;
     }
 
     /**
-     * What remains of the log's next batch.
+     * Returns what remains of the log's next batch.
      *
-     * @param batch a whole, intact one, from position 0 to its limit
-     * @return the batch, valid until the next call; null if nothing remains
-     * @throws org.apache.kafka.common.KafkaException if its records cannot be read
+     * @param batch a complete and valid batch, from position 0 to its limit
+     * @return a buffer that is valid until the next call, null if nothing remains
+     * @throws org.apache.kafka.common.KafkaException if the records cannot be read
      */
-    public @Nullable ByteBuffer rewrite(ByteBuffer batch) {
+    @Nullable
+    ByteBuffer rewrite(ByteBuffer batch) {
         rules.enter(batch);
         if (rules.removesAll()) {
-            return rules.removesEmpty() ? null : empty(batch);
+            return rules.removesEmpty() ? null : emptied(batch);
         }
         MutableRecordBatch records = MemoryRecords.readableRecords(batch.duplicate())
                 .batches()
@@ -63,11 +65,11 @@ public final class BatchRewriter implements AutoCloseable {
             }
         });
         if (count.kept == 0) {
-            return rules.removesEmpty() ? null : empty(batch);
+            return rules.removesEmpty() ? null : emptied(batch);
         }
         long horizonMs = rules.horizonFor(batch, count.hasTombstone);
         boolean newHorizon = horizonMs >= 0 && !RecordBatchFormat.hasDeleteHorizon(batch, 0);
-        return count.kept == count.records && !newHorizon ? batch : rebuilt(batch, records, horizonMs);
+        return count.kept == count.records && !newHorizon ? batch : rebuild(batch, records, horizonMs);
     }
 
     private void forEach(MutableRecordBatch records, Consumer<Record> action) {
@@ -76,7 +78,7 @@ public final class BatchRewriter implements AutoCloseable {
         }
     }
 
-    private ByteBuffer rebuilt(ByteBuffer batch, MutableRecordBatch records, long horizonMs) {
+    private ByteBuffer rebuild(ByteBuffer batch, MutableRecordBatch records, long horizonMs) {
         ByteBufferOutputStream stream = new ByteBufferOutputStream(output.clear());
         try (MemoryRecordsBuilder builder = builder(batch, stream, horizonMs)) {
             forEach(records, data -> {
@@ -85,9 +87,9 @@ public final class BatchRewriter implements AutoCloseable {
                 }
             });
             builder.overrideLastOffset(RecordBatchFormat.lastOffset(batch, 0));
-            ByteBuffer made = builder.build().buffer();
+            ByteBuffer rebuilt = builder.build().buffer();
             output = stream.buffer(); // it may have grown
-            return made;
+            return rebuilt;
         }
     }
 
@@ -115,8 +117,8 @@ public final class BatchRewriter implements AutoCloseable {
         return RecordBatchFormat.isLogAppendTime(batch, 0) ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME;
     }
 
-    /** Only the header: who produced it, its offsets and sequences. */
-    private ByteBuffer empty(ByteBuffer batch) {
+    /** Returns only the header, which has producer, offsets and sequences. */
+    private ByteBuffer emptied(ByteBuffer batch) {
         if (RecordBatchFormat.recordCount(batch, 0) == 0) {
             return batch;
         }

@@ -3,35 +3,36 @@ package io.millrace.storage.compact;
 import java.util.List;
 
 /**
- * A log as compaction sees it: how much of it is clean, how much may be cleaned now, and whether it is time to.
+ * The part of a log that can be compacted now.
  *
- * @param firstDirtyOffset what lies before has been cleaned
- * @param cleanableTo what lies between may be cleaned now: the base offset of a segment
- * @param overdue whether a record has waited for longer than max.compaction.lag.ms
+ * @param firstDirtyOffset end of the part that is compacted already
+ * @param cleanableTo end of the part that can be compacted now, which is the base offset of a segment
+ * @param cleanBytes size of the part that is compacted already
+ * @param cleanableBytes size of the part that can be compacted now
+ * @param overdue whether that part has a record older than max.compaction.lag.ms
  */
-public record CleanableLog(
-        long firstDirtyOffset, long cleanableTo, long cleanBytes, long cleanableBytes, boolean overdue) {
+record CleanableLog(long firstDirtyOffset, long cleanableTo, long cleanBytes, long cleanableBytes, boolean overdue) {
 
     /**
      * A finished segment.
      *
-     * @param endOffset base offset of the next
-     * @param firstMs timestamp of its first batch
-     * @param latestMs its largest timestamp
+     * @param endOffset base offset of the next segment
+     * @param firstMs timestamp of the first batch
+     * @param latestMs largest timestamp
      */
-    public record Part(long baseOffset, long endOffset, long sizeInBytes, long firstMs, long latestMs) {}
+    record Part(long baseOffset, long endOffset, long sizeInBytes, long firstMs, long latestMs) {}
 
-    /** min.compaction.lag.ms, max.compaction.lag.ms, and the present time. */
-    public record Lag(long minMs, long maxMs, long nowMs) {}
+    /** The values of min.compaction.lag.ms and max.compaction.lag.ms, and the present time. */
+    record Lag(long minMs, long maxMs, long nowMs) {}
 
     /**
-     * Looks at a log.
+     * Determines the part of a log that can be compacted.
      *
-     * @param parts its finished segments that certainly are on disk, in order
-     * @param cleanedTo up to where it was cleaned before
-     * @param bound nothing at or behind it is touched
+     * @param parts the finished segments, in order
+     * @param cleanedTo offset up to which the log was compacted before
+     * @param limit nothing at or behind this offset is compacted
      */
-    public static CleanableLog of(List<Part> parts, long cleanedTo, long bound, Lag lag) {
+    static CleanableLog of(List<Part> parts, long cleanedTo, long limit, Lag lag) {
         long start = parts.isEmpty() ? 0 : parts.getFirst().baseOffset();
         long end = parts.isEmpty() ? 0 : parts.getLast().endOffset();
         long firstDirty = cleanedTo < start || cleanedTo > end ? start : cleanedTo;
@@ -42,7 +43,7 @@ public record CleanableLog(
         for (Part part : parts) {
             if (part.endOffset() <= firstDirty) {
                 cleanBytes += part.sizeInBytes();
-            } else if (part.endOffset() <= bound && !isYoung(part, lag)) {
+            } else if (part.endOffset() <= limit && !isYoung(part, lag)) {
                 cleanableBytes += part.sizeInBytes();
                 to = part.endOffset();
                 earliestMs = part.firstMs() > 0 ? Math.min(earliestMs, part.firstMs()) : earliestMs;
@@ -58,14 +59,14 @@ public record CleanableLog(
         return lag.minMs() > 0 && part.latestMs() > lag.nowMs() - lag.minMs();
     }
 
-    /** Share of what is not clean in what would be gone through. */
-    public double dirtyRatio() {
+    /** Returns the share of the second part in both parts. */
+    double dirtyRatio() {
         long total = cleanBytes + cleanableBytes;
         return total == 0 ? 0 : (double) cleanableBytes / total;
     }
 
-    /** Whether it is time to clean it. */
-    public boolean isDue(double minDirtyRatio) {
+    /** Whether the log should be compacted now. */
+    boolean isDue(double minDirtyRatio) {
         return cleanableBytes > 0 && (overdue || dirtyRatio() > minDirtyRatio);
     }
 }

@@ -5,7 +5,7 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 
-/** Looks into control batches. They have one record, whose key says what it is. */
+/** Reads control batches. They have one record, whose key tells the type. */
 final class ControlBatches {
     private ControlBatches() {}
 

@@ -6,8 +6,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * The last offset of each key, in memory of a fixed size. Instead of a key there are 128 bits of its SHA-256 (which nobody can
- * find two keys for), so that an entry takes 24 bytes whatever the key. Open addressing; nothing is removed. For one thread.
+ * Maps keys to their last offsets in a fixed amount of memory. An entry has 128 bits of the key's SHA-256 instead of the key, so
+ * it needs 24 bytes whatever the key, and collisions cannot be provoked. Uses open addressing. Used by one thread.
  */
 public final class KeyOffsets {
     /** Bytes of an entry: 16 of the key's hash, 8 of the offset. */
@@ -18,7 +18,7 @@ public final class KeyOffsets {
 
     private final long[] entries;
     private final int slots;
-    private final int mostKeys;
+    private final int maxKeys;
     private final MessageDigest digest;
     private final byte[] hash = new byte[HASH_BYTES];
     private final ByteBuffer hashed = ByteBuffer.wrap(hash);
@@ -26,13 +26,13 @@ public final class KeyOffsets {
     private long latestOffset = -1;
 
     /**
-     * A map that takes no more than this much memory.
+     * Makes a map with a limited size.
      *
-     * @param loadFactor share of the entries that may be used
+     * @param loadFactor share of the entries that can be used
      */
-    public KeyOffsets(long maxBytes, double loadFactor) {
+    KeyOffsets(long maxBytes, double loadFactor) {
         slots = (int) Math.max(2, Math.min(maxBytes / ENTRY_BYTES, Integer.MAX_VALUE / FIELDS - 8));
-        mostKeys = Math.max(1, Math.min(slots - 1, (int) (slots * loadFactor)));
+        maxKeys = Math.max(1, Math.min(slots - 1, (int) (slots * loadFactor)));
         entries = new long[slots * FIELDS];
         try {
             digest = MessageDigest.getInstance("SHA-256");
@@ -41,32 +41,32 @@ public final class KeyOffsets {
         }
     }
 
-    /** How many keys it has room for. */
-    public int mostKeys() {
-        return mostKeys;
+    /** Maximum number of keys. */
+    int maxKeys() {
+        return maxKeys;
     }
 
-    public int keys() {
+    int keys() {
         return keys;
     }
 
-    /** Takes note of a record. False, and nothing is noted, if there is no room for one more key. */
-    public boolean put(ByteBuffer key, long offset) {
+    /** Adds a record. Returns false without a change if the map is full. */
+    boolean put(ByteBuffer key, long offset) {
         int slot = find(key);
         if (entries[slot] == 0) {
-            if (keys == mostKeys) {
+            if (keys == maxKeys) {
                 return false;
             }
             keys++;
             entries[slot + 1] = hashed.getLong(0);
             entries[slot + 2] = hashed.getLong(Long.BYTES);
         }
-        entries[slot] = offset + 1; // 0 says that the slot is free
+        entries[slot] = offset + 1; // 0 marks a free slot
         return true;
     }
 
-    /** The last offset noted for a key, -1 without one. */
-    public long get(ByteBuffer key) {
+    /** Returns the last offset of a key, -1 without one. */
+    long get(ByteBuffer key) {
         return entries[find(key)] - 1;
     }
 
@@ -86,12 +86,12 @@ public final class KeyOffsets {
         return slot;
     }
 
-    /** Up to here, this one included, all records have been noted: what lies behind is not judged. */
-    public long latestOffset() {
+    /** Returns the offset of the last record that was processed. Records behind it are not compacted. */
+    long latestOffset() {
         return latestOffset;
     }
 
-    public void reached(long offset) {
+    void processedTo(long offset) {
         latestOffset = Math.max(latestOffset, offset);
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.storage.compact;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.storage.producer.LastRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -8,35 +9,38 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.record.internal.Record;
 
 /**
- * What remains of a log's batches in one cleaning. For one thread.
+ * Decides which records a compaction keeps. Used by one thread.
  *
- * <p>Of a key, the last record remains. A tombstone, or a transaction's marker that nothing depends on any more, first gets a
- * delete horizon (KIP-534): from then on it remains for {@code delete.retention.ms}, so that whoever reads the log from its
- * beginning within that time sees it. Nothing remains of aborted transactions, nor of records without a key.
+ * <p>The last record of each key is kept. A tombstone, or a marker of a transaction without remaining batches, first gets a
+ * delete horizon (KIP-534). It is then kept for {@code delete.retention.ms}, so that a consumer that reads the log from its start
+ * within that time gets it. Records of aborted transactions and records without a key are removed.
  *
- * <p>Two batches remain though they may be empty: the last of each producer, which tells its sequence, and the log's last, which
- * tells a reader that there is nothing more.
+ * <p>Two batches are kept even if they are empty: the last one of each producer, which tells its sequence, and the last one of
+ * the log, which tells consumers where it ends.
  */
-public final class RecordRetention {
+final class RecordRetention {
     private final KeyOffsets keys;
-    private final Transactions transactions;
+    private final CleanedTransactions transactions;
     private final List<Map<Long, LastRecord>> lastOfProducers;
     private final Times times;
-    private boolean done;
+    private boolean obsolete;
     private boolean removesEmpty;
-    /** Whether the present batch is a marker that is done with, but was not known to be so before. */
-    private boolean doneMarker;
+    /** Whether the present batch is a marker that becomes obsolete with this compaction. */
+    private boolean newlyObsoleteMarker;
 
     /**
-     * When the cleaning takes place, as the rules see it.
+     * The time of the compaction, and the state of the log at its start.
      *
-     * @param committedEnd end of the log, as the cleaning began, as far as nothing takes it back
+     * @param committedEnd end of the committed and flushed records
      */
-    public record Times(long nowMs, long deleteRetentionMs, long committedEnd) {}
+    record Times(long nowMs, long deleteRetentionMs, long committedEnd) {}
 
-    /** @param lastOfProducers what the log has last of each; in several ways, if its end may still change */
-    public RecordRetention(
-            KeyOffsets keys, Transactions transactions, List<Map<Long, LastRecord>> lastOfProducers, Times times) {
+    /** @param lastOfProducers the last record of each producer. Several maps if the end of the log may still change */
+    RecordRetention(
+            KeyOffsets keys,
+            CleanedTransactions transactions,
+            List<Map<Long, LastRecord>> lastOfProducers,
+            Times times) {
         this.keys = keys;
         this.transactions = transactions;
         this.lastOfProducers = lastOfProducers;
@@ -44,20 +48,20 @@ public final class RecordRetention {
     }
 
     /**
-     * Goes to the next batch of the log.
+     * Starts the next batch of the log.
      *
-     * @param batch a whole one, from position 0 on
+     * @param batch a complete batch, from position 0 on
      */
     void enter(ByteBuffer batch) {
-        done = transactions.isDone(batch);
+        obsolete = transactions.isObsolete(batch);
         boolean control = RecordBatchFormat.isControl(batch, 0);
         removesEmpty = !isLastOfProducer(batch) && RecordBatchFormat.lastOffset(batch, 0) + 1 != times.committedEnd;
-        if (control && done) {
+        if (control && obsolete) {
             OptionalLong horizon = deleteHorizonMs(batch);
-            doneMarker = horizon.isEmpty();
-            done = horizon.isPresent() && horizon.getAsLong() <= times.nowMs;
+            newlyObsoleteMarker = horizon.isEmpty();
+            obsolete = horizon.isPresent() && horizon.getAsLong() <= times.nowMs;
         } else {
-            doneMarker = false;
+            newlyObsoleteMarker = false;
         }
     }
 
@@ -76,19 +80,19 @@ public final class RecordRetention {
                 : RecordBatchFormat.lastOffset(batch, 0) == last.lastDataOffset();
     }
 
-    /** Whether the present batch goes if no record of it remains. */
+    /** Whether the present batch is removed if it is empty. */
     boolean removesEmpty() {
         return removesEmpty;
     }
 
-    /** Whether no record of the present batch remains, whatever it is. */
+    /** Whether all records of the present batch are removed. */
     boolean removesAll() {
-        return done;
+        return obsolete;
     }
 
-    /** Whether a record of the present batch remains. */
+    /** Whether a record of the present batch is kept. */
     boolean keeps(ByteBuffer batch, Record data) {
-        if (done) {
+        if (obsolete) {
             return false;
         }
         if (RecordBatchFormat.isControl(batch, 0) || data.offset() > keys.latestOffset()) {
@@ -101,13 +105,13 @@ public final class RecordRetention {
         return data.hasValue() || horizon.isEmpty() || times.nowMs < horizon.getAsLong();
     }
 
-    /** The delete horizon that the present batch is to have, -1 for none. */
+    /** Returns the delete horizon that the present batch needs, -1 for none. */
     long horizonFor(ByteBuffer batch, boolean hasTombstone) {
         OptionalLong present = deleteHorizonMs(batch);
         if (present.isPresent()) {
             return present.getAsLong();
         }
-        boolean needed = doneMarker || (hasTombstone && !RecordBatchFormat.isControl(batch, 0));
+        boolean needed = newlyObsoleteMarker || (hasTombstone && !RecordBatchFormat.isControl(batch, 0));
         return needed ? times.nowMs + times.deleteRetentionMs : -1;
     }
 

@@ -3,18 +3,18 @@ package io.millrace.storage.compact;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Decides which neighbouring segments become one, so that compaction does not leave ever more small ones. */
-public final class SegmentGroups {
+/** Groups neighbouring segments that compaction merges, so that it does not leave many small ones. */
+final class SegmentGroups {
     private SegmentGroups() {}
 
-    /** A segment before it is cleaned. */
-    public record Sized(long baseOffset, long endOffset, long logBytes, long offsetIndexBytes, long timeIndexBytes) {}
+    /** A segment before compaction. */
+    record Sized(long baseOffset, long endOffset, long logBytes, long offsetIndexBytes, long timeIndexBytes) {}
 
-    /** What a group may come to, before the cleaning, in any of its files. */
-    public record Limits(long segmentBytes, long indexBytes) {}
+    /** The maximum size of a group before compaction, for each kind of file. */
+    record Limits(long segmentBytes, long indexBytes) {}
 
-    /** Lengths of the groups, in order. */
-    public static List<Integer> lengths(List<Sized> segments, Limits limits) {
+    /** Returns the number of segments in each group. */
+    static List<Integer> lengths(List<Sized> segments, Limits limits) {
         List<Integer> lengths = new ArrayList<>();
         int at = 0;
         while (at < segments.size()) {

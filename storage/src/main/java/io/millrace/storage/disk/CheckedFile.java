@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A small file of our own, written and read as a whole.
+ * A kind of small file with a checksum, which is read and replaced as a whole.
  *
  * <pre>
  *  0  4  magic
@@ -17,70 +17,71 @@ import java.util.zip.CRC32C;
  * 10     contents
  * </pre>
  *
- * A write goes beside the file, is forced, and takes the file's name as one step: a crash leaves the old contents or the new.
+ * New contents are written to a temporary file, which is flushed and then renamed. A crash leaves either the old or the new contents.
  *
- * @param magic what kind of file this is
- * @param version of the contents' format
+ * @param magic identifies the kind of file
+ * @param version version of the contents' format
  */
 public record CheckedFile(int magic, short version) {
     private static final int VERSION = 4;
     private static final int CRC = 6;
     private static final int CONTENTS = 10;
 
-    /** Replaces the file, durably. */
+    /** Replaces the file durably. */
     public void write(Disk disk, Path file, ByteBuffer contents) throws IOException {
-        ByteBuffer whole = ByteBuffer.allocate(CONTENTS + contents.remaining());
-        whole.putInt(magic).putShort(version).putInt(crc(contents)).put(contents.duplicate());
-        replace(disk, file, whole.flip());
+        ByteBuffer bytes = ByteBuffer.allocate(CONTENTS + contents.remaining());
+        bytes.putInt(magic).putShort(version).putInt(crc(contents)).put(contents.duplicate());
+        replace(disk, file, bytes.flip());
     }
 
     /**
-     * The contents.
+     * Reads the contents.
      *
-     * @return empty where there is no such file
-     * @throws CorruptFileException if it is not a file of this kind and version, or damaged
+     * @return empty if the file does not exist
+     * @throws CorruptFileException if the file is damaged, or of another kind or version
      */
     public Optional<ByteBuffer> read(Disk disk, Path file) throws IOException {
         if (!disk.exists(file)) {
             return Optional.empty();
         }
-        ByteBuffer whole = readAll(disk, file);
-        if (whole.limit() < CONTENTS || whole.getInt(0) != magic) {
-            throw new CorruptFileException(file, "it does not begin as it should");
+        ByteBuffer bytes = readAll(disk, file);
+        if (bytes.limit() < CONTENTS || bytes.getInt(0) != magic) {
+            throw new CorruptFileException(file, "its first bytes are wrong");
         }
-        if (whole.getShort(VERSION) != version) {
-            throw new CorruptFileException(file, "its format version is " + whole.getShort(VERSION));
+        if (bytes.getShort(VERSION) != version) {
+            throw new CorruptFileException(
+                    file, "its format version is " + bytes.getShort(VERSION) + " instead of " + version);
         }
-        ByteBuffer contents = whole.slice(CONTENTS, whole.limit() - CONTENTS);
-        if (crc(contents) != whole.getInt(CRC)) {
+        ByteBuffer contents = bytes.slice(CONTENTS, bytes.limit() - CONTENTS);
+        if (crc(contents) != bytes.getInt(CRC)) {
             throw new CorruptFileException(file, "its checksum does not match");
         }
         return Optional.of(contents);
     }
 
-    /** Replaces any file by these bytes, durably and as one step. */
+    /** Replaces any file by these bytes, durably and atomically. */
     public static void replace(Disk disk, Path file, ByteBuffer bytes) throws IOException {
-        Path fresh = file.resolveSibling(file.getFileName() + ".tmp");
-        try (FileChannel channel = disk.openToWrite(fresh)) {
+        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        try (FileChannel channel = disk.openToWrite(temporary)) {
             channel.truncate(0);
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
             channel.force(true);
         }
-        disk.rename(fresh, file);
+        disk.rename(temporary, file);
         Path parent = file.getParent();
         if (parent != null) {
             disk.syncDirectory(parent);
         }
     }
 
-    /** All bytes of a small file. */
+    /** Reads a small file into memory. */
     public static ByteBuffer readAll(Disk disk, Path file) throws IOException {
         try (FileChannel channel = disk.openToRead(file)) {
             ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(channel.size()));
             if (!Reads.fully(channel, bytes, 0)) {
-                throw new CorruptFileException(file, "it became shorter while it was read");
+                throw new CorruptFileException(file, "another process truncated it while it was read");
             }
             return bytes.flip();
         }

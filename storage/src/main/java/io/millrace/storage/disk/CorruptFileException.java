@@ -3,11 +3,11 @@ package io.millrace.storage.disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A file that is not what it should be. */
+/** Thrown if a file is damaged, or of another kind or version than expected. */
 public final class CorruptFileException extends IOException {
     private static final long serialVersionUID = 1;
 
-    public CorruptFileException(Path file, String why) {
-        super(file + " is damaged: " + why);
+    public CorruptFileException(Path file, String reason) {
+        super(file + " is damaged: " + reason);
     }
 }

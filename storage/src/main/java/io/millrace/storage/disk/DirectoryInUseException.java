@@ -3,7 +3,7 @@ package io.millrace.storage.disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A directory whose lock somebody else holds. */
+/** Thrown if another broker holds the lock of a log directory. */
 public final class DirectoryInUseException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -6,50 +6,50 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * All that the log engine asks of a file system. Safe for any thread. What was written is certain to survive a crash only after
- * {@link FileChannel#force} of its file; a name that was made, renamed or removed only after {@link #syncDirectory} of its directory.
+ * The file system operations that storage uses. Safe for any thread. Written bytes survive a crash only after
+ * {@link FileChannel#force}. Created, renamed and deleted names survive it only after {@link #syncDirectory}.
  */
 public interface Disk {
-    /** Opens a file that exists, to read. */
+    /** Opens an existing file for reading. */
     FileChannel openToRead(Path file) throws IOException;
 
-    /** Opens a file to write and read, made where it is missing. The channel stands at position 0. */
+    /** Opens a file for writing and reading, at position 0. Creates it if it is missing. */
     FileChannel openToWrite(Path file) throws IOException;
 
-    /** Makes a directory and its parents where missing. */
+    /** Creates a directory and its missing parents. */
     void createDirectories(Path directory) throws IOException;
 
     boolean exists(Path path);
 
     boolean isDirectory(Path path);
 
-    /** Names in a directory, in no order. */
+    /** Returns the names in a directory, in any order. */
     List<String> list(Path directory) throws IOException;
 
     long size(Path file) throws IOException;
 
-    /** Last change of the file's contents, ms since the epoch. */
+    /** Time of the last change of a file's contents, in ms since the epoch. */
     long lastModifiedMs(Path file) throws IOException;
 
-    /** Renames a file or directory; a file in the way is replaced, as one step. */
+    /** Renames a file or directory. Replaces an existing file atomically. */
     void rename(Path from, Path to) throws IOException;
 
-    /** Removes a file or an empty directory; none there is no error. */
+    /** Deletes a file or an empty directory if it exists. */
     void delete(Path path) throws IOException;
 
-    /** Makes the directory's names durable. */
+    /** Makes the names in a directory durable. */
     void syncDirectory(Path directory) throws IOException;
 
-    /** Bytes of the volume that a directory lies on. */
+    /** Size of the directory's volume. */
     long totalBytes(Path directory) throws IOException;
 
-    /** Bytes still free on it for us. */
+    /** Free space for this process on the directory's volume. */
     long usableBytes(Path directory) throws IOException;
 
     /**
-     * Takes the lock that a file stands for, until closed.
+     * Locks a file until the result is closed.
      *
-     * @throws DirectoryInUseException if another process, or another store in this one, has it
+     * @throws DirectoryInUseException if this or another process has locked it
      */
     AutoCloseable lock(Path file) throws IOException;
 }

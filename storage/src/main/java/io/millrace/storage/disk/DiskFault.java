@@ -1,29 +1,40 @@
 package io.millrace.storage.disk;
 
+import io.millrace.protocol.OsError;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 
-/** What an {@link IOException} of a file operation tells about the disk. */
+/** Classifies the failures of file operations. */
 public enum DiskFault {
-    /** No space left, or a quota is used up: it may come back. */
-    SPACE,
-    /** Nothing about the disk: the calling thread was interrupted, or the process has too many files open. */
-    NOT_THE_DISK,
-    /** Anything else: the disk is not to be trusted any more. */
-    BROKEN;
+    /** The volume or a quota is full. The operation can succeed when there is space again. */
+    DISK_FULL,
 
-    /** By what the operating system says, whose texts the JDK passes on. */
+    /**
+     * The operation can succeed later, and the disk works: the process has too many open files or no memory, the operating system asks
+     * for another attempt, or an interrupt of the calling thread has closed the file.
+     */
+    TRANSIENT,
+
+    /** Any other failure. The log directory goes offline. */
+    DISK_FAILED;
+
     public static DiskFault of(IOException failure) {
-        String text = String.valueOf(failure.getMessage());
-        if (text.contains("No space left on device") || text.contains("quota exceeded")) {
-            return SPACE;
+        if (failure instanceof ClosedChannelException) {
+            return TRANSIENT;
         }
-        return failure instanceof ClosedChannelException || text.contains("Too many open files")
-                ? NOT_THE_DISK
-                : BROKEN;
+        return switch (OsError.of(failure)) {
+            case NO_SPACE -> DISK_FULL;
+            case TOO_MANY_FILES, NO_MEMORY, TRY_AGAIN -> TRANSIENT;
+            case CONNECTION_REFUSED, OTHER -> DISK_FAILED;
+        };
     }
 
-    public static boolean isSpace(IOException failure) {
-        return of(failure) == SPACE;
+    public static boolean isDiskFull(IOException failure) {
+        return of(failure) == DISK_FULL;
+    }
+
+    /** Whether the same operation may succeed later. */
+    public static boolean mayPass(IOException failure) {
+        return of(failure) != DISK_FAILED;
     }
 }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The operating system's files. */
+/** The file system of the operating system. */
 public final class FileDisk implements Disk {
     @Override
     public FileChannel openToRead(Path file) throws IOException {

@@ -9,10 +9,12 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds how many files are open for reading: over the bound, those not used for longest (by second chance) are closed. Files
- * in use stay open whatever the bound says. Safe for any thread.
+ * Limits the number of files that are open for reading. Above the limit it closes idle files that were not used recently (second-chance
+ * algorithm). Files in use stay open, even above the limit. Safe for any thread.
  */
 public final class OpenFiles implements AutoCloseable {
+    private static final int MAX_CLOSED_AT_ONCE = 8;
+
     private final Disk disk;
     private final int max;
     private final SequencedSet<SharedFile> open = new LinkedHashSet<>();
@@ -30,7 +32,7 @@ public final class OpenFiles implements AutoCloseable {
         return new SharedFile(this, path);
     }
 
-    /** How many files are open. */
+    /** Number of open files. */
     public synchronized int count() {
         return open.size();
     }
@@ -55,20 +57,20 @@ public final class OpenFiles implements AutoCloseable {
     }
 
     void closeExcess() {
-        for (int tries = 0; tries < 8; tries++) {
-            SharedFile victim = leastUsed();
-            if (victim == null) {
+        for (int attempt = 0; attempt < MAX_CLOSED_AT_ONCE; attempt++) {
+            SharedFile candidate = notRecentlyUsed();
+            if (candidate == null) {
                 return;
             }
-            victim.closeIfIdle();
+            candidate.closeIfIdle();
         }
     }
 
-    private synchronized @Nullable SharedFile leastUsed() {
+    private synchronized @Nullable SharedFile notRecentlyUsed() {
         if (open.size() <= max) {
             return null;
         }
-        for (int seen = 0; seen < open.size(); seen++) {
+        for (int checked = 0; checked < open.size(); checked++) {
             SharedFile oldest = open.removeFirst();
             open.addLast(oldest);
             if (!oldest.takeRecentlyUsed()) {

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** Reads that go on until they have it all. */
+/** Reads a given number of bytes, where {@link FileChannel#read} may return fewer. */
 public final class Reads {
     private Reads() {}
 
-    /** Fills the buffer from a position of the file on; false if the file ends before. */
+    /** Fills the buffer from a position of the file on. Returns false if the file ends before. */
     public static boolean fully(FileChannel channel, ByteBuffer into, long from) throws IOException {
         long at = from;
         while (into.hasRemaining()) {

@@ -7,15 +7,15 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file that many read at once: opened by the first who needs it, closed by {@link OpenFiles} some time after the last is done.
- * Its lock guards the channel and the count of users; where both are held, it is taken before that of {@link OpenFiles}.
+ * A file with several concurrent readers. The first reader opens it, and {@link OpenFiles} closes it when it has no readers and too many
+ * files are open. Safe for any thread. The lock of this object guards its fields, and is taken before that of {@link OpenFiles}.
  */
 public final class SharedFile {
     private final OpenFiles files;
     private Path path;
     private @Nullable FileChannel channel;
     private int users;
-    private boolean gone;
+    private boolean retired;
     private volatile boolean recentlyUsed;
 
     SharedFile(OpenFiles files, Path path) {
@@ -27,16 +27,16 @@ public final class SharedFile {
         return path;
     }
 
-    /** Gives the file another name, for those who have it open and for those who open it from now on. */
+    /** Renames the file. Present readers keep it open. */
     public synchronized void rename(Path to) throws IOException {
         files.disk().rename(path, to);
         path = to;
     }
 
     /**
-     * The open file, which stays open until {@link #release}. A channel closed by a reader's interrupt is opened anew.
+     * Returns the open file. It stays open until {@link #release}. If the interrupt of a reader has closed it, it is opened again.
      *
-     * @throws NoSuchFileException also if it was retired: there may be another file under its name
+     * @throws NoSuchFileException if the file is missing or retired. Another file may have its name by then
      */
     public FileChannel acquire() throws IOException {
         recentlyUsed = true;
@@ -45,8 +45,8 @@ public final class SharedFile {
         synchronized (this) {
             open = channel;
             if (open == null || !open.isOpen()) {
-                if (gone) {
-                    throw new NoSuchFileException(path.toString(), null, "it is out of use");
+                if (retired) {
+                    throw new NoSuchFileException(path.toString(), null, "the file was deleted or replaced");
                 }
                 open = files.open(this);
                 channel = open;
@@ -60,12 +60,12 @@ public final class SharedFile {
         return open;
     }
 
-    /** What is done with an open file. */
+    /** An operation on an open file. */
     public interface Use<T> {
         T on(FileChannel channel) throws IOException;
     }
 
-    /** Does something with the file, open meanwhile. */
+    /** Runs an operation and keeps the file open for it. */
     public <T> T using(Use<T> use) throws IOException {
         FileChannel open = acquire();
         try {
@@ -75,21 +75,21 @@ public final class SharedFile {
         }
     }
 
-    /** Undoes one {@link #acquire}. */
+    /** Ends the use that {@link #acquire} has started. */
     public synchronized void release() {
         users--;
-        if (gone) {
+        if (retired) {
             closeIfIdle();
         }
     }
 
-    /** The file is being removed: whoever has it may go on, and the last one closes it. */
+    /** Prevents new readers, because the file is deleted or replaced. The last present reader closes it. */
     public synchronized void retire() {
-        gone = true;
+        retired = true;
         closeIfIdle();
     }
 
-    /** Closes the file if nobody reads it. */
+    /** Closes the file if it has no readers. */
     synchronized void closeIfIdle() {
         if (users == 0 && channel != null) {
             files.close(this, channel);
@@ -97,9 +97,10 @@ public final class SharedFile {
         }
     }
 
+    /** Whether the file was used since the last call. */
     boolean takeRecentlyUsed() {
-        boolean was = recentlyUsed;
+        boolean wasUsed = recentlyUsed;
         recentlyUsed = false;
-        return was;
+        return wasUsed;
     }
 }

@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /**
- * Writes in pieces. For what one call brings Linux takes blocks of memory as large as that, and the largest are those that a virtual
- * machine has given back to its host: each page of them costs many times what writing to it does. Pieces of this size lie in what is
- * left between, and cost no more than one large write does at its best.
+ * Splits large writes into pieces of 128 KB. For one write call Linux allocates blocks of page cache of about that size. The largest free
+ * blocks of a virtual machine are often memory that it has returned to its host, and getting a page back costs many times more than
+ * writing to it. Smaller blocks come from memory that the machine still has, and are as fast as one large write in the best case.
  */
 public final class Writes {
     static final int PIECE_BYTES = 128 << 10;
@@ -15,24 +15,24 @@ public final class Writes {
     private Writes() {}
 
     /**
-     * Writes all there is in the first so many buffers.
+     * Writes the first {@code count} buffers completely.
      *
-     * @param from the channel's position
+     * @param from the present position of the channel
      */
     public static void fully(FileChannel channel, ByteBuffer[] buffers, int count, long from) throws IOException {
         long at = from;
         int first = 0;
         while (first < count) {
-            int together = together(buffers, first, count);
-            at += together > 1 ? channel.write(buffers, first, together) : piece(channel, buffers[first], at);
+            int gathered = gatherable(buffers, first, count);
+            at += gathered > 1 ? channel.write(buffers, first, gathered) : writePiece(channel, buffers[first], at);
             while (first < count && !buffers[first].hasRemaining()) {
                 first++;
             }
         }
     }
 
-    /** How many of the buffers from the first on are one piece; 1 also if that one is more. */
-    private static int together(ByteBuffer[] buffers, int first, int count) {
+    /** Number of buffers that fit into one piece together, at least 1. */
+    private static int gatherable(ByteBuffer[] buffers, int first, int count) {
         int bytes = buffers[first].remaining();
         int next = first + 1;
         while (next < count && bytes + buffers[next].remaining() <= PIECE_BYTES) {
@@ -42,8 +42,8 @@ public final class Writes {
         return next - first;
     }
 
-    /** Of a large buffer, up to where the file's next piece begins: what lies across takes smaller blocks. */
-    private static int piece(FileChannel channel, ByteBuffer buffer, long at) throws IOException {
+    /** Writes a buffer, at most up to the next multiple of the piece size in the file. Linux uses smaller blocks for unaligned writes. */
+    private static int writePiece(FileChannel channel, ByteBuffer buffer, long at) throws IOException {
         int limit = buffer.limit();
         if (buffer.remaining() > PIECE_BYTES) {
             buffer.limit(buffer.position() + PIECE_BYTES - (int) (at % PIECE_BYTES));

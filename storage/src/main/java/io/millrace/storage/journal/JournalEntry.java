@@ -4,12 +4,11 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * Bytes of a log's segment.
+ * New bytes of a segment.
  *
- * @param partition whose log it is
- * @param segmentBaseOffset which segment
- * @param position where in the segment's file they lie
- * @param endOffset offset after the last of them
+ * @param segmentBaseOffset identifies the segment
+ * @param position position of the bytes in the segment's file
+ * @param endOffset offset after the last record
  * @param bytes whole batches
  */
 public record JournalEntry(

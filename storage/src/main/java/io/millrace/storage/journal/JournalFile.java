@@ -8,7 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.apache.kafka.common.TopicIdPartition;
 
-/** A journal's file being written, by one thread. An entry is durable when the {@link #force} after it has returned. */
+/**
+ * Writes a journal file. An entry is durable when the {@link #force} after it has returned. Used by one thread.
+ *
+ * <p>Overwriting a file is much faster than extending it: a flush of new bytes waits until the file system has committed its metadata, and the
+ * data of other files before. So a file is not replaced when it is full, but written from the start again.
+ */
 public final class JournalFile implements AutoCloseable {
     /** An entry's bytes may be up to this many. */
     public static final int ENTRY_BYTES_MAX = 64 << 10;
@@ -18,23 +23,26 @@ public final class JournalFile implements AutoCloseable {
 
     private final FileChannel channel;
     private final ByteBuffer frame;
+    private long generation;
     private long size;
+
+    /** The size of the file on disk. */
+    private long allocated;
 
     private JournalFile(FileChannel channel, ByteBuffer frame) {
         this.channel = channel;
         this.frame = frame;
     }
 
-    /** What all files of a journal may share, one after the other. */
+    /** Allocates a buffer, which all files of a journal can use one after the other. */
     public static ByteBuffer buffer() {
         return ByteBuffer.allocateDirect(FRAME_BYTES_MAX + ENTRY_BYTES_MAX + NAME_BYTES_MAX);
     }
 
-    /** Begins a file, whose name is durable when this returns. */
+    /** Creates a file. Its name is durable when this returns. */
     public static JournalFile create(Disk disk, Path file, long generation, ByteBuffer buffer) throws IOException {
         JournalFile journal = new JournalFile(disk.openToWrite(file), buffer);
-        journal.writeAll(JournalFormatV1.head(generation));
-        journal.beginFrame();
+        journal.begin(generation);
         Path parent = file.getParent();
         if (parent != null) {
             disk.syncDirectory(parent);
@@ -42,13 +50,35 @@ public final class JournalFile implements AutoCloseable {
         return journal;
     }
 
-    /** Where an entry's bytes come from. */
+    private void begin(long newGeneration) throws IOException {
+        generation = newGeneration;
+        writeAll(JournalFormatV2.head(newGeneration));
+        beginFrame();
+    }
+
+    /** Removes all entries durably, and writes the next ones from the start of the file. */
+    public void restart(long newGeneration) throws IOException {
+        if (newGeneration <= generation) {
+            throw new IllegalArgumentException("generation " + newGeneration + " does not follow " + generation);
+        }
+        channel.position(0);
+        size = 0;
+        begin(newGeneration);
+        channel.force(false);
+    }
+
+    /** Whether the next frames overwrite earlier ones, which makes them durable faster. */
+    public boolean isOverwriting() {
+        return size < allocated;
+    }
+
+    /** Reads the bytes of an entry. */
     public interface Source {
         /** Fills the buffer from a position of the segment on. */
         void read(ByteBuffer into, int from) throws IOException;
     }
 
-    /** Adds an entry of at most {@link #ENTRY_BYTES_MAX}; {@link #force} makes it durable. */
+    /** Adds an entry of at most {@link #ENTRY_BYTES_MAX}. {@link #force} makes it durable. */
     public void add(JournalEntry place, int bytes, Source source) throws IOException {
         TopicIdPartition log = place.partition();
         byte[] name = log.topic().getBytes(StandardCharsets.UTF_8);
@@ -72,13 +102,13 @@ public final class JournalFile implements AutoCloseable {
         frame.clear().position(JournalFormatV1.FRAME_HEAD_BYTES);
     }
 
-    /** Writes what has been added and is in memory only. */
+    /** Writes the entries that are only in memory. */
     public void writeFrame() throws IOException {
         frame.flip();
         int bytes = frame.limit() - JournalFormatV1.FRAME_HEAD_BYTES;
         if (bytes > 0) {
             ByteBuffer entries = frame.slice(JournalFormatV1.FRAME_HEAD_BYTES, bytes);
-            frame.putInt(0, bytes).putInt(JournalFormatV1.FRAME_CRC, JournalFormatV1.crc(entries));
+            frame.putInt(0, bytes).putInt(JournalFormatV1.FRAME_CRC, JournalFormatV2.crc(generation, entries));
             writeAll(frame);
         }
         beginFrame();
@@ -86,18 +116,19 @@ public final class JournalFile implements AutoCloseable {
 
     private void writeAll(ByteBuffer bytes) throws IOException {
         size += bytes.remaining();
+        allocated = Math.max(allocated, size);
         while (bytes.hasRemaining()) {
             channel.write(bytes);
         }
     }
 
-    /** Makes all that was added durable. */
+    /** Makes all entries durable. */
     public void force() throws IOException {
         writeFrame();
         channel.force(false);
     }
 
-    /** Bytes written. */
+    /** Number of bytes written since the start of the file. */
     public long size() {
         return size;
     }

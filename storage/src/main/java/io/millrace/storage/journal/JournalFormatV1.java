@@ -4,13 +4,13 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * A journal's file: a head, then frames. All numbers big-endian.
+ * The format of a journal file that is written once, by earlier versions: a head, then frames. All numbers are big-endian.
  *
  * <pre>
  * head
  *  0   4  magic "MLJN"
  *  4   2  version, 1
- *  6   8  generation: number of this file, rising
+ *  6   8  generation: a rising number
  * 14   4  CRC-32C of bytes 0 to 13
  * frame, one for each write
  *  0   4  bytes of its entries
@@ -38,16 +38,20 @@ final class JournalFormatV1 {
 
     private JournalFormatV1() {}
 
-    static ByteBuffer head(long generation) {
+    static ByteBuffer head(short version, long generation) {
         ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
-        head.putInt(MAGIC).putShort(VERSION).putLong(generation);
+        head.putInt(MAGIC).putShort(version).putLong(generation);
         head.putInt(crc(head.slice(0, HEAD_CRC)));
         return head.flip();
     }
 
     static boolean isHead(ByteBuffer bytes) {
+        return isHead(bytes, VERSION);
+    }
+
+    static boolean isHead(ByteBuffer bytes, short version) {
         return bytes.getInt(0) == MAGIC
-                && bytes.getShort(4) == VERSION
+                && bytes.getShort(4) == version
                 && bytes.getInt(HEAD_CRC) == crc(bytes.slice(0, HEAD_CRC));
     }
 

@@ -9,45 +9,61 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads a journal's file up to its end, or to where a crash has torn it: what lies behind was never acknowledged. */
+/** Reads the entries of a journal file, up to the last valid frame. A frame after that was torn by a crash and never acknowledged. */
 public final class JournalReader {
     private static final Logger LOG = LoggerFactory.getLogger(JournalReader.class);
 
-    /** What becomes of an entry, whose bytes are valid during the call only. */
+    /** Receives the entries. Their bytes are valid only during the call. */
     public interface Sink {
         void take(JournalEntry entry) throws IOException;
+    }
+
+    /** Computes the checksum of a frame's entries. */
+    private interface Checksum {
+        int of(ByteBuffer entries);
     }
 
     private JournalReader() {}
 
     public static void read(Disk disk, Path file, Sink sink) throws IOException {
         try (FileChannel channel = disk.openToRead(file)) {
-            long size = channel.size();
-            ByteBuffer head = ByteBuffer.allocate(JournalFormatV1.HEAD_BYTES);
-            if (!Reads.fully(channel, head, 0) || !JournalFormatV1.isHead(head)) {
-                LOG.warn("{} was not begun wholly, and holds nothing", file);
+            Checksum checksum = checksum(channel);
+            if (checksum == null) {
+                LOG.warn("{} has no valid head, and is ignored: a crash interrupted its creation", file);
                 return;
             }
+            long size = channel.size();
             long at = JournalFormatV1.HEAD_BYTES;
-            ByteBuffer entries = frame(channel, at, size);
+            ByteBuffer entries = frame(channel, at, size, checksum);
             while (entries.hasRemaining()) {
                 at += JournalFormatV1.FRAME_HEAD_BYTES + entries.remaining();
                 while (entries.hasRemaining()) {
                     sink.take(entry(entries));
                 }
-                entries = frame(channel, at, size);
-            }
-            if (at < size) {
-                LOG.warn("{}: {} bytes from position {} on are torn, and left out", file, size - at, at);
+                entries = frame(channel, at, size, checksum);
             }
         }
     }
 
-    /** The entries of the frame at a position; none if there is no whole frame. */
-    private static ByteBuffer frame(FileChannel channel, long at, long size) throws IOException {
+    /** Returns null without a valid head. */
+    private static @Nullable Checksum checksum(FileChannel channel) throws IOException {
+        ByteBuffer head = ByteBuffer.allocate(JournalFormatV1.HEAD_BYTES);
+        if (!Reads.fully(channel, head, 0)) {
+            return null;
+        }
+        if (JournalFormatV2.isHead(head)) {
+            long generation = JournalFormatV2.generation(head);
+            return entries -> JournalFormatV2.crc(generation, entries);
+        }
+        return JournalFormatV1.isHead(head) ? JournalFormatV1::crc : null;
+    }
+
+    /** Returns the entries of the frame at a position. None without a valid frame. */
+    private static ByteBuffer frame(FileChannel channel, long at, long size, Checksum checksum) throws IOException {
         ByteBuffer head = ByteBuffer.allocate(JournalFormatV1.FRAME_HEAD_BYTES);
         if (!Reads.fully(channel, head, at)) {
             return ByteBuffer.allocate(0);
@@ -57,9 +73,9 @@ public final class JournalReader {
             return ByteBuffer.allocate(0);
         }
         ByteBuffer entries = ByteBuffer.allocate(bytes);
-        boolean whole = Reads.fully(channel, entries, at + JournalFormatV1.FRAME_HEAD_BYTES);
+        boolean complete = Reads.fully(channel, entries, at + JournalFormatV1.FRAME_HEAD_BYTES);
         entries.flip();
-        return whole && JournalFormatV1.crc(entries) == head.getInt(JournalFormatV1.FRAME_CRC)
+        return complete && checksum.of(entries) == head.getInt(JournalFormatV1.FRAME_CRC)
                 ? entries
                 : ByteBuffer.allocate(0);
     }

@@ -1,11 +1,10 @@
 /**
- * The journal of a log directory: a copy of small appends of many logs in one file, forced once instead of every log's own file.
+ * Files of a log directory's journal: copies of small appends to many logs, which one flush makes durable.
  *
  * <pre>
- * {@link io.millrace.storage.journal.JournalFormatV1}   the bytes
- * {@link io.millrace.storage.journal.JournalFile}       one file being written
- * {@link io.millrace.storage.journal.JournalReader}     what a file holds, up to where it was torn
- * {@link io.millrace.storage.journal.JournalEntry}      the end of one log, as far as it was not on disk otherwise
+ * {@link io.millrace.storage.journal.JournalFile}       writes a file
+ * {@link io.millrace.storage.journal.JournalFormatV2}   the format it writes; {@link io.millrace.storage.journal.JournalFormatV1} is only read
+ * {@link io.millrace.storage.journal.JournalReader}     reads the {@link io.millrace.storage.journal.JournalEntry entries} after a crash
  * </pre>
  */
 @NullMarked

@@ -1,23 +1,23 @@
 package io.millrace.storage.move;
 
-/** The next thing to do for a log that moves. */
-public enum MoveAction {
-    /** Begin the copy, or begin it anew: what there is of it is worth nothing. */
+/** The next step of a {@link LogDirMove}. */
+enum MoveAction {
+    /** Create the future log, or start it again because the existing one is useless. */
     PREPARE,
-    /** Bring over some batches. */
+    /** Copy some batches. */
     COPY,
-    /** Bring what was copied to disk. */
+    /** Flush the future log. */
     FLUSH,
-    /** Let appends wait, so that the rest can be brought over. */
+    /** Pause appends, so that the last batches can be copied. */
     PAUSE,
-    /** Let the copy end where the log ends, though the last batches before that have been compacted away. */
+    /** Let the future log end where the source does, although compaction has removed the last batches before that. */
     SKIP,
-    /** Let the copy be the log. */
+    /** Replace the source by the future log. */
     SWITCH,
-    /** Let the log be where it is, and remove the copy. */
+    /** Keep the source, and delete the future log. */
     CANCEL,
-    /** A directory has failed: let the log be where it is, and leave all files as they are. */
+    /** Keep the source and leave all files as they are, because a directory has failed. */
     GIVE_UP,
-    /** The target has no space, or it has been fast enough: look again later. */
+    /** Wait, because the target has no space or the limit is reached. */
     REST
 }

@@ -1,18 +1,16 @@
 package io.millrace.storage.move;
 
 /**
- * A move as it stands.
+ * The state of a move, which determines its next step.
  *
- * @param unwanted it was cancelled
- * @param directoryFailed source or target is offline
- * @param prepared there is a copy that batches can go to
- * @param progress how far the copy is
- * @param unflushed whether something of the copy is not on disk
- * @param paused appends wait
- * @param mayCopy there is space, and it was not too fast
+ * @param directoryFailed whether source or target is offline
+ * @param prepared whether the future log can take batches
+ * @param unflushed whether the future log has unflushed batches
+ * @param paused whether appends wait
+ * @param mayCopy whether the target has space and the limit is not reached
  */
-public record MoveView(
-        boolean unwanted,
+record MoveView(
+        boolean cancelled,
         boolean directoryFailed,
         boolean prepared,
         Progress progress,
@@ -20,43 +18,43 @@ public record MoveView(
         boolean paused,
         boolean mayCopy) {
     /**
-     * How far the copy is.
+     * The progress of the copy.
      *
-     * @param copiedTo offset behind the last batch copied
-     * @param firstOffset the log's first segment begins here by now
-     * @param endOffset the log ends here by now
-     * @param bytesLeft how much of the log is not copied
+     * @param copiedTo offset behind the last copied batch
+     * @param firstOffset base offset of the source's first segment
+     * @param endOffset end offset of the source
+     * @param bytesLeft size of the batches that are not copied yet
      */
-    public record Progress(long copiedTo, long firstOffset, long endOffset, long bytesLeft) {}
+    record Progress(long copiedTo, long firstOffset, long endOffset, long bytesLeft) {}
 
-    /** With no more than this to bring over, appends can wait for it. */
-    static final long NEAR_BYTES = 1 << 20;
+    /** Appends are paused when no more than this is left to copy. */
+    static final long MAX_PAUSED_BYTES = 1 << 20;
 
-    /** What is to be done. While appends wait neither speed nor space counts, for there is little to copy. */
-    public MoveAction next() {
+    /** Returns the next step. Limits do not apply while appends wait, because little is left to copy. */
+    MoveAction next() {
         if (directoryFailed) {
             return MoveAction.GIVE_UP;
         }
-        if (unwanted) {
+        if (cancelled) {
             return MoveAction.CANCEL;
         }
         if (!prepared || progress.copiedTo < progress.firstOffset) {
             return MoveAction.PREPARE;
         }
-        return paused ? finish() : approach();
+        return paused ? nextWhilePaused() : nextWhileRunning();
     }
 
-    private MoveAction approach() {
+    private MoveAction nextWhileRunning() {
         if (progress.bytesLeft > 0 && !mayCopy) {
             return MoveAction.REST;
         }
-        if (progress.bytesLeft > NEAR_BYTES) {
+        if (progress.bytesLeft > MAX_PAUSED_BYTES) {
             return MoveAction.COPY;
         }
         return unflushed ? MoveAction.FLUSH : MoveAction.PAUSE;
     }
 
-    private MoveAction finish() {
+    private MoveAction nextWhilePaused() {
         if (progress.bytesLeft > 0) {
             return MoveAction.COPY;
         }

@@ -1,5 +1,6 @@
 /**
- * What a log does next that moves to another directory of its broker (KIP-113), and how fast. Pure: {@code LogMove} carries it out.
+ * Moves logs between the log directories of a broker (KIP-113). {@link MoveView} decides on the next step of a move, without
+ * threads or files, and {@link LogDirMove} carries it out:
  *
  * <pre>
  * PREPARE -> COPY ... -> FLUSH -> PAUSE -> COPY rest -> SKIP -> FLUSH -> SWITCH

@@ -1,10 +1,10 @@
 package io.millrace.storage.producer;
 
 /**
- * A producer as DescribeProducers shows it.
+ * The state of a producer in a log, for the DescribeProducers API.
  *
- * @param lastSequence -1 without a batch of this epoch
- * @param coordinatorEpoch -1 if it never ended a transaction
+ * @param lastSequence sequence of its last record, -1 if it has written nothing in this epoch
+ * @param coordinatorEpoch epoch of the coordinator that wrote its last marker, -1 without one
  * @param transactionStart offset of the first record of its open transaction, -1 without one
  */
 public record ActiveProducer(

@@ -4,15 +4,15 @@ import io.millrace.protocol.RecordBatchFormat;
 import java.nio.ByteBuffer;
 
 /**
- * What a producer's state keeps of a batch.
+ * Sequences and offsets of a batch, as kept in the producer's state.
  *
- * @param lastSequence sequence of the last record; sequences go from 0 to {@link Integer#MAX_VALUE} and begin again at 0
+ * @param lastSequence sequence of the last record. After {@link Integer#MAX_VALUE} follows 0
  * @param lastOffset offset of the last record
- * @param offsetDelta last offset less first offset
+ * @param offsetDelta difference between last and first offset
  * @param timestampMs the batch's largest timestamp
  */
 public record ProducedBatch(int lastSequence, long lastOffset, int offsetDelta, long timestampMs) {
-    /** For a batch without sequence. */
+    /** The sequence of batches without one. */
     static final int NO_SEQUENCE = -1;
 
     static ProducedBatch of(ByteBuffer batches, int at, long baseOffset) {
@@ -33,7 +33,7 @@ public record ProducedBatch(int lastSequence, long lastOffset, int offsetDelta, 
         return lastOffset - offsetDelta;
     }
 
-    /** The sequence so many records later. */
+    /** Returns the sequence that follows after a number of records. */
     static int sequenceAfter(int sequence, int records) {
         if (sequence == NO_SEQUENCE) {
             return NO_SEQUENCE;

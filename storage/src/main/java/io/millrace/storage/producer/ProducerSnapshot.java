@@ -8,11 +8,11 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Producer states as a file, in Kafka's format; big-endian.
+ * Reads and writes the producer states of a log as a file in Kafka's format, big-endian.
  *
  * <pre>
  *  0  2  version (1)
- *  2  4  CRC-32C of all that follows
+ *  2  4  CRC-32C of everything behind it
  *  6  4  number of entries
  * 10     entries of 46 bytes:
  *          0  8  producer id
@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  *         10  4  last sequence              -1: no batch
  *         14  8  last offset                -1: no batch
  *         22  4  offset delta
- *         26  8  when the producer was last active (of older batches: their largest timestamp), ms
+ *         26  8  time of the producer's last activity in ms. For older batches: their largest timestamp
  *         34  4  coordinator epoch          -1: none
  *         38  8  first offset of the open transaction, -1: none
  * </pre>
  *
- * Kafka writes one entry a producer, for its last batch. We write one for each batch kept, the newest last, so that a retry of
- * an older one is known after a restart too; Kafka, reading this, takes the last entry of a producer.
+ * Kafka writes one entry per producer, for its last batch. Millrace writes one for each batch that it keeps, the newest last, and so
+ * recognises retries of older batches after a restart, too. Kafka can read such a file and uses the last entry of each producer.
  */
 public final class ProducerSnapshot {
     private static final short VERSION = 1;
@@ -37,7 +37,7 @@ public final class ProducerSnapshot {
 
     private ProducerSnapshot() {}
 
-    /** A batch kept of a producer, or that there is none. */
+    /** A batch of a producer. The batch is null if the producer has none in its epoch. */
     public record Entry(
             long producerId,
             short epoch,
@@ -66,7 +66,7 @@ public final class ProducerSnapshot {
                 state.transactionStart()));
     }
 
-    /** The file for these states. */
+    /** Returns the contents of the file. */
     public static ByteBuffer write(ProducerStates states) {
         List<Entry> entries = states.entries();
         ByteBuffer file = ByteBuffer.allocate(ENTRIES + entries.size() * ENTRY_SIZE);
@@ -90,9 +90,9 @@ public final class ProducerSnapshot {
     }
 
     /**
-     * Puts a file's contents into states that have none yet.
+     * Restores a file's contents into empty states.
      *
-     * @return whether the file is whole; if not, nothing has changed
+     * @return false if the file is damaged. The states are then unchanged
      */
     public static boolean read(ByteBuffer file, ProducerStates into) {
         Optional<List<Entry>> entries = entries(file);
@@ -100,7 +100,7 @@ public final class ProducerSnapshot {
         return entries.isPresent();
     }
 
-    /** A file's contents; empty if the file is not whole. */
+    /** Returns a file's entries, empty if the file is damaged. */
     public static Optional<List<Entry>> entries(ByteBuffer file) {
         if (file.limit() < ENTRIES
                 || file.getShort(0) != VERSION

@@ -2,13 +2,13 @@ package io.millrace.storage.producer;
 
 import org.jspecify.annotations.Nullable;
 
-/** One producer in one log: its epoch, its last five batches, and the transaction it has open. */
+/** The state of one producer in one log: its epoch, its last five batches and its open transaction. */
 final class ProducerState {
     static final short NO_EPOCH = -1;
     static final int NO_COORDINATOR_EPOCH = -1;
     static final long NO_TRANSACTION = -1;
 
-    /** As many as an idempotent producer may have under way on one connection. */
+    /** The maximum of max.in.flight.requests.per.connection with idempotence. Retries of this many batches are recognised. */
     static final int KEPT_BATCHES = 5;
 
     private short epoch = NO_EPOCH;
@@ -18,7 +18,7 @@ final class ProducerState {
     private int coordinatorEpoch = NO_COORDINATOR_EPOCH;
     private long transactionStart = NO_TRANSACTION;
 
-    /** As it is now, to go back to. */
+    /** Copies the state, so that changes can be reverted. */
     ProducerState copy() {
         ProducerState copy = new ProducerState();
         System.arraycopy(batches, 0, copy.batches, 0, count);
@@ -59,7 +59,7 @@ final class ProducerState {
         return count;
     }
 
-    /** A batch of those kept, the oldest first. */
+    /** Returns one of the kept batches. The oldest has index 0. */
     ProducedBatch batch(int index) {
         return batches[index];
     }
@@ -68,7 +68,7 @@ final class ProducerState {
         return count == 0 ? ProducedBatch.NO_SEQUENCE : batches[count - 1].lastSequence();
     }
 
-    /** The kept batch with just these sequences. */
+    /** Returns the kept batch with exactly these sequences, null if there is none. */
     @Nullable
     ProducedBatch find(short producerEpoch, int firstSequence, int lastSequence) {
         if (producerEpoch != epoch) {
@@ -84,7 +84,7 @@ final class ProducerState {
     }
 
     void add(short producerEpoch, ProducedBatch batch, long nowMs) {
-        enter(producerEpoch);
+        startEpoch(producerEpoch);
         if (count == KEPT_BATCHES) {
             System.arraycopy(batches, 1, batches, 0, KEPT_BATCHES - 1);
             count--;
@@ -93,7 +93,7 @@ final class ProducerState {
         lastActiveMs = nowMs;
     }
 
-    private void enter(short producerEpoch) {
+    private void startEpoch(short producerEpoch) {
         if (producerEpoch != epoch) {
             count = 0;
             epoch = producerEpoch;
@@ -106,18 +106,18 @@ final class ProducerState {
         }
     }
 
-    void endTransaction(short producerEpoch, int byCoordinatorEpoch, long nowMs) {
-        enter(producerEpoch);
+    void endTransaction(short producerEpoch, int newCoordinatorEpoch, long nowMs) {
+        startEpoch(producerEpoch);
         transactionStart = NO_TRANSACTION;
-        coordinatorEpoch = byCoordinatorEpoch;
+        coordinatorEpoch = newCoordinatorEpoch;
         lastActiveMs = nowMs;
     }
 
-    /** As it was when it was written to a snapshot. */
-    void restore(short producerEpoch, long activeMs, int ofCoordinatorEpoch, long ofTransactionStart) {
-        enter(producerEpoch);
+    /** Sets the state from an entry of a snapshot. */
+    void restore(short producerEpoch, long activeMs, int snapshotCoordinatorEpoch, long snapshotTransactionStart) {
+        startEpoch(producerEpoch);
         lastActiveMs = activeMs;
-        coordinatorEpoch = ofCoordinatorEpoch;
-        transactionStart = ofTransactionStart;
+        coordinatorEpoch = snapshotCoordinatorEpoch;
+        transactionStart = snapshotTransactionStart;
     }
 }

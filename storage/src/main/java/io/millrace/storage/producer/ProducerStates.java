@@ -2,7 +2,6 @@ package io.millrace.storage.producer;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.TransactionMarker;
-import io.millrace.storage.compact.LastRecord;
 import io.millrace.storage.verification.Verification;
 import io.millrace.storage.verification.Verifications;
 import java.nio.ByteBuffer;
@@ -18,22 +17,28 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All producers of one log. Owned by whoever has the log's turn (by the loading thread, before the log is open).
+ * The producers of one log (KIP-98). Checks the sequences and transactions of their batches. Owned by the log's writer, and by the loading
+ * thread before the log is open.
  *
- * <p>Differs from Kafka in two things. There is a bound on the number of producers, beyond which those that have been idle for
- * longest and have no open transaction are forgotten, as if they had expired. And a producer expires by the time for which it
- * has been idle, not by the timestamps in its batches, so that one that sends records of long ago is remembered as any other.
+ * <p>Two things differ from Kafka. The number of producers is limited: above the limit, those that have been idle longest and have no
+ * open transaction expire early. And a producer expires when it has been idle for the configured time, whatever timestamps its records
+ * have. So a producer of old records does not lose its state at once.
  */
 public final class ProducerStates {
-    /** From this version of transactions on, every one of a producer has an epoch of its own (KIP-890). */
-    private static final int EPOCH_PER_TRANSACTION_FROM = 2;
+    /** From this transaction version on, each transaction of a producer has its own epoch (KIP-890). */
+    private static final int EPOCH_PER_TRANSACTION_VERSION = 2;
 
     private final int maxProducers;
     private Verifications verifications = new Verifications();
     private final Map<Long, ProducerState> byId = new LinkedHashMap<>(16, 0.75f, true);
     private final TreeMap<Long, Long> openTransactions = new TreeMap<>();
+
+    /** States before the changes that {@link #revertChanges} would undo. Empty for producers that were unknown. */
     private final Map<Long, Optional<ProducerState>> before = new HashMap<>();
+
+    /** The producer of the last lookup, which is usually also that of the next one. */
     private long recentId = -1;
+
     private @Nullable ProducerState recent;
 
     public ProducerStates(int maxProducers) {
@@ -44,30 +49,29 @@ public final class ProducerStates {
         return byId.size();
     }
 
-    /** What other threads may ask and tell about transactional batches to come. */
+    /** The transaction verifications of this log, which other threads use too. */
     public Verifications verifications() {
         return verifications;
     }
 
-    /** Goes on with those of a log that has the same batches, and whose place this one's takes. */
-    public void verifications(Verifications ofOther) {
-        verifications = ofOther;
+    /** Takes over the verifications of the log that this one replaces. Both have the same batches. */
+    public void verifications(Verifications replaced) {
+        verifications = replaced;
     }
 
-    /** Offsets of the first records of the open transactions, ascending. */
+    /** First offsets of the open transactions, ascending. */
     public List<Long> openTransactions() {
         return List.copyOf(openTransactions.keySet());
     }
 
     /**
-     * Judges a data batch of a producer that has an id.
+     * Checks a data batch of a producer with an id.
      *
-     * @param previous the batch of the same append before it, if that is of the same producer: it is judged as if that were in
-     *     the log already
-     * @param verified what the transaction's coordinator was asked with, if it was
-     * @param fromClient whether sequences are checked, or the producer's epoch only
+     * @param previous the previous batch of the same append if it has the same producer. It counts as if it were in the log already
+     * @param verified the verification by the transaction coordinator, null without one
+     * @param fromClient whether sequences are checked. Otherwise only the producer epoch is
      */
-    public ProducerVerdict check(
+    public ProducerCheckResult check(
             ByteBuffer batches,
             int at,
             @Nullable ByteBuffer previous,
@@ -76,114 +80,121 @@ public final class ProducerStates {
         short epoch = RecordBatchFormat.producerEpoch(batches, at);
         ProducerState state = state(RecordBatchFormat.producerId(batches, at));
         if (fromClient && state != null) {
-            ProducedBatch asked = ProducedBatch.of(batches, at, 0);
-            ProducedBatch known = state.find(epoch, asked.firstSequence(), asked.lastSequence());
+            ProducedBatch batch = ProducedBatch.of(batches, at, 0);
+            ProducedBatch known = state.find(epoch, batch.firstSequence(), batch.lastSequence());
             if (known != null) {
-                return new ProducerVerdict.Duplicate(known.firstOffset(), known.lastOffset(), known.timestampMs());
+                return new ProducerCheckResult.Duplicate(known.firstOffset(), known.lastOffset(), known.timestampMs());
             }
         }
         short lastEpoch = previous != null
                 ? RecordBatchFormat.producerEpoch(previous, 0)
                 : state == null ? ProducerState.NO_EPOCH : state.epoch();
         if (epoch < lastEpoch) {
-            return oldEpoch(epoch, lastEpoch);
+            return fencedEpoch(epoch, lastEpoch);
         }
-        ProducerVerdict verdict = checkVerified(batches, at, previous, verified, state);
-        if (fromClient && verdict instanceof ProducerVerdict.InOrder) {
-            verdict = checkSequence(batches, at, previous, state, lastEpoch);
+        ProducerCheckResult result = checkVerified(batches, at, previous, verified, state);
+        if (fromClient && result instanceof ProducerCheckResult.Accepted) {
+            result = checkSequence(batches, at, previous, state, lastEpoch);
         }
-        return verdict instanceof ProducerVerdict.InOrder ? checkOutside(batches, at, state) : verdict;
+        return result instanceof ProducerCheckResult.Accepted ? checkNonTransactional(batches, at, state) : result;
     }
 
-    private static ProducerVerdict oldEpoch(short epoch, short lastEpoch) {
-        return new ProducerVerdict.Refused(
-                Errors.INVALID_PRODUCER_EPOCH, "the producer's epoch " + epoch + " is older than " + lastEpoch);
+    private static ProducerCheckResult fencedEpoch(short epoch, short lastEpoch) {
+        return new ProducerCheckResult.Refused(
+                Errors.INVALID_PRODUCER_EPOCH,
+                "producer epoch " + epoch + " is older than the current epoch " + lastEpoch);
     }
 
-    /** A transaction's first batch goes in only if its coordinator knows that the transaction is here. */
-    private ProducerVerdict checkVerified(
+    /** Accepts the first batch of a transaction only if the coordinator has verified that the partition belongs to it (KIP-890). */
+    private ProducerCheckResult checkVerified(
             ByteBuffer batches,
             int at,
             @Nullable ByteBuffer previous,
             @Nullable Verification verified,
             @Nullable ProducerState state) {
         if (!RecordBatchFormat.isTransactional(batches, at)) {
-            return ProducerVerdict.InOrder.INSTANCE;
+            return ProducerCheckResult.Accepted.INSTANCE;
         }
-        boolean goesOn = state != null
+        boolean isOpen = state != null
                 && state.hasTransaction()
                 && state.epoch() == RecordBatchFormat.producerEpoch(batches, at);
-        Verification underWay = verifications.underWay(RecordBatchFormat.producerId(batches, at));
-        if (!goesOn && previous == null && (verified == null || verified != underWay)) {
-            return new ProducerVerdict.Refused(Errors.INVALID_TXN_STATE, "the batch is of no ongoing transaction");
+        Verification pending = verifications.pending(RecordBatchFormat.producerId(batches, at));
+        if (!isOpen && previous == null && (verified == null || verified != pending)) {
+            return new ProducerCheckResult.Refused(
+                    Errors.INVALID_TXN_STATE, "the batch does not belong to an ongoing transaction");
         }
-        return underWay == null ? ProducerVerdict.InOrder.INSTANCE : checkFirst(batches, at, underWay, state);
+        return pending == null
+                ? ProducerCheckResult.Accepted.INSTANCE
+                : checkFirstSequence(batches, at, pending, state);
     }
 
-    private static ProducerVerdict checkFirst(
+    private static ProducerCheckResult checkFirstSequence(
             ByteBuffer batches, int at, Verification verification, @Nullable ProducerState state) {
         int sequence = RecordBatchFormat.baseSequence(batches, at);
         if (verification.bumpsEpoch() && sequence != 0 && (state == null || state.isEmpty())) {
-            return outOfOrder("a producer nothing is known of begins with sequence " + sequence);
+            return outOfOrder("the first sequence of an unknown producer is " + sequence + " instead of 0");
         }
         int lowest = verification.lowestSequence();
         return sequence > lowest
-                ? outOfOrder("sequence " + sequence + " came before " + lowest)
-                : ProducerVerdict.InOrder.INSTANCE;
+                ? outOfOrder("sequence " + sequence + " arrived before sequence " + lowest)
+                : ProducerCheckResult.Accepted.INSTANCE;
     }
 
-    private static ProducerVerdict checkOutside(ByteBuffer batches, int at, @Nullable ProducerState state) {
+    private static ProducerCheckResult checkNonTransactional(
+            ByteBuffer batches, int at, @Nullable ProducerState state) {
         return state != null && state.hasTransaction() && !RecordBatchFormat.isTransactional(batches, at)
-                ? new ProducerVerdict.Refused(
-                        Errors.INVALID_TXN_STATE, "the producer has a transaction open, of which the batch is not")
-                : ProducerVerdict.InOrder.INSTANCE;
+                ? new ProducerCheckResult.Refused(
+                        Errors.INVALID_TXN_STATE,
+                        "the batch is not transactional, but its producer has an open transaction")
+                : ProducerCheckResult.Accepted.INSTANCE;
     }
 
     /**
-     * Judges a transaction's marker.
+     * Checks the marker of a transaction.
      *
-     * @param transactionVersion of the transaction (KIP-890): from 2 on, the marker has an epoch of its own, later than that
-     *     of the transaction's batches. A repeated one is let in
-     * @param lastActiveMsMax refused if the producer has written since
+     * @param transactionVersion version of the transaction (KIP-890). From 2 on, the marker has a newer epoch than the transaction's
+     *     batches. A repeated marker is accepted
+     * @param lastActiveMsMax the marker is refused if the producer has written after this time
      */
-    public ProducerVerdict checkMarker(ByteBuffer batches, int at, int transactionVersion, long lastActiveMsMax) {
+    public ProducerCheckResult checkMarker(ByteBuffer batches, int at, int transactionVersion, long lastActiveMsMax) {
         TransactionMarker marker = TransactionMarker.read(batches, at);
         ProducerState state = state(RecordBatchFormat.producerId(batches, at));
         if (marker == null || state == null) {
-            return ProducerVerdict.InOrder.INSTANCE;
+            return ProducerCheckResult.Accepted.INSTANCE;
         }
         if (state.lastActiveMs() > lastActiveMsMax) {
-            return new ProducerVerdict.Refused(Errors.INVALID_TXN_STATE, "the producer is at work again");
+            return new ProducerCheckResult.Refused(
+                    Errors.INVALID_TXN_STATE, "the producer has written to the partition again");
         }
         short epoch = RecordBatchFormat.producerEpoch(batches, at);
-        boolean ownEpoch = transactionVersion >= EPOCH_PER_TRANSACTION_FROM;
+        boolean ownEpoch = transactionVersion >= EPOCH_PER_TRANSACTION_VERSION;
         boolean repeated = epoch == state.epoch() && (!state.hasTransaction() || epoch == Short.MAX_VALUE);
         if (epoch < state.epoch() || (ownEpoch && epoch == state.epoch() && !repeated)) {
-            return oldEpoch(epoch, state.epoch());
+            return fencedEpoch(epoch, state.epoch());
         }
         return marker.coordinatorEpoch() < state.coordinatorEpoch()
-                ? new ProducerVerdict.Refused(
+                ? new ProducerCheckResult.Refused(
                         Errors.TRANSACTION_COORDINATOR_FENCED,
-                        "the marker is of coordinator epoch " + marker.coordinatorEpoch() + ", one of "
-                                + state.coordinatorEpoch() + " was here")
-                : ProducerVerdict.InOrder.INSTANCE;
+                        "coordinator epoch " + marker.coordinatorEpoch()
+                                + " of the marker is older than the current epoch " + state.coordinatorEpoch())
+                : ProducerCheckResult.Accepted.INSTANCE;
     }
 
-    private static ProducerVerdict checkSequence(
+    private static ProducerCheckResult checkSequence(
             ByteBuffer batches, int at, @Nullable ByteBuffer previous, @Nullable ProducerState state, short lastEpoch) {
         int first = RecordBatchFormat.baseSequence(batches, at);
         if (RecordBatchFormat.producerEpoch(batches, at) != lastEpoch) {
             return first == 0 || lastEpoch == ProducerState.NO_EPOCH
-                    ? ProducerVerdict.InOrder.INSTANCE
-                    : outOfOrder("a new producer epoch begins with sequence " + first);
+                    ? ProducerCheckResult.Accepted.INSTANCE
+                    : outOfOrder("the first sequence of a new producer epoch is " + first + " instead of 0");
         }
         if (state == null || state.epoch() == ProducerState.NO_EPOCH) {
-            return ProducerVerdict.InOrder.INSTANCE;
+            return ProducerCheckResult.Accepted.INSTANCE;
         }
         int last = previous != null ? lastSequence(previous) : state.lastSequence();
         return isNext(last, first)
-                ? ProducerVerdict.InOrder.INSTANCE
-                : outOfOrder("sequence " + first + " came where the last one was " + last);
+                ? ProducerCheckResult.Accepted.INSTANCE
+                : outOfOrder("sequence " + first + " does not follow the last sequence " + last);
     }
 
     private static int lastSequence(ByteBuffer batch) {
@@ -194,16 +205,17 @@ public final class ProducerStates {
         return next == last + 1L || (next == 0 && last == Integer.MAX_VALUE);
     }
 
-    private static ProducerVerdict outOfOrder(String message) {
-        return new ProducerVerdict.Refused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, message);
+    private static ProducerCheckResult outOfOrder(String message) {
+        return new ProducerCheckResult.Refused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, message);
     }
 
     /**
-     * Takes note of a batch that is in the log (or about to be), at its final offset. Batches without producer are ignored.
+     * Updates the producer's state for a batch that is in the log or about to be written, at its final offset. Ignores batches without
+     * a producer id.
      *
-     * @param batches holds a control batch as a whole, of other batches at least the header
-     * @param nowMs when the producer was active, for {@link #expire}
-     * @return what it has changed of the log's transactions, null if nothing
+     * @param batches has the complete batch if it is a control batch, at least the header otherwise
+     * @param nowMs time of the producer's activity, for {@link #expire}
+     * @return the transaction that the batch starts or ends, null without one
      */
     public @Nullable TransactionChange apply(ByteBuffer batches, int at, long nowMs) {
         long id = RecordBatchFormat.producerId(batches, at);
@@ -212,33 +224,34 @@ public final class ProducerStates {
         }
         if (RecordBatchFormat.isControl(batches, at)) {
             TransactionMarker marker = TransactionMarker.read(batches, at);
-            return marker == null ? null : end(batches, at, marker, nowMs);
+            return marker == null ? null : endTransaction(batches, at, marker, nowMs);
         }
-        remember(id);
+        saveForRevert(id);
         short epoch = RecordBatchFormat.producerEpoch(batches, at);
         long baseOffset = RecordBatchFormat.baseOffset(batches, at);
-        ProducerState state = stateToChange(id);
+        ProducerState state = stateOrNew(id);
         state.add(epoch, ProducedBatch.of(batches, at, baseOffset), nowMs);
         if (!RecordBatchFormat.isTransactional(batches, at)) {
             return null;
         }
-        verifications.began(id, epoch);
+        verifications.transactionStarted(id, epoch);
         if (state.hasTransaction()) {
             return null;
         }
         state.beginTransaction(baseOffset);
         openTransactions.put(baseOffset, id);
-        return new TransactionChange.Begun(baseOffset);
+        return new TransactionChange.Started(baseOffset);
     }
 
-    private @Nullable TransactionChange end(ByteBuffer batches, int at, TransactionMarker marker, long nowMs) {
+    private @Nullable TransactionChange endTransaction(
+            ByteBuffer batches, int at, TransactionMarker marker, long nowMs) {
         long id = RecordBatchFormat.producerId(batches, at);
         long offset = RecordBatchFormat.baseOffset(batches, at);
-        remember(id);
-        ProducerState state = stateToChange(id);
+        saveForRevert(id);
+        ProducerState state = stateOrNew(id);
         long first = state.transactionStart();
         state.endTransaction(RecordBatchFormat.producerEpoch(batches, at), marker.coordinatorEpoch(), nowMs);
-        verifications.ended(id);
+        verifications.transactionEnded(id);
         if (first == ProducerState.NO_TRANSACTION) {
             return null;
         }
@@ -247,22 +260,22 @@ public final class ProducerStates {
         return new TransactionChange.Ended(id, first, offset, marker.commit(), stable);
     }
 
-    private void remember(long id) {
+    private void saveForRevert(long id) {
         if (!before.containsKey(id)) {
             before.put(id, Optional.ofNullable(state(id)).map(ProducerState::copy));
         }
     }
 
-    /** What was applied is in the log. */
-    public void keep() {
+    /** Confirms the applied batches: they are in the log. */
+    public void confirmChanges() {
         if (!before.isEmpty()) {
             before.clear();
         }
     }
 
-    /** What was applied since the last {@link #keep} is not in the log after all. Producers forgotten meanwhile stay so. */
-    public void undo() {
-        before.forEach(this::goBack);
+    /** Reverts the batches that were applied since {@link #confirmChanges}, because writing them failed. Expired producers stay removed. */
+    public void revertChanges() {
+        before.forEach(this::restore);
         before.clear();
         recentId = -1;
         recent = null;
@@ -274,15 +287,15 @@ public final class ProducerStates {
         });
     }
 
-    private void goBack(long id, Optional<ProducerState> was) {
-        verifications.notBegun(id);
-        if (was.isEmpty()) {
+    private void restore(long id, Optional<ProducerState> saved) {
+        verifications.transactionReverted(id);
+        if (saved.isEmpty()) {
             byId.remove(id);
             return;
         }
-        byId.put(id, was.get());
-        if (was.get().hasTransaction()) {
-            verifications.began(id, was.get().epoch());
+        byId.put(id, saved.get());
+        if (saved.get().hasTransaction()) {
+            verifications.transactionStarted(id, saved.get().epoch());
         }
     }
 
@@ -294,18 +307,18 @@ public final class ProducerStates {
         return recent;
     }
 
-    private ProducerState stateToChange(long id) {
+    private ProducerState stateOrNew(long id) {
         ProducerState state = state(id);
         if (state == null) {
             state = new ProducerState();
             byId.put(id, state);
             recent = state;
-            forgetExcess();
+            expireExcess();
         }
         return state;
     }
 
-    private void forgetExcess() {
+    private void expireExcess() {
         Iterator<ProducerState> oldestFirst = byId.values().iterator();
         while (byId.size() > maxProducers && oldestFirst.hasNext()) {
             ProducerState oldest = oldestFirst.next();
@@ -315,14 +328,14 @@ public final class ProducerStates {
         }
     }
 
-    /** Forgets producers that have been idle for so long, unless they have a transaction open. */
+    /** Removes producers that have been idle for the expiration time, unless they have an open transaction. */
     public void expire(long nowMs, long expirationMs) {
         byId.values().removeIf(state -> !state.hasTransaction() && nowMs - state.lastActiveMs() >= expirationMs);
         recentId = -1;
         recent = null;
     }
 
-    /** What the log has last of each producer. */
+    /** Returns the last record of each producer. */
     public Map<Long, LastRecord> lastRecords() {
         Map<Long, LastRecord> last = new HashMap<>();
         byId.forEach((id, state) -> last.put(
@@ -335,7 +348,7 @@ public final class ProducerStates {
         return last;
     }
 
-    /** All of it, in the order of last use: what a snapshot holds. */
+    /** Returns all states for a snapshot, the least recently used producer first. */
     List<ProducerSnapshot.Entry> entries() {
         List<ProducerSnapshot.Entry> entries = new ArrayList<>();
         byId.forEach((id, state) -> ProducerSnapshot.addEntries(id, state, entries));
@@ -343,7 +356,7 @@ public final class ProducerStates {
     }
 
     void restore(ProducerSnapshot.Entry entry) {
-        ProducerState state = stateToChange(entry.producerId());
+        ProducerState state = stateOrNew(entry.producerId());
         openTransactions.remove(state.transactionStart());
         if (entry.batch() != null) {
             state.add(entry.epoch(), entry.batch(), entry.timestampMs());
@@ -351,11 +364,11 @@ public final class ProducerStates {
         state.restore(entry.epoch(), entry.timestampMs(), entry.coordinatorEpoch(), entry.transactionStart());
         if (state.hasTransaction()) {
             openTransactions.put(state.transactionStart(), entry.producerId());
-            verifications.began(entry.producerId(), state.epoch());
+            verifications.transactionStarted(entry.producerId(), state.epoch());
         }
     }
 
-    /** What DescribeProducers shows. */
+    /** Returns all producers for the DescribeProducers API. */
     public List<ActiveProducer> active() {
         List<ActiveProducer> active = new ArrayList<>(byId.size());
         byId.forEach((id, state) -> active.add(new ActiveProducer(

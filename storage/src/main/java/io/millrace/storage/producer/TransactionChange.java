@@ -1,15 +1,15 @@
 package io.millrace.storage.producer;
 
-/** What a batch has changed of the transactions of a log. */
+/** The start or end of a transaction in a log, caused by an appended batch. */
 public sealed interface TransactionChange {
-    /** Its first record is the first of a transaction. */
-    record Begun(long firstOffset) implements TransactionChange {}
+    /** The batch has the first records of a transaction. */
+    record Started(long firstOffset) implements TransactionChange {}
 
     /**
-     * It is a marker, which has ended a transaction that had records.
+     * The batch is the marker of a transaction that has records in the log.
      *
-     * @param lastOffset of the marker
-     * @param lastStableOffset up to here all transactions have ended, as far as those in the log decide
+     * @param lastOffset offset of the marker
+     * @param lastStableOffset last stable offset after the marker, without regard to the high watermark
      */
     record Ended(long producerId, long firstOffset, long lastOffset, boolean committed, long lastStableOffset)
             implements TransactionChange {}

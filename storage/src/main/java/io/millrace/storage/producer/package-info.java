@@ -1,14 +1,13 @@
 /**
- * What a log remembers of its idempotent and transactional producers (KIP-98), decided as Kafka 4.4 decides it.
+ * The state of a log's idempotent and transactional producers (KIP-98), with the same decisions as Kafka 4.4. This package has no threads,
+ * no clock and no files.
  *
  * <pre>
- * {@link io.millrace.storage.producer.ProducerStates}    every producer of one log: check a batch, then apply it
- * {@link io.millrace.storage.producer.ProducerVerdict}   in order, a duplicate, or why it is refused
- * {@link io.millrace.storage.verification.Verifications}     which transactional batches may come in (KIP-890)
- * {@link io.millrace.storage.producer.ProducerSnapshot}  all of it as a file, in Kafka's format
+ * {@link io.millrace.storage.producer.ProducerStates}       the producers of one log: checks batches, then applies them
+ * {@link io.millrace.storage.producer.ProducerCheckResult}  the result of a check: accepted, duplicate or refused
+ * {@link io.millrace.storage.producer.TransactionChange}    the transaction that a batch has started or ended
+ * {@link io.millrace.storage.producer.ProducerSnapshot}     all states as a file in Kafka's format
  * </pre>
- *
- * No thread, no clock, no file.
  */
 @NullMarked
 package io.millrace.storage.producer;

@@ -1,15 +1,15 @@
 package io.millrace.storage.segment;
 
 /**
- * A transaction that has not come to be: readers of committed records leave out what its producer wrote in it.
+ * An aborted transaction. Readers of committed records skip the records that its producer wrote in it.
  *
- * @param firstOffset of its first record in this log
- * @param lastOffset of its marker
- * @param lastStableOffset of the log just behind the marker: no transaction that ends later has records before it
+ * @param firstOffset offset of its first record in this log
+ * @param lastOffset offset of its abort marker
+ * @param lastStableOffset last stable offset after the marker. No transaction that ends later has records before it
  */
 public record AbortedTransaction(long producerId, long firstOffset, long lastOffset, long lastStableOffset) {
-    /** Whether there can be one such; zeros, as a power failure may leave them, are none. */
-    boolean isSane() {
+    /** Whether the offsets are possible. Zeros, which a power failure can leave in a file, are not. */
+    boolean isValid() {
         return firstOffset >= 0 && firstOffset < lastOffset && lastStableOffset <= lastOffset + 1;
     }
 }

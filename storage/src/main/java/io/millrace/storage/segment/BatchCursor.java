@@ -8,14 +8,14 @@ import java.nio.channels.FileChannel;
 import java.util.zip.CRC32C;
 
 /**
- * Walks over the batches of a segment's file, from one batch boundary on. It stops at the limit, or before the first thing that
- * is not a whole batch of format v2 with a sane header, at an offset behind the batch before. For one thread.
+ * Iterates over the batches of a segment file, from a batch boundary. It stops at the limit, or before the first bytes that are not
+ * a complete batch of format v2 with a valid header and an offset behind the previous batch. Used by one thread.
  */
 public final class BatchCursor {
-    /** Enough for a few headers where batches are small: what a look-up wants. */
-    public static final int LOOK_UP_BYTES = 4096;
+    /** Chunk size for lookups, which read a few headers. */
+    public static final int LOOKUP_BYTES = 4096;
 
-    /** For walks over much of a file. */
+    /** Chunk size for scans of large parts of a file. */
     public static final int SCAN_BYTES = 128 * 1024;
 
     private final FileChannel channel;
@@ -36,7 +36,7 @@ public final class BatchCursor {
         this.position = from;
     }
 
-    /** Goes to the next batch (the first one, when called first). */
+    /** Moves to the next batch. The first call moves to the first batch. */
     public boolean next() throws IOException {
         position += size;
         size = 0;
@@ -44,7 +44,7 @@ public final class BatchCursor {
             return false;
         }
         int bytes = RecordBatchFormat.sizeInBytes(chunk, at());
-        if (!isSane(bytes)) {
+        if (!isValid(bytes)) {
             return false;
         }
         size = bytes;
@@ -52,15 +52,12 @@ public final class BatchCursor {
         return true;
     }
 
-    /**
-     * Whether a walk that has ended did so where it should: at its limit. Else there is something that is no batch where only whole
-     * batches should be.
-     */
-    public boolean isAtLimit() {
+    /** Whether the cursor has reached its limit. If {@link #next} returned false before, the bytes there are not a valid batch. */
+    public boolean hasReachedLimit() {
         return endPosition() >= limit;
     }
 
-    private boolean isSane(int bytes) {
+    private boolean isValid(int bytes) {
         return RecordBatchFormat.magic(chunk, at()) == RecordBatchFormat.MAGIC_V2
                 && bytes >= RecordBatchFormat.HEADER_SIZE
                 && bytes <= limit - position
@@ -68,7 +65,7 @@ public final class BatchCursor {
                 && RecordBatchFormat.lastOffsetDelta(chunk, at()) >= 0;
     }
 
-    /** Makes the next {@code bytes} from the position on available in the chunk. */
+    /** Reads the chunk again unless it has the next {@code bytes} from the position on. False if the file ends before. */
     private boolean load(int bytes) throws IOException {
         if (position >= chunkStart && position + bytes <= chunkStart + chunk.limit()) {
             return true;
@@ -87,7 +84,7 @@ public final class BatchCursor {
         return position - chunkStart;
     }
 
-    /** Where the current batch begins; after the last, where the walk ended. */
+    /** Start of the current batch in the file. After the last batch, the position where iteration ended. */
     public int position() {
         return position;
     }
@@ -108,7 +105,7 @@ public final class BatchCursor {
         return RecordBatchFormat.lastOffset(chunk, at());
     }
 
-    /** Largest timestamp of its records; -1 for a batch that compaction has left without any. */
+    /** Largest timestamp of the batch. Returns -1 if compaction has removed all of its records. */
     public long maxTimestamp() {
         return RecordBatchFormat.recordCount(chunk, at()) == 0 ? -1 : RecordBatchFormat.maxTimestamp(chunk, at());
     }
@@ -117,26 +114,26 @@ public final class BatchCursor {
         return RecordBatchFormat.leaderEpoch(chunk, at());
     }
 
-    /** A buffer that holds the current header; see {@link #headerAt}. Valid until the next call of any method that reads. */
+    /** Returns a buffer with the current header at {@link #headerIndex}. Valid until the next call that reads from the file. */
     public ByteBuffer header() {
         return chunk;
     }
 
-    /** Where in {@link #header} the current batch begins. */
-    public int headerAt() {
+    /** Index of the current batch in {@link #header}. */
+    public int headerIndex() {
         return at();
     }
 
-    /** The whole current batch, valid until the cursor moves. */
+    /** Returns the complete current batch. Valid until the cursor moves. */
     public ByteBuffer batch() throws IOException {
         if (!load(size)) {
-            throw new IOException("the file ends within the batch at " + position);
+            throw new IOException("The file ends within the batch at position " + position);
         }
         return chunk.slice(at(), size);
     }
 
-    /** Whether the current batch is what its checksum says. Of one that says it is large, whatever it is, only parts are in memory. */
-    public boolean isIntact() throws IOException {
+    /** Whether the batch matches its checksum. Large batches are read in parts, because a damaged size field can have any value. */
+    public boolean hasValidChecksum() throws IOException {
         if (size <= SCAN_BYTES) {
             ByteBuffer batch = batch();
             return RecordBatchFormat.computeCrc(batch, 0) == RecordBatchFormat.crc(batch, 0);

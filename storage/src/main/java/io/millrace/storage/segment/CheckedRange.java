@@ -1,8 +1,9 @@
 package io.millrace.storage.segment;
 
 /**
- * The part of a segment's file that was written, recovered or walked over since the broker started, so that batch is known to follow
- * batch in it. One range: it grows where reading goes on, and begins anew elsewhere. Any thread; of two that change it at once, one wins.
+ * The part of a segment file in which contiguous batches were found or written since the broker started. There is one range: reads
+ * that continue at its end extend it, reads elsewhere replace it. Safe for any thread. If two threads change it at once, one change
+ * is lost, which only costs a repeated check.
  */
 final class CheckedRange {
     private volatile Range range = new Range(0, 0);
@@ -14,19 +15,21 @@ final class CheckedRange {
     }
 
     boolean covers(int from, int to) {
-        Range now = range;
-        return now.from <= from && to <= now.to;
+        Range current = range;
+        return current.from <= from && to <= current.to;
     }
 
-    /** From where on a range that begins here still has to be looked at. */
+    /** Returns the position from which a read that starts at {@code from} has to check batches. */
     int uncheckedFrom(int from) {
-        Range now = range;
-        return now.from <= from && from <= now.to ? now.to : from;
+        Range current = range;
+        return current.from <= from && from <= current.to ? current.to : from;
     }
 
-    /** Batches were seen to follow each other from one boundary to another. */
+    /** Adds a part that consists of contiguous batches. */
     void add(int from, int to) {
-        Range now = range;
-        range = now.from <= from && from <= now.to ? new Range(now.from, Math.max(now.to, to)) : new Range(from, to);
+        Range current = range;
+        range = current.from <= from && from <= current.to
+                ? new Range(current.from, Math.max(current.to, to))
+                : new Range(from, to);
     }
 }

@@ -9,11 +9,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * A segment that compaction writes, with its indexes, beside those whose place it is to take. For one thread.
- */
+/** Writes a compacted segment and its indexes beside the segments that it will replace. Used by one thread. */
 public final class CleanedSegment {
-    /** The files it consists of; the last of them only if there is something in it. */
+    /** Suffixes of its files. The transaction index exists only if it has entries. */
     public static final List<String> SUFFIXES =
             List.of(SegmentName.LOG, SegmentName.OFFSET_INDEX, SegmentName.TIME_INDEX, SegmentName.TXN_INDEX);
 
@@ -29,7 +27,7 @@ public final class CleanedSegment {
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     private int size;
 
-    /** Begins one; what an earlier attempt has left is overwritten. */
+    /** Creates the files. Those of an earlier attempt are overwritten. */
     public CleanedSegment(OpenFiles files, Path directory, long baseOffset, int indexIntervalBytes) throws IOException {
         this.files = files;
         this.disk = files.disk();
@@ -39,12 +37,12 @@ public final class CleanedSegment {
         this.indexes = new SegmentIndexes(files, directory, baseOffset, SegmentName.CLEANED);
         this.channel = disk.openToWrite(file(directory, baseOffset, SegmentName.LOG));
         channel.truncate(0);
-        indexes.begin();
+        indexes.startEmpty();
         indexes.createFiles(disk);
         disk.delete(file(directory, baseOffset, SegmentName.TXN_INDEX));
     }
 
-    /** Where one of its files is until it takes its place. */
+    /** Returns the path of one of its files until {@link Segment#replaceOriginal}. */
     public static Path file(Path directory, long baseOffset, String suffix) {
         return SegmentName.path(directory, baseOffset, suffix + SegmentName.CLEANED);
     }
@@ -53,9 +51,9 @@ public final class CleanedSegment {
         return size;
     }
 
-    /** Adds a whole batch, from position 0 to its limit. */
+    /** Appends a complete batch, which lies from position 0 to the buffer's limit. */
     public void append(ByteBuffer batch) throws IOException {
-        indexes.note(
+        indexes.add(
                 size,
                 batch.limit(),
                 RecordBatchFormat.lastOffset(batch, 0),
@@ -86,15 +84,15 @@ public final class CleanedSegment {
     }
 
     /**
-     * Brings it to disk. Its names are durable when {@link Disk#syncDirectory} has been called.
+     * Flushes the files. The caller makes their names durable with {@link Disk#syncDirectory}.
      *
-     * @param aborted the transactions for its index: whose markers are in it, in their order
+     * @param aborted the transactions whose abort markers are in this segment, in the order of the markers
      */
     public Segment finish(List<AbortedTransaction> aborted) throws IOException {
         writeBuffered();
         channel.force(true);
         channel.close();
-        indexes.noteTime();
+        indexes.addTimeEntry();
         indexes.writeTails(disk);
         indexes.force(disk);
         return new Segment(files, directory, indexes, transactions(aborted), baseOffset, size, indexIntervalBytes);
@@ -102,21 +100,21 @@ public final class CleanedSegment {
 
     private TransactionIndex transactions(List<AbortedTransaction> aborted) throws IOException {
         TransactionIndex index = new TransactionIndex(files.file(file(directory, baseOffset, SegmentName.TXN_INDEX)));
-        for (AbortedTransaction each : aborted) {
-            index.add(disk, each);
+        for (AbortedTransaction transaction : aborted) {
+            index.add(disk, transaction);
         }
         index.force();
         index.close();
         return index;
     }
 
-    /** Removes it, unless it has taken its place. */
+    /** Closes and deletes the files. */
     public void discard() throws IOException {
         channel.close();
         discard(disk, directory, baseOffset);
     }
 
-    /** Removes the files of one that has not taken its place. */
+    /** Deletes the files of a compaction that did not finish. */
     public static void discard(Disk disk, Path directory, long baseOffset) throws IOException {
         for (String suffix : SUFFIXES) {
             disk.delete(file(directory, baseOffset, suffix));

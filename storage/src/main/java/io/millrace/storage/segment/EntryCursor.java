@@ -8,7 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Walks over the fixed-width entries of an index file as they lie in it, a block at a time; nothing is looked for. For one thread. */
+/** Iterates over the fixed-width entries of an index file and reads a block at a time. Used by one thread. */
 public final class EntryCursor implements AutoCloseable {
     public static final int OFFSET_ENTRY = SegmentIndexes.OFFSET_ENTRY;
     public static final int TIME_ENTRY = SegmentIndexes.TIME_ENTRY;
@@ -17,7 +17,7 @@ public final class EntryCursor implements AutoCloseable {
     public static final int TRANSACTION_ENTRY = 34;
 
     private static final int BLOCK_ENTRIES = 512;
-    private static final int READ_AT_ONCE = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private final @Nullable FileChannel channel;
     private final int entrySize;
@@ -33,7 +33,7 @@ public final class EntryCursor implements AutoCloseable {
         this.position = -entrySize;
     }
 
-    /** A file's entries as they are now; none if there is no file. */
+    /** Opens a file with its present size. A missing file has no entries. */
     public static EntryCursor open(Disk disk, Path file, int entrySize) throws IOException {
         if (!disk.exists(file)) {
             return new EntryCursor(null, entrySize, 0);
@@ -42,12 +42,12 @@ public final class EntryCursor implements AutoCloseable {
         return new EntryCursor(channel, entrySize, channel.size());
     }
 
-    /** Bytes of the file that are no whole entry. */
+    /** Number of bytes behind the last complete entry. */
     public long remainder() {
         return size % entrySize;
     }
 
-    /** Goes to the next entry (the first one, when called first). */
+    /** Moves to the next entry. The first call moves to the first entry. */
     public boolean next() throws IOException {
         position += entrySize;
         if (channel == null || position + entrySize > size) {
@@ -61,24 +61,21 @@ public final class EntryCursor implements AutoCloseable {
         return true;
     }
 
-    /**
-     * Whether the entry and all behind it, of which there are some, are zeros: space that Kafka sets aside in an index that is still
-     * written to.
-     */
-    public boolean isSpaceSetAside() throws IOException {
+    /** Whether this entry and at least one more up to the end are zeros. Kafka preallocates the indexes of the active segment so. */
+    public boolean isPreallocated() throws IOException {
         if (channel == null || (intAt(0) | intAt(4)) != 0 || size - position < 2L * entrySize) {
             return false;
         }
-        for (long from = position; from < size; from += READ_AT_ONCE) {
-            ByteBuffer some = ByteBuffer.allocate((int) Math.min(READ_AT_ONCE, size - from));
-            if (!Reads.fully(channel, some, from) || some.flip().mismatch(ByteBuffer.allocate(some.limit())) >= 0) {
+        for (long from = position; from < size; from += CHUNK_BYTES) {
+            ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, size - from));
+            if (!Reads.fully(channel, chunk, from) || chunk.flip().mismatch(ByteBuffer.allocate(chunk.limit())) >= 0) {
                 return false;
             }
         }
         return true;
     }
 
-    /** Where in the file the entry lies. */
+    /** Position of the entry in the file. */
     public long position() {
         return position;
     }

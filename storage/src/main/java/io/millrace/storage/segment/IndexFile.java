@@ -9,8 +9,8 @@ import java.nio.channels.FileChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted file of fixed-width entries. The newest entries of the active segment's index are in memory only, until
- * {@link #writeTail}; whatever is missing in the file after a crash is found again by recovery. One thread adds, any may look up.
+ * A sorted file of fixed-width entries. The newest entries of the active segment's index are only in memory until
+ * {@link #writeTail}. After a crash, recovery adds the missing ones again. One thread adds entries, any thread looks them up.
  */
 final class IndexFile {
     /** Reads the key of the entry that begins at a position of a buffer. */
@@ -19,27 +19,27 @@ final class IndexFile {
     }
 
     private static final int BLOCK_ENTRIES = 512;
-    private static final int FIRST_CAPACITY = 16;
+    private static final int INITIAL_ENTRIES = 16;
 
     private final SharedFile file;
     private final int entrySize;
     private volatile @Nullable Tail tail;
-    private volatile @Nullable Ends ends;
+    private volatile @Nullable KeyRange keyRange;
 
-    /** Entries in memory; what precedes them is in the file. Replaced, never shortened, so that a reader's copy stays right. */
+    /** The entries in memory, which follow those in the file. It is replaced, never shortened, so that readers can keep using it. */
     private static final class Tail {
-        private final int before;
+        private final int inFile;
         private final ByteBuffer bytes;
         private volatile int count;
 
-        Tail(int before, ByteBuffer bytes, int count) {
-            this.before = before;
+        Tail(int inFile, ByteBuffer bytes, int count) {
+            this.inFile = inFile;
             this.bytes = bytes;
             this.count = count;
         }
     }
 
-    /** An index that lies in its file and grows no more; how many entries it has is seen at the first look-up. */
+    /** Creates the index of a finished segment. The first lookup reads how many entries it has. */
     IndexFile(SharedFile file, int entrySize) {
         this.file = file;
         this.entrySize = entrySize;
@@ -49,72 +49,72 @@ final class IndexFile {
         return file;
     }
 
-    /** Makes it known that the file has this many valid entries. */
+    /** Continues after this number of valid entries in the file. */
     void startAt(int entries) {
         tail = new Tail(entries, ByteBuffer.allocate(0), 0);
     }
 
-    /** How many entries there are. */
+    /** Number of entries in the file and in memory. */
     int entries() throws IOException {
         Tail t = tail;
-        return t == null ? load().before : t.before + t.count;
+        return t == null ? load().inFile : t.inFile + t.count;
     }
 
-    /** Takes the whole entries of a file whose end may have been written when the broker stopped. */
-    void takeWholeEntries() throws IOException {
+    /** Uses the complete entries of a file that may end within an entry after a crash. */
+    void loadCompleteEntries() throws IOException {
         startAt(Math.toIntExact(file.using(FileChannel::size) / entrySize));
     }
 
     private Tail load() throws IOException {
         long size = file.using(FileChannel::size);
         if (size % entrySize != 0) {
-            throw new DamagedIndexException(file.path());
+            throw new CorruptIndexException(file.path());
         }
         Tail t = new Tail(Math.toIntExact(size / entrySize), ByteBuffer.allocate(0), 0);
         tail = t;
         return t;
     }
 
-    /** Space for one more entry, to be filled from the returned buffer's position on and then {@link #added}. */
-    ByteBuffer next() throws IOException {
+    /** Returns a buffer to write the next entry to, from its position on. {@link #publishEntry} then adds the entry. */
+    ByteBuffer nextEntry() throws IOException {
         Tail t = tail;
         if (t == null) {
             t = load();
         }
         if ((t.count + 1) * entrySize > t.bytes.capacity()) {
-            int capacity = Math.max(FIRST_CAPACITY * entrySize, t.bytes.capacity() * 2);
+            int capacity = Math.max(INITIAL_ENTRIES * entrySize, t.bytes.capacity() * 2);
             ByteBuffer larger = ByteBuffer.allocate(capacity);
             larger.put(0, t.bytes, 0, t.count * entrySize);
-            t = new Tail(t.before, larger, t.count);
+            t = new Tail(t.inFile, larger, t.count);
             tail = t;
         }
         return t.bytes.position(t.count * entrySize);
     }
 
-    /** Publishes the entry. */
-    void added() {
+    /** Makes the entry of {@link #nextEntry} visible to readers. */
+    void publishEntry() {
         Tail t = tail;
         if (t == null) {
-            throw new IllegalStateException("no entry was begun");
+            throw new IllegalStateException("publishEntry() needs an entry from nextEntry()");
         }
         int count = t.count + 1;
         t.count = count;
     }
 
-    /** How many entries are not in the file yet. */
-    int inMemory() {
+    /** Number of entries that are not in the file yet. */
+    int entriesInMemory() {
         Tail t = tail;
         return t == null ? 0 : t.count;
     }
 
-    /** Makes the file, empty. */
+    /** Creates an empty file. */
     void create(Disk disk) throws IOException {
         try (FileChannel channel = disk.openToWrite(file.path())) {
             channel.truncate(0);
         }
     }
 
-    /** Puts the file on disk, if there is one: without entries there is none, nor while it is being removed. */
+    /** Flushes the file if it exists. It does not while it has no entries, or after its deletion. */
     void force(Disk disk) throws IOException {
         if (disk.exists(file.path())) {
             try (FileChannel channel = disk.openToWrite(file.path())) {
@@ -123,8 +123,8 @@ final class IndexFile {
         }
     }
 
-    /** Keeps the first entries of the file only. */
-    void cutTo(Disk disk, int entries) throws IOException {
+    /** Truncates the index to its first entries. */
+    void truncateTo(Disk disk, int entries) throws IOException {
         if (disk.exists(file.path())) {
             try (FileChannel channel = disk.openToWrite(file.path())) {
                 channel.truncate((long) entries * entrySize);
@@ -133,21 +133,22 @@ final class IndexFile {
         startAt(entries);
     }
 
-    /** Forgets the newest entries, which must be in memory only. */
-    void forgetFrom(int entries) {
+    /** Removes the newest entries, which must not be in the file yet. */
+    void discardUnwritten(int entries) {
         Tail t = tail;
-        if (t != null && t.before + t.count > entries) {
-            int kept = entries - t.before;
+        if (t != null && t.inFile + t.count > entries) {
+            int kept = entries - t.inFile;
             if (kept < 0) {
-                throw new IllegalStateException(file.path() + " has more than " + entries + " entries");
+                throw new IllegalStateException(
+                        "Cannot keep only " + entries + " entries: " + file.path() + " already has " + t.inFile);
             }
             ByteBuffer bytes = ByteBuffer.allocate(t.bytes.capacity());
             bytes.put(0, t.bytes, 0, kept * entrySize);
-            tail = new Tail(t.before, bytes, kept);
+            tail = new Tail(t.inFile, bytes, kept);
         }
     }
 
-    /** Writes what is in memory only to the file. */
+    /** Writes the entries in memory to the file. */
     void writeTail(Disk disk) throws IOException {
         Tail t = tail;
         if (t == null || t.count == 0) {
@@ -155,54 +156,54 @@ final class IndexFile {
         }
         try (FileChannel channel = disk.openToWrite(file.path())) {
             ByteBuffer bytes = t.bytes.duplicate().clear().limit(t.count * entrySize);
-            long at = (long) t.before * entrySize;
+            long at = (long) t.inFile * entrySize;
             while (bytes.hasRemaining()) {
                 channel.write(bytes, at + bytes.position());
             }
         }
-        tail = new Tail(t.before + t.count, ByteBuffer.allocate(0), 0);
+        tail = new Tail(t.inFile + t.count, ByteBuffer.allocate(0), 0);
     }
 
-    /** The last entry whose key is not above {@code target}: a buffer that begins with it, or null if there is none. */
+    /** Returns the last entry whose key is at most {@code target}, null if there is none. */
     @Nullable
     ByteBuffer floor(long target, Key key) throws IOException {
         int index = floorIndex(target, key);
         return index < 0 ? null : entry(index);
     }
 
-    /** Place in the order of the last entry whose key is not above {@code target}, -1 if there is none. */
+    /** Returns the index of the last entry whose key is at most {@code target}, -1 if there is none. */
     int floorIndex(long target, Key key) throws IOException {
         Tail t = tail;
         if (t == null) {
             t = load();
         }
         int found = floorIn(t.bytes, t.count, target, key);
-        if (found >= 0 || t.before == 0) {
-            return t.before == 0 ? found : t.before + found;
+        if (found >= 0 || t.inFile == 0) {
+            return t.inFile == 0 ? found : t.inFile + found;
         }
-        int before = t.before;
-        return file.using(channel -> floorInFile(channel, before, target, key));
+        int inFile = t.inFile;
+        return file.using(channel -> floorInFile(channel, inFile, target, key));
     }
 
-    /** The entry at a place in the order. */
+    /** Returns the entry with this index. */
     ByteBuffer entry(int index) throws IOException {
         Tail t = tail;
         if (t == null) {
             t = load();
         }
-        if (index >= t.before) {
-            return t.bytes.slice((index - t.before) * entrySize, entrySize);
+        if (index >= t.inFile) {
+            return t.bytes.slice((index - t.inFile) * entrySize, entrySize);
         }
         return file.using(channel -> read(channel, index, 1));
     }
 
-    /** Keys grow about evenly, so that the first block that is looked at is mostly the right one. */
+    /** Starts with an interpolated index: keys grow almost evenly, so the first block usually has the entry. */
     private int floorInFile(FileChannel channel, int entries, long target, Key key) throws IOException {
         int low = 0;
         int high = entries;
-        int likely = high > BLOCK_ENTRIES ? likely(channel, entries, target, key) : 0;
+        int estimate = high > BLOCK_ENTRIES ? interpolate(channel, entries, target, key) : 0;
         while (high - low > BLOCK_ENTRIES) {
-            int first = Math.clamp(likely - BLOCK_ENTRIES / 2, low, high - BLOCK_ENTRIES);
+            int first = Math.clamp(estimate - BLOCK_ENTRIES / 2, low, high - BLOCK_ENTRIES);
             ByteBuffer block = read(channel, first, BLOCK_ENTRIES);
             if (key.of(block, 0) > target) {
                 high = first;
@@ -211,22 +212,22 @@ final class IndexFile {
             } else {
                 return first + floorIn(block, BLOCK_ENTRIES, target, key);
             }
-            likely = (low + high) >>> 1;
+            estimate = (low + high) >>> 1;
         }
         return low + floorIn(read(channel, low, high - low), high - low, target, key);
     }
 
-    /** The first and the last entry of the file, when it had so many. */
-    private record Ends(int entries, ByteBuffer first, ByteBuffer last) {}
+    /** The first and the last entry of a file with this number of entries. */
+    private record KeyRange(int entries, ByteBuffer first, ByteBuffer last) {}
 
-    private int likely(FileChannel channel, int entries, long target, Key key) throws IOException {
-        Ends known = ends;
-        if (known == null || known.entries != entries) {
-            known = new Ends(entries, read(channel, 0, 1), read(channel, entries - 1, 1));
-            ends = known;
+    private int interpolate(FileChannel channel, int entries, long target, Key key) throws IOException {
+        KeyRange range = keyRange;
+        if (range == null || range.entries != entries) {
+            range = new KeyRange(entries, read(channel, 0, 1), read(channel, entries - 1, 1));
+            keyRange = range;
         }
-        double first = key.of(known.first, 0);
-        double last = key.of(known.last, 0);
+        double first = key.of(range.first, 0);
+        double last = key.of(range.last, 0);
         return first < last ? (int) Math.clamp((target - first) / (last - first) * entries, 0, entries) : entries / 2;
     }
 
@@ -247,7 +248,7 @@ final class IndexFile {
     private ByteBuffer read(FileChannel channel, int first, int count) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(count * entrySize);
         if (!Reads.fully(channel, bytes, (long) first * entrySize)) {
-            throw new DamagedIndexException(file.path());
+            throw new CorruptIndexException(file.path());
         }
         return bytes.flip();
     }

@@ -5,7 +5,6 @@ import io.millrace.storage.disk.SharedFile;
 import io.millrace.storage.segment.SegmentIndexes.OffsetEntry;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -14,53 +13,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A segment as its readers see it; safe for any thread. Look-ups trust no index: the batch that an entry leads to must be the one
- * that the entry names, else the indexes are built anew from the batches (of a finished segment) or left aside (of the active one).
+ * Finds offsets, positions and timestamps in one segment. Safe for any thread. Lookups compare index entries with the batches that they
+ * refer to. {@link RebuildableIndexes} replaces the indexes if they do not match.
  */
 public final class Segment {
     private static final Logger LOG = LoggerFactory.getLogger(Segment.class);
     private static final int NONE = -1;
 
-    /** A walk longer than this, and than so many intervals of the index, should have met an entry: stops leave smaller holes. */
-    private static final int LONG_WALK_BYTES = 3 * SegmentIndexes.TAIL_BYTES;
+    /**
+     * A scan that finds no index entry for this many bytes, and this many index intervals, proves that entries are missing. Restarts
+     * leave smaller gaps.
+     */
+    private static final int MAX_SCAN_BYTES = 3 * SegmentIndexes.TAIL_BYTES;
 
-    private static final int LONG_WALK_INTERVALS = 16;
+    private static final int MAX_SCAN_INTERVALS = 16;
 
-    private final OpenFiles files;
     private final Path directory;
     private final long baseOffset;
     private final int indexIntervalBytes;
     private final SharedFile log;
     private final TransactionIndex transactions;
     private final CheckedRange checkedRange = new CheckedRange();
-    private volatile SegmentIndexes indexes;
-
-    /** Made of the batches of an active segment, whose writer goes on with its own indexes, when those were found damaged. */
-    private volatile @Nullable SegmentIndexes substitute;
-
-    private volatile boolean rebuilt;
+    private final RebuildableIndexes indexes;
     private volatile boolean latestChecked;
     private volatile int size;
     private volatile boolean sealed;
     private final boolean cleaned;
-    private boolean retired;
 
-    /** A segment of so many bytes; sealed if nothing more is to be written to it. */
+    /** @param sealed whether the segment is finished: nothing more is written to it */
     public Segment(OpenFiles files, Path directory, long baseOffset, int size, boolean sealed, int indexIntervalBytes) {
-        this.files = files;
         this.directory = directory;
         this.baseOffset = baseOffset;
         this.indexIntervalBytes = indexIntervalBytes;
         this.log = files.file(SegmentName.path(directory, baseOffset, SegmentName.LOG));
         this.transactions =
                 new TransactionIndex(files.file(SegmentName.path(directory, baseOffset, SegmentName.TXN_INDEX)));
-        this.indexes = new SegmentIndexes(files, directory, baseOffset);
+        this.indexes = new RebuildableIndexes(files, new SegmentIndexes(files, directory, baseOffset));
         this.size = size;
         this.sealed = sealed;
         this.cleaned = false;
     }
 
-    /** A segment that compaction has made, under names of its own for now. */
+    /** A segment from compaction. Its files have temporary names until {@link #replaceOriginal}. */
     Segment(
             OpenFiles files,
             Path directory,
@@ -69,22 +63,21 @@ public final class Segment {
             long baseOffset,
             int size,
             int indexIntervalBytes) {
-        this.files = files;
         this.directory = directory;
         this.baseOffset = baseOffset;
         this.indexIntervalBytes = indexIntervalBytes;
         this.log = files.file(SegmentName.path(directory, baseOffset, SegmentName.LOG + SegmentName.CLEANED));
-        this.indexes = indexes;
+        this.indexes = new RebuildableIndexes(files, indexes);
         this.transactions = transactions;
         this.size = size;
         this.sealed = true;
         this.cleaned = true;
     }
 
-    /** Puts a segment that compaction has made in the place of the one whose names it gets. */
-    public void takePlace() throws IOException {
+    /** Renames the files of a segment from compaction to their final names, which replaces the original segment. */
+    public void replaceOriginal() throws IOException {
         log.rename(SegmentName.path(directory, baseOffset, SegmentName.LOG));
-        indexes.rename(directory);
+        indexes.current().rename(directory);
         if (!transactions.isEmpty()) {
             transactions.file().rename(SegmentName.path(directory, baseOffset, SegmentName.TXN_INDEX));
         }
@@ -98,17 +91,17 @@ public final class Segment {
         return directory;
     }
 
-    /** Bytes of whole batches in it. */
+    /** Total size of its complete batches. */
     public int sizeInBytes() {
         return size;
     }
 
-    /** Its file of batches. */
+    /** The file with the batches. */
     public SharedFile log() {
         return log;
     }
 
-    /** The aborted transactions that end in it. */
+    /** The aborted transactions whose markers are in this segment. */
     public TransactionIndex transactions() {
         return transactions;
     }
@@ -117,12 +110,12 @@ public final class Segment {
         return sealed;
     }
 
-    /** Whether compaction made it, since when positions that were known before mean nothing. */
+    /** Whether compaction has written it. Positions in the original segment are then invalid. */
     public boolean isCleaned() {
         return cleaned;
     }
 
-    void grewTo(int bytes) {
+    void resizeTo(int bytes) {
         size = bytes;
     }
 
@@ -130,24 +123,25 @@ public final class Segment {
         sealed = true;
     }
 
-    /** It is the last again, before anybody has seen it: what followed was lost. */
+    /** Makes this the active segment again, because recovery has deleted the segments behind it. Called before the log is open. */
     public void reopen() {
         sealed = false;
     }
 
-    /** What lies from here on was, or will be, written or looked at by this process. */
-    void checkedFrom(int position) {
+    /** Marks everything behind a position as checked, because this process writes or recovers it. */
+    void markCheckedFrom(int position) {
         checkedRange.reset(position, Integer.MAX_VALUE);
     }
 
     /**
-     * How far batch follows batch: at most up to {@code to}. Looks at the headers of what nobody has looked at since the broker started.
+     * Returns the end of the contiguous batches from {@code from} on, at most {@code to}. Reads the headers of batches that were not
+     * checked since the broker started.
      *
-     * @param from where a batch begins
-     * @param limit end of what may be read
+     * @param from start of a batch
+     * @param limit position up to which the file may be read
      * @throws CorruptRecordException if there is no batch at {@code from}
      */
-    public int intactTo(int from, int to, int limit) throws IOException {
+    public int contiguousEnd(int from, int to, int limit) throws IOException {
         if (checkedRange.covers(from, to)) {
             return to;
         }
@@ -155,10 +149,10 @@ public final class Segment {
         int end = log.using(channel -> {
             BatchCursor cursor = new BatchCursor(channel, start, limit, 0);
             while (cursor.endPosition() < to && cursor.next()) {
-                // as far as it goes
+                // next() moves the cursor
             }
             if (cursor.endPosition() == from) {
-                requireAtLimit(cursor);
+                requireLimitReached(cursor);
             }
             return cursor.endPosition();
         });
@@ -167,7 +161,7 @@ public final class Segment {
     }
 
     SegmentIndexes indexes() {
-        return indexes;
+        return indexes.current();
     }
 
     int indexIntervalBytes() {
@@ -175,26 +169,24 @@ public final class Segment {
     }
 
     /**
-     * Lets go of its open files, now or when the last reader is done. When this returns, nothing is written under the segment's
-     * names any more: they may be another's from now on.
+     * Closes the files, or lets their last reader close them. After this call nothing writes to files with the segment's names, so
+     * another segment can use them.
      */
-    public synchronized void retire() {
-        retired = true;
+    public void retire() {
         log.retire();
         transactions.file().retire();
-        indexes.offsetFile().file().retire();
-        indexes.timeFile().file().retire();
+        indexes.retire();
     }
 
     /**
-     * Position of the first batch that has a record at or behind an offset.
+     * Returns the position of the first batch whose last offset is at or behind an offset.
      *
-     * @param limit end of what is looked at, in bytes
+     * @param limit position up to which batches are searched
      * @return -1 if there is none
      */
     public int positionOf(long offset, int limit) throws IOException {
-        return withIndexes(checked -> {
-            OffsetEntry entry = checked == null ? null : checked.floorByOffset(offset);
+        return indexes.find(this, index -> {
+            OffsetEntry entry = index.floorByOffset(offset);
             return log.using(channel -> firstBatchReaching(offset, limit, entry, channel));
         });
     }
@@ -202,9 +194,9 @@ public final class Segment {
     private int firstBatchReaching(long offset, int limit, @Nullable OffsetEntry entry, FileChannel channel)
             throws IOException {
         int from = entry == null ? 0 : entry.position();
-        BatchCursor cursor = new BatchCursor(channel, from, limit, BatchCursor.LOOK_UP_BYTES);
+        BatchCursor cursor = new BatchCursor(channel, from, limit, BatchCursor.LOOKUP_BYTES);
         if (entry != null) {
-            check(entry, cursor);
+            requireMatch(entry, cursor);
             if (cursor.lastOffset() >= offset) {
                 return cursor.position();
             }
@@ -213,58 +205,64 @@ public final class Segment {
             if (cursor.lastOffset() >= offset) {
                 return cursor.position();
             }
-            requireShort(cursor.position() - from);
+            requireIndexed(cursor.position() - from);
         }
-        requireAtLimit(cursor);
+        requireLimitReached(cursor);
         return NONE;
     }
 
-    private void requireShort(int walk) throws IOException {
-        if (sealed && !rebuilt && walk > LONG_WALK_BYTES && walk / LONG_WALK_INTERVALS > indexIntervalBytes) {
-            throw new DamagedIndexException(indexes.offsetFile().file().path());
+    private void requireIndexed(int scannedBytes) throws IOException {
+        if (sealed
+                && !indexes.isRebuilt()
+                && scannedBytes > MAX_SCAN_BYTES
+                && scannedBytes / MAX_SCAN_INTERVALS > indexIntervalBytes) {
+            throw new CorruptIndexException(
+                    indexes.current().offsetFile().file().path());
         }
     }
 
-    /** Up to a limit of what was acknowledged, batch follows batch; where that is not so, the disk has changed them. */
-    private void requireAtLimit(BatchCursor ended) {
-        if (!ended.isAtLimit()) {
-            throw new CorruptRecordException("there is no batch at position " + ended.position() + " of " + log.path()
-                    + ", where one should be");
+    /** Requires that batches were contiguous up to the limit. They were when they were acknowledged, so the disk has changed them. */
+    private void requireLimitReached(BatchCursor ended) {
+        if (!ended.hasReachedLimit()) {
+            throw new CorruptRecordException("There is no valid batch at position " + ended.position() + " of "
+                    + log.path() + ". The disk has lost or changed it");
         }
     }
 
-    private static void check(OffsetEntry entry, BatchCursor cursor) throws IOException {
+    private void requireMatch(OffsetEntry entry, BatchCursor cursor) throws IOException {
         if (!cursor.next() || cursor.lastOffset() != entry.lastOffset()) {
-            throw new DamagedIndexException(Path.of("at offset " + entry.lastOffset()));
+            throw new CorruptIndexException(
+                    indexes.current().offsetFile().file().path());
         }
     }
 
-    /** Where a slice ends, and the offset that follows it (-1 where that was not seen on the way). */
+    /** The end of a slice, and the offset that follows it. The offset is -1 if the search did not read it. */
     public record SliceEnd(int position, long nextOffset) {}
 
     /**
-     * The last known batch boundary that is at most {@code maxBytes} behind {@code from}.
+     * Returns the last known batch boundary that is at most {@code maxBytes} behind {@code from}.
      *
-     * @param from where a batch begins
-     * @param limit end of what may be read; more than {@code maxBytes} behind {@code from}
-     * @param atLeastOne whether the first batch is taken even if it is larger than {@code maxBytes}; nothing is, otherwise: a reader could do nothing with a part (KIP-74)
+     * @param from start of a batch
+     * @param limit position up to which the file may be read, more than {@code maxBytes} behind {@code from}
+     * @param atLeastOne whether the slice has the first batch even if that is larger than {@code maxBytes} (KIP-74). Otherwise the slice
+     *     is empty then, because consumers cannot use a part of a batch
      */
     public SliceEnd sliceEnd(int from, int maxBytes, int limit, boolean atLeastOne) throws IOException {
-        return withIndexes(checked -> {
-            OffsetEntry entry = checked == null ? null : checked.floorByPosition((long) from + maxBytes);
+        return indexes.find(this, index -> {
+            OffsetEntry entry = index.floorByPosition((long) from + maxBytes);
             return log.using(channel -> entry == null || entry.position() <= from
-                    ? walkToEnd(from, maxBytes, limit, atLeastOne, channel)
+                    ? scanToEnd(from, maxBytes, limit, atLeastOne, channel)
                     : boundary(entry, channel));
         });
     }
 
     private SliceEnd boundary(OffsetEntry entry, FileChannel channel) throws IOException {
         BatchCursor cursor = new BatchCursor(channel, entry.position(), size, 0);
-        check(entry, cursor);
+        requireMatch(entry, cursor);
         return new SliceEnd(entry.position(), cursor.baseOffset());
     }
 
-    private SliceEnd walkToEnd(int from, int maxBytes, int limit, boolean atLeastOne, FileChannel channel)
+    private SliceEnd scanToEnd(int from, int maxBytes, int limit, boolean atLeastOne, FileChannel channel)
             throws IOException {
         BatchCursor cursor = new BatchCursor(channel, from, limit, 0);
         while (cursor.next()) {
@@ -278,35 +276,37 @@ public final class Segment {
             }
         }
         if (cursor.position() == from) {
-            requireAtLimit(cursor);
+            requireLimitReached(cursor);
         }
         return new SliceEnd(cursor.position(), NONE);
     }
 
-    /** A batch: where it begins, its last offset, and its largest timestamp. */
+    /** Position, size, last offset and largest timestamp of a batch. */
     public record FoundBatch(int position, int sizeInBytes, long lastOffset, long maxTimestampMs) {}
 
-    /** The first batch with a record at or behind the offset and a timestamp not before the given one. */
+    /** Returns the first batch from an offset on whose largest timestamp is at least the given one. */
     public Optional<FoundBatch> firstBatchAtOrAfter(long timestampMs, long fromOffset, int limit) throws IOException {
-        long start = withIndexes(checked -> checked == null ? NONE : checkedFloorByTime(checked, timestampMs));
+        long start = indexes.find(this, index -> verifiedFloorByTime(index, timestampMs));
         int from = positionOf(Math.max(start, fromOffset), limit);
-        return from == NONE ? Optional.empty() : log.using(channel -> walkToTime(timestampMs, from, limit, channel));
+        return from == NONE
+                ? Optional.empty()
+                : log.using(channel -> scanToTimestamp(timestampMs, from, limit, channel));
     }
 
-    private long checkedFloorByTime(SegmentIndexes checked, long timestampMs) throws IOException {
-        Latest entry = checked.floorByTime(timestampMs);
-        check(entry, checked);
+    private long verifiedFloorByTime(SegmentIndexes index, long timestampMs) throws IOException {
+        MaxTimestamp entry = index.floorByTime(timestampMs);
+        requireMatch(entry, index);
         return entry.offset();
     }
 
-    /** The batch that an entry of the time index names must have its timestamp. One that is still to be written is not looked at. */
-    private void check(Latest entry, SegmentIndexes checked) throws IOException {
+    /** Requires that the batch of a time index entry has its timestamp. Ignores the entry of a batch that is not written yet. */
+    private void requireMatch(MaxTimestamp entry, SegmentIndexes index) throws IOException {
         if (entry.offset() < 0) {
             return;
         }
-        OffsetEntry near = checked.floorByOffset(entry.offset());
-        boolean fits = log.using(channel -> {
-            int position = firstBatchReaching(entry.offset(), size, near, channel);
+        OffsetEntry start = index.floorByOffset(entry.offset());
+        boolean matches = log.using(channel -> {
+            int position = firstBatchReaching(entry.offset(), size, start, channel);
             if (position == NONE) {
                 return !sealed;
             }
@@ -315,54 +315,54 @@ public final class Segment {
                     && cursor.lastOffset() == entry.offset()
                     && cursor.maxTimestamp() == entry.timestampMs();
         });
-        if (!fits) {
-            throw new DamagedIndexException(checked.timeFile().file().path());
+        if (!matches) {
+            throw new CorruptIndexException(index.timeFile().file().path());
         }
     }
 
-    /** Whether the batches bear out what the time index ends with. */
-    boolean fits(Latest entry) throws IOException {
+    /** Whether the last entry of the time index matches its batch. */
+    boolean matchesBatches(MaxTimestamp entry) throws IOException {
         try {
-            check(entry, indexes);
+            requireMatch(entry, indexes.current());
             return true;
-        } catch (DamagedIndexException | CorruptRecordException e) {
-            LOG.debug("the time index does not fit", e);
+        } catch (CorruptIndexException | CorruptRecordException e) {
+            LOG.debug("The time index of {} does not match its batches", log.path(), e);
             return false;
         }
     }
 
-    private Optional<FoundBatch> walkToTime(long timestampMs, int from, int limit, FileChannel channel)
+    private Optional<FoundBatch> scanToTimestamp(long timestampMs, int from, int limit, FileChannel channel)
             throws IOException {
-        BatchCursor cursor = new BatchCursor(channel, from, limit, BatchCursor.LOOK_UP_BYTES);
+        BatchCursor cursor = new BatchCursor(channel, from, limit, BatchCursor.LOOKUP_BYTES);
         while (cursor.next()) {
             if (cursor.maxTimestamp() >= timestampMs) {
-                return Optional.of(found(cursor));
+                return Optional.of(foundBatch(cursor));
             }
         }
-        requireAtLimit(cursor);
+        requireLimitReached(cursor);
         return Optional.empty();
     }
 
-    /** The first of the batches with the largest timestamp, among those with records from one position to another. */
-    public Optional<FoundBatch> latestBatch(int from, int limit) throws IOException {
+    /** Returns the first batch with the largest timestamp between two positions. */
+    public Optional<FoundBatch> batchWithMaxTimestamp(int from, int limit) throws IOException {
         return log.using(channel -> {
             FoundBatch best = null;
             BatchCursor cursor = new BatchCursor(channel, from, limit, BatchCursor.SCAN_BYTES);
             while (cursor.next()) {
                 if (best == null || cursor.maxTimestamp() > best.maxTimestampMs()) {
-                    best = found(cursor);
+                    best = foundBatch(cursor);
                 }
             }
-            requireAtLimit(cursor);
+            requireLimitReached(cursor);
             return Optional.ofNullable(best);
         });
     }
 
-    private static FoundBatch found(BatchCursor cursor) {
+    private static FoundBatch foundBatch(BatchCursor cursor) {
         return new FoundBatch(cursor.position(), cursor.sizeInBytes(), cursor.lastOffset(), cursor.maxTimestamp());
     }
 
-    /** Timestamp of the first batch in ms, -1 if it has none. */
+    /** Largest timestamp of the first batch in ms, -1 if there is none. */
     public long firstTimestampMs() throws IOException {
         return log.using(channel -> {
             BatchCursor cursor = new BatchCursor(channel, 0, size, 0);
@@ -370,127 +370,56 @@ public final class Segment {
         });
     }
 
-    /** How large the index files are, with what is in memory: offsets and times. */
+    /** Returns the sizes of the offset index and the time index, with their entries in memory. */
     public long[] indexBytes() throws IOException {
-        return withIndexes(checked -> {
-            SegmentIndexes present = checked == null ? indexes : checked;
-            return new long[] {
-                (long) present.offsetFile().entries() * SegmentIndexes.OFFSET_ENTRY,
-                (long) present.timeFile().entries() * SegmentIndexes.TIME_ENTRY
-            };
+        return indexes.find(this, index -> new long[] {
+            (long) index.offsetFile().entries() * SegmentIndexes.OFFSET_ENTRY,
+            (long) index.timeFile().entries() * SegmentIndexes.TIME_ENTRY
         });
     }
 
-    /** Largest timestamp in the segment in ms, -1 for a segment without one. */
+    /** Largest timestamp in the segment in ms, -1 if there is none. */
     public long maxTimestampMs() throws IOException {
         return latest().timestampMs();
     }
 
-    /** Last offset of the first batch with the largest timestamp, -1 for a segment without one. */
+    /** Last offset of the first batch with the largest timestamp, -1 if there is none. */
     public long offsetOfMaxTimestamp() throws IOException {
         return latest().offset();
     }
 
-    private Latest latest() throws IOException {
+    private MaxTimestamp latest() throws IOException {
         if (!sealed) {
-            return indexes.latest();
+            return indexes.current().latest();
         }
-        return withIndexes(checked -> {
-            if (checked == null) {
-                return Latest.NONE;
+        return indexes.find(this, index -> {
+            if (size > 0 && index.isEmpty() && !index.isBuiltFromBatches()) {
+                throw new CorruptIndexException(index.timeFile().file().path());
             }
-            if (size > 0 && checked.isEmpty() && !checked.isMadeHere()) {
-                throw new DamagedIndexException(checked.timeFile().file().path());
-            }
-            Latest latest = checked.latest();
+            MaxTimestamp latest = index.latest();
             if (!latestChecked) {
-                check(latest, checked);
-                requireLatest(latest, checked);
+                requireMatch(latest, index);
+                requireMaxTimestamp(latest, index);
                 latestChecked = true;
             }
             return latest;
         });
     }
 
-    /** Behind the last entry of the offset index, no batch may be later than the time index ends with. */
-    private void requireLatest(Latest latest, SegmentIndexes checked) throws IOException {
-        OffsetEntry last = checked.floorByPosition(size);
+    /** Requires that no batch behind the last entry of the offset index has a larger timestamp than the time index. */
+    private void requireMaxTimestamp(MaxTimestamp latest, SegmentIndexes index) throws IOException {
+        OffsetEntry last = index.floorByPosition(size);
+        int from = last == null ? 0 : last.position();
         long found = log.using(channel -> {
             long max = NONE;
-            BatchCursor cursor =
-                    new BatchCursor(channel, last == null ? 0 : last.position(), size, BatchCursor.LOOK_UP_BYTES);
-            while (cursor.next() && cursor.position() - (last == null ? 0 : last.position()) < LONG_WALK_BYTES) {
+            BatchCursor cursor = new BatchCursor(channel, from, size, BatchCursor.LOOKUP_BYTES);
+            while (cursor.next() && cursor.position() - from < MAX_SCAN_BYTES) {
                 max = Math.max(max, cursor.maxTimestamp());
             }
             return max;
         });
         if (found > latest.timestampMs()) {
-            throw new DamagedIndexException(checked.timeFile().file().path());
+            throw new CorruptIndexException(index.timeFile().file().path());
         }
-    }
-
-    /** A look-up; it gets no index where there is none that can be trusted. */
-    private interface LookUp<T> {
-        T in(@Nullable SegmentIndexes indexes) throws IOException;
-    }
-
-    private <T> T withIndexes(LookUp<T> lookUp) throws IOException {
-        SegmentIndexes instead = substitute;
-        SegmentIndexes seen = instead != null && !sealed ? instead : indexes;
-        try {
-            return lookUp.in(seen);
-        } catch (DamagedIndexException | NoSuchFileException e) {
-            if (!log.using(channel -> true)) {
-                throw e;
-            }
-            LOG.warn("{}; making it anew from the batches", e.getMessage());
-            if (sealed) {
-                return lookUp.in(rebuiltIndexes(seen));
-            }
-            SegmentIndexes made = fromBatches();
-            substitute = made;
-            return lookUp.in(made);
-        }
-    }
-
-    private synchronized SegmentIndexes rebuiltIndexes(SegmentIndexes damaged) throws IOException {
-        if (indexes != damaged) {
-            return indexes;
-        }
-        if (retired) {
-            throw new NoSuchFileException(log.path().toString(), null, "it is out of use");
-        }
-        SegmentIndexes fresh = fromBatches();
-        fresh.noteTime();
-        damaged.offsetFile().file().retire();
-        damaged.timeFile().file().retire();
-        if (!fresh.replaceFiles(files.disk())) {
-            return fromBatches(); // for this look-up; the next tries again
-        }
-        rebuilt = true;
-        substitute = null;
-        indexes = fresh;
-        return fresh;
-    }
-
-    private SegmentIndexes fromBatches() throws IOException {
-        SegmentIndexes fresh = new SegmentIndexes(files, directory, baseOffset);
-        fresh.begin();
-        return log.using(channel -> {
-            BatchCursor cursor = new BatchCursor(channel, 0, size, BatchCursor.SCAN_BYTES);
-            while (cursor.next()) {
-                note(fresh, cursor);
-            }
-            return fresh;
-        });
-    }
-
-    private void note(SegmentIndexes fresh, BatchCursor cursor) throws IOException {
-        fresh.note(
-                cursor.position(),
-                cursor.sizeInBytes(),
-                cursor.lastOffset(),
-                cursor.maxTimestamp(),
-                indexIntervalBytes);
     }
 }

@@ -9,16 +9,16 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Both indexes of a segment, in Kafka's formats. At least {@code indexIntervalBytes} of batches lie between two entries.
+ * The offset index and the time index of a segment, in Kafka's formats. Two entries are at least {@code indexIntervalBytes} apart.
  *
  * <pre>
  * .index      0 4  last offset of a batch, relative to the segment's base offset
- *             4 4  position of that batch in the segment's file
- * .timeindex  0 8  largest timestamp so far, in ms: every record with a larger one lies behind the offset
- *             8 4  last offset of the first batch that has it, relative
+ *             4 4  position of that batch in the segment file
+ * .timeindex  0 8  largest timestamp so far, in ms. Records with larger timestamps are behind the offset
+ *             8 4  last offset of the first batch with this timestamp, relative to the base offset
  * </pre>
  *
- * One thread adds; any may look up.
+ * One thread adds entries, any thread looks them up.
  */
 final class SegmentIndexes {
     static final int OFFSET_ENTRY = 8;
@@ -27,7 +27,8 @@ final class SegmentIndexes {
     static final long NOT_INDEXED = -1;
 
     private static final int TAIL_ENTRIES = 512;
-    /** What a look-up has to walk over at most where the tail was lost with the process. */
+
+    /** Lookups scan at most this much if the entries in memory were lost with the process. */
     static final int TAIL_BYTES = 4 << 20;
 
     private static final int POSITION = 4;
@@ -48,14 +49,14 @@ final class SegmentIndexes {
     /** An entry of the offset index. */
     record OffsetEntry(long lastOffset, int position) {}
 
-    private volatile Latest latest = Latest.NONE;
-    private volatile boolean madeHere;
+    private volatile MaxTimestamp latest = MaxTimestamp.NONE;
+    private volatile boolean builtFromBatches;
 
     SegmentIndexes(OpenFiles files, Path directory, long baseOffset) {
         this(files, directory, baseOffset, "");
     }
 
-    /** @param suffix behind the usual names of the files */
+    /** @param suffix additional suffix of the file names */
     SegmentIndexes(OpenFiles files, Path directory, long baseOffset, String suffix) {
         this.baseOffset = baseOffset;
         offsets = new IndexFile(
@@ -64,124 +65,127 @@ final class SegmentIndexes {
                 files.file(SegmentName.path(directory, baseOffset, SegmentName.TIME_INDEX + suffix)), TIME_ENTRY);
     }
 
-    /** Whether all its entries were made by this process, from the batches. */
-    boolean isMadeHere() {
-        return madeHere;
+    /** Whether this process has created all entries from the batches. */
+    boolean isBuiltFromBatches() {
+        return builtFromBatches;
     }
 
-    /** Makes both files, also such as have no entry. */
+    /** Creates both files, even without entries. */
     void createFiles(Disk disk) throws IOException {
         offsets.create(disk);
         times.create(disk);
     }
 
-    /** Gives both files their usual names. */
+    /** Renames both files to their final names. */
     void rename(Path directory) throws IOException {
         offsets.file().rename(SegmentName.path(directory, baseOffset, SegmentName.OFFSET_INDEX));
         times.file().rename(SegmentName.path(directory, baseOffset, SegmentName.TIME_INDEX));
     }
 
-    /** Begins with nothing. */
-    void begin() {
-        madeHere = true;
+    /** Starts without entries. */
+    void startEmpty() {
+        builtFromBatches = true;
         offsets.startAt(0);
         times.startAt(0);
     }
 
     /**
-     * Goes on from what is certainly in the files: entries up to an offset, and to batches before a position. Returns the last of
-     * them, null if there is none.
+     * Continues with the entries that are known to be in the files: those up to an offset that refer to batches before a position.
+     * Later ones are removed.
+     *
+     * @return the last remaining entry, null if there is none
      */
     @Nullable
     OffsetEntry resume(Disk disk, long indexedOffset, int beforePosition) throws IOException {
         int kept = 0;
         if (disk.exists(offsets.file().path()) && disk.exists(times.file().path())) {
-            offsets.takeWholeEntries();
-            times.takeWholeEntries();
+            offsets.loadCompleteEntries();
+            times.loadCompleteEntries();
             kept = 1
                     + Math.min(
                             offsets.floorIndex(indexedOffset - baseOffset, BY_OFFSET),
                             offsets.floorIndex(beforePosition - 1L, BY_POSITION));
         }
-        OffsetEntry last = kept == 0 ? null : offset(offsets.entry(kept - 1));
+        OffsetEntry last = kept == 0 ? null : offsetEntry(offsets.entry(kept - 1));
         int keptTimes = last == null ? 0 : 1 + times.floorIndex(last.lastOffset() - baseOffset, BY_TIME_OFFSET);
-        cutTo(disk, kept, keptTimes);
+        truncateTo(disk, kept, keptTimes);
         return last;
     }
 
     /**
-     * Goes on behind batches that may have no entries: look-ups walk from the last one before.
+     * Continues behind batches that may have no entries. Lookups in this gap scan from the last entry before it.
      *
-     * @param known the latest of all of them
+     * @param max the largest timestamp before the next batch
      */
-    void resumeBehind(Latest known) {
-        latest = known;
-        indexNext();
+    void resumeAfterGap(MaxTimestamp max) {
+        latest = max;
+        indexNextBatch();
     }
 
-    /** Keeps so many entries. */
-    void cutTo(Disk disk, int offsetEntries, int timeEntries) throws IOException {
-        latest = timeEntries == 0 ? Latest.NONE : time(times.entry(timeEntries - 1));
+    /** Truncates both indexes to these numbers of entries. */
+    void truncateTo(Disk disk, int offsetEntries, int timeEntries) throws IOException {
+        latest = timeEntries == 0 ? MaxTimestamp.NONE : timeEntry(times.entry(timeEntries - 1));
         lastTimeEntry = latest.timestampMs();
         indexedOffset = offsetEntries == 0
                 ? NOT_INDEXED
                 : baseOffset + offsets.entry(offsetEntries - 1).getInt(0);
-        offsets.cutTo(disk, offsetEntries);
-        times.cutTo(disk, timeEntries);
+        offsets.truncateTo(disk, offsetEntries);
+        times.truncateTo(disk, timeEntries);
     }
 
-    /** What has been noted so far. */
-    record Mark(int offsetEntries, int timeEntries, long bytesSinceEntry, long lastTimeEntry, Latest latest) {}
+    /** A state to which {@link #revertTo} returns. */
+    record Mark(int offsetEntries, int timeEntries, long bytesSinceEntry, long lastTimeEntry, MaxTimestamp latest) {}
 
     Mark mark() throws IOException {
         return new Mark(offsets.entries(), times.entries(), bytesSinceEntry, lastTimeEntry, latest);
     }
 
-    /** Forgets what was noted since, none of which is in the files. */
-    void backTo(Mark mark) {
-        offsets.forgetFrom(mark.offsetEntries());
-        times.forgetFrom(mark.timeEntries());
+    /** Removes everything that was added after the mark. None of it may be in the files yet. */
+    void revertTo(Mark mark) {
+        offsets.discardUnwritten(mark.offsetEntries());
+        times.discardUnwritten(mark.timeEntries());
         bytesSinceEntry = mark.bytesSinceEntry();
         lastTimeEntry = mark.lastTimeEntry();
         latest = mark.latest();
     }
 
-    /** The next batch that is noted gets an entry, so that it is found without a walk over what lies before. */
-    void indexNext() {
+    /** Adds an entry for the next batch in any case, so that lookups need not scan the part before it. */
+    void indexNextBatch() {
         bytesSinceEntry = Integer.MAX_VALUE + 1L;
     }
 
-    /** Takes note of a batch that goes in behind the others. */
-    void note(int position, int sizeInBytes, long lastOffset, long maxTimestampMs, int indexIntervalBytes)
+    /** Adds a batch behind all others, with an entry if the last one is far enough away. */
+    void add(int position, int sizeInBytes, long lastOffset, long maxTimestampMs, int indexIntervalBytes)
             throws IOException {
         if (maxTimestampMs > latest.timestampMs()) {
-            latest = new Latest(maxTimestampMs, lastOffset);
+            latest = new MaxTimestamp(maxTimestampMs, lastOffset);
         }
         if (bytesSinceEntry > indexIntervalBytes) {
-            offsets.next().putInt(relative(lastOffset)).putInt(position);
-            offsets.added();
+            offsets.nextEntry().putInt(relative(lastOffset)).putInt(position);
+            offsets.publishEntry();
             bytesInTail += bytesSinceEntry > Integer.MAX_VALUE ? 0 : bytesSinceEntry;
-            noteTime();
+            addTimeEntry();
             bytesSinceEntry = 0;
         }
         bytesSinceEntry += sizeInBytes;
     }
 
-    /** Adds what the time index must end with when its segment is finished, or its file to be complete. */
-    void noteTime() throws IOException {
-        Latest now = latest;
+    /** Adds the largest timestamp to the time index. The index of a finished segment has to end with it. */
+    void addTimeEntry() throws IOException {
+        MaxTimestamp now = latest;
         if (now.timestampMs() > lastTimeEntry) {
-            times.next().putLong(now.timestampMs()).putInt(relative(now.offset()));
-            times.added();
+            times.nextEntry().putLong(now.timestampMs()).putInt(relative(now.offset()));
+            times.publishEntry();
             lastTimeEntry = now.timestampMs();
         }
     }
 
-    /** Whether so many entries are in memory only that they should be written. */
+    /** Whether so many entries are only in memory that they should be written to the files. */
     boolean hasLongTail() {
-        return offsets.inMemory() >= TAIL_ENTRIES || bytesInTail >= TAIL_BYTES;
+        return offsets.entriesInMemory() >= TAIL_ENTRIES || bytesInTail >= TAIL_BYTES;
     }
 
+    /** Writes the entries in memory to the files, without a flush. */
     void writeTails(Disk disk) throws IOException {
         bytesInTail = 0;
         times.writeTail(disk);
@@ -192,7 +196,7 @@ final class SegmentIndexes {
                 : baseOffset + offsets.entry(entries - 1).getInt(0);
     }
 
-    /** Puts all that is in memory in files of its own, on disk. False, and without any file, if there is no space for that. */
+    /** Replaces both files by the entries in memory, and flushes them. Returns false and leaves no files if there is no space. */
     boolean replaceFiles(Disk disk) throws IOException {
         deleteFiles(disk);
         try {
@@ -200,7 +204,7 @@ final class SegmentIndexes {
             force(disk);
             return true;
         } catch (IOException e) {
-            if (!DiskFault.isSpace(e)) {
+            if (!DiskFault.mayPass(e)) {
                 throw e;
             }
             deleteFiles(disk);
@@ -213,48 +217,52 @@ final class SegmentIndexes {
         disk.delete(timeFile().file().path());
     }
 
-    /** Puts the contents of both files on disk. */
+    /** Flushes both files. */
     void force(Disk disk) throws IOException {
         times.force(disk);
         offsets.force(disk);
     }
 
-    /** Up to here both files have all entries, forced or not; {@link #NOT_INDEXED} if they have none. The adding thread's. */
+    /**
+     * Offset up to which the files have all entries, flushed or not. {@link #NOT_INDEXED} if they have none. Called by the thread that
+     * adds entries.
+     */
     long indexedOffset() {
         return indexedOffset;
     }
 
-    /** Whether one more entry might not fit into an index of this many bytes. */
+    /** Whether one more entry might exceed the maximum size of an index. */
     boolean isFull(int maxIndexBytes) throws IOException {
         return offsets.entries() >= maxIndexBytes / OFFSET_ENTRY || times.entries() >= maxIndexBytes / TIME_ENTRY - 1;
     }
 
-    /** The last entry at or before an offset. */
+    /** Returns the last entry at or before an offset. */
     @Nullable
     OffsetEntry floorByOffset(long offset) throws IOException {
-        return offset(offsets.floor(offset - baseOffset, BY_OFFSET));
+        return offsetEntry(offsets.floor(offset - baseOffset, BY_OFFSET));
     }
 
-    /** The last entry at or before a position. */
+    /** Returns the last entry at or before a position. */
     @Nullable
     OffsetEntry floorByPosition(long position) throws IOException {
-        return offset(offsets.floor(position, BY_POSITION));
+        return offsetEntry(offsets.floor(position, BY_POSITION));
     }
 
-    /** The last entry of the time index that is not later. */
-    Latest floorByTime(long timestampMs) throws IOException {
+    /** Returns the last entry of the time index with at most this timestamp. */
+    MaxTimestamp floorByTime(long timestampMs) throws IOException {
         ByteBuffer entry = times.floor(timestampMs, BY_TIME);
-        return entry == null ? Latest.NONE : time(entry);
+        return entry == null ? MaxTimestamp.NONE : timeEntry(entry);
     }
 
-    Latest noted() {
+    /** Largest timestamp of the batches that were added. Does not read the files. */
+    MaxTimestamp latestAdded() {
         return latest;
     }
 
-    /** The largest timestamp noted; of a finished segment, what its time index ends with. */
-    Latest latest() throws IOException {
+    /** Largest timestamp of the batches that were added, or the last entry in the time index of a finished segment. */
+    MaxTimestamp latest() throws IOException {
         if (latest.timestampMs() == NO_TIMESTAMP && times.entries() > 0) {
-            latest = time(times.entry(times.entries() - 1));
+            latest = timeEntry(times.entry(times.entries() - 1));
         }
         return latest;
     }
@@ -263,12 +271,12 @@ final class SegmentIndexes {
         return times.entries() == 0;
     }
 
-    private @Nullable OffsetEntry offset(@Nullable ByteBuffer entry) {
+    private @Nullable OffsetEntry offsetEntry(@Nullable ByteBuffer entry) {
         return entry == null ? null : new OffsetEntry(baseOffset + entry.getInt(0), entry.getInt(POSITION));
     }
 
-    private Latest time(ByteBuffer entry) {
-        return new Latest(entry.getLong(0), baseOffset + entry.getInt(TIME_OFFSET));
+    private MaxTimestamp timeEntry(ByteBuffer entry) {
+        return new MaxTimestamp(entry.getLong(0), baseOffset + entry.getInt(TIME_OFFSET));
     }
 
     private int relative(long offset) {

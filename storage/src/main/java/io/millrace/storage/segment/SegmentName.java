@@ -3,7 +3,7 @@ package io.millrace.storage.segment;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 
-/** The names of a segment's files: its base offset in twenty digits, and what kind of file it is. */
+/** Names of segment files, as in Kafka: the base offset with 20 digits, and a suffix for the kind of file. */
 public final class SegmentName {
     public static final String LOG = ".log";
     public static final String OFFSET_INDEX = ".index";
@@ -11,10 +11,10 @@ public final class SegmentName {
     public static final String TXN_INDEX = ".txnindex";
     public static final String SNAPSHOT = ".snapshot";
 
-    /** Put behind the name of a file that waits for its removal. */
+    /** Additional suffix of a file that will be deleted. */
     public static final String DELETED = ".deleted";
 
-    /** Put behind the names of the files that compaction writes, until they take the place of others. */
+    /** Additional suffix of the files that compaction writes, until they replace the original segment. */
     public static final String CLEANED = ".cleaned";
 
     private static final int DIGITS = 20;
@@ -26,7 +26,7 @@ public final class SegmentName {
         return directory.resolve("0".repeat(DIGITS - digits.length()) + digits + suffix);
     }
 
-    /** The offset in a file's name, empty for a file of another kind. */
+    /** Returns the offset in a file's name, empty if the file has another suffix. */
     public static OptionalLong offsetOf(String name, String suffix) {
         if (name.length() != DIGITS + suffix.length() || !name.endsWith(suffix)) {
             return OptionalLong.empty();

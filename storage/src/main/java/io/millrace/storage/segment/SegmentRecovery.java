@@ -8,9 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a segment that may have been written to when the broker stopped into a state in which it can be written to again:
- * batches behind the recovery point are checked and the file is cut before the first bad one; what of the indexes cannot be
- * trusted is dropped, and what is missing in them is added.
+ * Recovers the segment that was active when the broker stopped, so that appends can continue. Checks the batches behind the recovery
+ * point, truncates the file before the first invalid one, removes index entries that may be wrong, and adds missing ones.
  */
 public final class SegmentRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentRecovery.class);
@@ -30,30 +29,30 @@ public final class SegmentRecovery {
     }
 
     /**
-     * What was on disk for certain.
+     * The part of the segment that was flushed before the stop.
      *
-     * @param bytes recovery point: all before it
-     * @param nextOffset the offset behind that
-     * @param indexedOffset up to here the index files were on disk; -1 if not at all
-     * @param latest of all before the recovery point, or of more than that; {@link Latest#NONE} if it is not known
+     * @param bytes recovery point as a position in the file
+     * @param nextOffset recovery point as an offset
+     * @param indexedOffset last offset up to which the index files were flushed, -1 if they were not
+     * @param latest largest timestamp before the recovery point or a later position, {@link MaxTimestamp#NONE} if unknown
      */
-    public record Trusted(int bytes, long nextOffset, long indexedOffset, Latest latest) {
-        public static final Trusted NOTHING = new Trusted(0, -1, -1, Latest.NONE);
+    public record Trusted(int bytes, long nextOffset, long indexedOffset, MaxTimestamp latest) {
+        public static final Trusted NOTHING = new Trusted(0, -1, -1, MaxTimestamp.NONE);
 
-        private boolean tellsLatest() {
+        private boolean hasMaxTimestamp() {
             return latest.offset() >= 0 && latest.offset() < nextOffset;
         }
     }
 
     /**
-     * What was found.
+     * The result.
      *
-     * @param nextOffset the offset behind the last good batch
-     * @param bytesCut how much of the file's end was bad and is gone
+     * @param nextOffset the offset behind the last valid batch
+     * @param truncatedBytes number of bytes that were removed from the end of the file
      */
-    public record Recovered(long nextOffset, int bytesCut) {}
+    public record Recovered(long nextOffset, int truncatedBytes) {}
 
-    /** Is shown each batch behind the recovery point, in order. */
+    /** Receives each valid batch behind the recovery point, in order. */
     public interface Observer {
         void batch(BatchCursor batch) throws IOException;
     }
@@ -61,7 +60,7 @@ public final class SegmentRecovery {
     /**
      * Recovers a segment.
      *
-     * @param segment not sealed, and as large as its file
+     * @param segment a segment that is not sealed and has the size of its file
      */
     public static Recovered recover(Disk disk, Segment segment, Trusted trusted, Observer observer) throws IOException {
         return new SegmentRecovery(disk, segment, trusted).recover(observer);
@@ -70,62 +69,62 @@ public final class SegmentRecovery {
     private Recovered recover(Observer observer) throws IOException {
         OffsetEntry last = segment.indexes().resume(disk, trusted.indexedOffset(), Math.min(trusted.bytes(), fileSize));
         int indexed = last == null ? 0 : last.position();
-        if (trusted.tellsLatest() && trusted.bytes() - indexed <= 2 * SegmentIndexes.TAIL_BYTES) {
-            return goOn(observer);
+        if (trusted.hasMaxTimestamp() && trusted.bytes() - indexed <= 2 * SegmentIndexes.TAIL_BYTES) {
+            return recoverBehindRecoveryPoint(observer);
         }
-        int from = last != null && leadsToBatch(last) ? indexed : 0;
-        int end = walk(from, observer);
+        int from = last != null && keepIndexes(last) ? indexed : 0;
+        int end = scan(from, observer);
         if (end < trusted.bytes()) {
             LOG.error(
-                    "{}: there is no batch at position {}, where one was on disk; what lies behind it is kept",
+                    "{} has no valid batch at position {}, although it was flushed. Keeping the records behind the damaged part",
                     segment.log().path(),
                     end);
             nextOffset = trusted.nextOffset();
-            segment.indexes().indexNext();
-            end = walk(trusted.bytes(), observer);
-            segment.checkedFrom(trusted.bytes());
+            segment.indexes().indexNextBatch();
+            end = scan(trusted.bytes(), observer);
+            segment.markCheckedFrom(trusted.bytes());
         } else {
-            segment.checkedFrom(from);
+            segment.markCheckedFrom(from);
         }
         if (end < fileSize) {
             LOG.warn(
-                    "{}: cut from {} to {} bytes, behind offset {}",
+                    "Truncated {} from {} to {} bytes: there is no valid batch at offset {}",
                     segment.log().path(),
                     fileSize,
                     end,
                     nextOffset);
         }
         if (fileSize > trusted.bytes()) {
-            cutAndForce(end);
+            truncateFile(end);
         }
-        segment.grewTo(end);
+        segment.resizeTo(end);
         return new Recovered(nextOffset, fileSize - end);
     }
 
-    /** Looks at nothing before the recovery point: that is done when somebody reads it, and its indexes may have a hole. */
-    private Recovered goOn(Observer observer) throws IOException {
+    /** Reads nothing before the recovery point. Batches there are checked when they are fetched, and may have no index entries. */
+    private Recovered recoverBehindRecoveryPoint(Observer observer) throws IOException {
         nextOffset = trusted.nextOffset();
-        segment.indexes().resumeBehind(trusted.latest());
-        segment.checkedFrom(trusted.bytes());
+        segment.indexes().resumeAfterGap(trusted.latest());
+        segment.markCheckedFrom(trusted.bytes());
         int end = trusted.bytes();
         if (end < fileSize) {
-            end = walk(end, observer);
-            cutAndForce(end);
+            end = scan(end, observer);
+            truncateFile(end);
         }
-        segment.grewTo(end);
+        segment.resizeTo(end);
         return new Recovered(nextOffset, fileSize - end);
     }
 
-    private int walk(int from, Observer observer) throws IOException {
-        return segment.log().using(channel -> walk(channel, from, observer));
+    private int scan(int from, Observer observer) throws IOException {
+        return segment.log().using(channel -> scan(channel, from, observer));
     }
 
-    private int walk(FileChannel channel, int from, Observer observer) throws IOException {
+    private int scan(FileChannel channel, int from, Observer observer) throws IOException {
         BatchCursor cursor = new BatchCursor(channel, from, fileSize, chunkBytes(from));
-        while (cursor.next() && isGood(cursor)) {
+        while (cursor.next() && isValid(cursor)) {
             nextOffset = cursor.lastOffset() + 1;
             segment.indexes()
-                    .note(
+                    .add(
                             cursor.position(),
                             cursor.sizeInBytes(),
                             cursor.lastOffset(),
@@ -139,36 +138,36 @@ public final class SegmentRecovery {
     }
 
     private int chunkBytes(int from) {
-        return fileSize - from > BatchCursor.SCAN_BYTES ? BatchCursor.SCAN_BYTES : BatchCursor.LOOK_UP_BYTES;
+        return fileSize - from > BatchCursor.SCAN_BYTES ? BatchCursor.SCAN_BYTES : BatchCursor.LOOKUP_BYTES;
     }
 
-    private boolean isGood(BatchCursor cursor) throws IOException {
+    private boolean isValid(BatchCursor cursor) throws IOException {
         return cursor.baseOffset() >= nextOffset
                 && cursor.lastOffset() - segment.baseOffset() <= Integer.MAX_VALUE
-                && (cursor.position() < trusted.bytes() || cursor.isIntact());
+                && (cursor.position() < trusted.bytes() || cursor.hasValidChecksum());
     }
 
-    private void cutAndForce(int end) throws IOException {
+    private void truncateFile(int end) throws IOException {
         try (FileChannel channel = disk.openToWrite(segment.log().path())) {
             channel.truncate(end);
             channel.force(true);
         }
     }
 
-    /** Whether the indexes can be trusted; else they are emptied. */
-    private boolean leadsToBatch(OffsetEntry last) throws IOException {
-        Latest latest = segment.indexes().latest();
-        boolean leadsToBatch = segment.log().using(channel -> {
+    /** Whether the last index entries match their batches. Otherwise empties the indexes. */
+    private boolean keepIndexes(OffsetEntry last) throws IOException {
+        MaxTimestamp latest = segment.indexes().latest();
+        boolean matches = segment.log().using(channel -> {
             BatchCursor cursor = new BatchCursor(channel, last.position(), fileSize, 0);
             return cursor.next()
                     && cursor.lastOffset() == last.lastOffset()
                     && cursor.maxTimestamp() <= latest.timestampMs();
         });
-        leadsToBatch &= segment.fits(latest);
-        if (!leadsToBatch) {
-            LOG.warn("{}: its index is damaged, and is made anew", segment.log().path());
-            segment.indexes().cutTo(disk, 0, 0);
+        matches &= segment.matchesBatches(latest);
+        if (!matches) {
+            LOG.warn("The index of {} is damaged. Rebuilding it", segment.log().path());
+            segment.indexes().truncateTo(disk, 0, 0);
         }
-        return leadsToBatch;
+        return matches;
     }
 }

@@ -1,8 +1,10 @@
 package io.millrace.storage.segment;
 
+import io.millrace.protocol.OsError;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
+import io.millrace.storage.disk.PatientDisk;
 import io.millrace.storage.disk.Reads;
 import io.millrace.storage.disk.Writes;
 import java.io.EOFException;
@@ -15,8 +17,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of a segment where batches go in. One thread at a time writes; {@link #force} and {@link #close} are the
- * flusher's, which closes the file when the segment is finished and on disk.
+ * Appends batches to a segment. One thread at a time writes. The flusher thread calls {@link #force}, and {@link #close} when the
+ * segment is finished and flushed.
  */
 public final class SegmentWriter {
     private static final long UNKNOWN = -1;
@@ -30,13 +32,18 @@ public final class SegmentWriter {
     private long firstTimestampMs = UNKNOWN;
     private volatile boolean dirty;
     private volatile boolean recentlyUsed;
-    /** Held while the file is forced or closed, so that neither happens to the other. */
+
+    /** Held while the file is flushed or closed, so that a flush never meets a closed file. */
     private final ReentrantLock forcing = new ReentrantLock();
-    /** Nobody knows what of the file is on disk, and nobody may try again to find out. Under the lock. */
+
+    /**
+     * The first failed flush. Linux then drops the unwritten pages, so a second flush could succeed without having written them.
+     * Guarded by the lock.
+     */
     private @Nullable IOException failure;
 
-    /** What was there before the first batch that is noted and not written. */
-    private @Nullable Mark written;
+    /** State of the indexes before the first staged batch, null if no batch is staged. */
+    private @Nullable Mark beforeStaged;
 
     private record Mark(SegmentIndexes.Mark indexes, int transactions) {}
 
@@ -47,17 +54,17 @@ public final class SegmentWriter {
         this.position = segment.sizeInBytes();
     }
 
-    /** Begins a new segment: its file is there at once, since its name holds the log's end. */
+    /** Creates a new segment. Its file is created at once, because the file's name records the end offset of the log. */
     public static SegmentWriter create(Disk disk, Segment segment, long nowMs) throws IOException {
         SegmentWriter writer = new SegmentWriter(disk, segment, nowMs);
-        segment.indexes().begin();
-        segment.checkedFrom(0);
+        segment.indexes().startEmpty();
+        segment.markCheckedFrom(0);
         writer.open();
         writer.dirty = true;
         return writer;
     }
 
-    /** Goes on at the end of a recovered segment. Its file is opened when something is written. */
+    /** Continues at the end of a recovered segment. The first write opens the file. */
     public static SegmentWriter resume(Disk disk, Segment segment, long createdMs) {
         return new SegmentWriter(disk, segment, createdMs);
     }
@@ -66,7 +73,7 @@ public final class SegmentWriter {
         return segment;
     }
 
-    /** Bytes of the segment with all that has been noted, written or not. */
+    /** Size of the segment with the staged batches. */
     public int position() {
         return position;
     }
@@ -75,7 +82,7 @@ public final class SegmentWriter {
         return position == 0;
     }
 
-    /** Whether an offset can be told relative to the segment's first. */
+    /** Whether the distance to the base offset fits into an index entry. */
     public boolean canHold(long offset) {
         return offset - segment.baseOffset() <= Integer.MAX_VALUE;
     }
@@ -84,8 +91,8 @@ public final class SegmentWriter {
         return segment.indexes().isFull(maxIndexBytes);
     }
 
-    /** A number that stays with the segment, and that segments of other logs with the same offset do not have. */
-    public long draw() {
+    /** Returns a hash that stays the same for this segment and differs between logs with equal base offsets. */
+    public long stableHash() {
         long mixed = segment.baseOffset() * 31
                 + String.valueOf(segment.directory().getFileName()).hashCode();
         mixed = (mixed ^ (mixed >>> 33)) * 0xff51afd7ed558ccdL;
@@ -93,7 +100,7 @@ public final class SegmentWriter {
         return mixed ^ (mixed >>> 33);
     }
 
-    /** How long the segment has been filling, in ms: in record time if its first batch has one, else since it was made. */
+    /** Returns the age in ms: the time between the first and the given record timestamp, or since the creation without timestamps. */
     public long ageMs(long nowMs, long timestampMs) throws IOException {
         if (firstTimestampMs == UNKNOWN && position > 0) {
             firstTimestampMs = readFirstTimestamp();
@@ -111,10 +118,11 @@ public final class SegmentWriter {
         });
     }
 
-    /** Takes note of a batch that the next {@link #write} will put behind all before. */
-    public void note(ByteBuffer batches, int at) throws IOException {
-        if (written == null) {
-            written = new Mark(segment.indexes().mark(), segment.transactions().entries());
+    /** Adds a batch to the indexes. The next {@link #write} has to write it behind all others. */
+    public void stage(ByteBuffer batches, int at) throws IOException {
+        if (beforeStaged == null) {
+            beforeStaged =
+                    new Mark(segment.indexes().mark(), segment.transactions().entries());
         }
         int bytes = RecordBatchFormat.sizeInBytes(batches, at);
         long timestamp = RecordBatchFormat.maxTimestamp(batches, at);
@@ -122,7 +130,7 @@ public final class SegmentWriter {
             firstTimestampMs = timestamp;
         }
         segment.indexes()
-                .note(
+                .add(
                         position,
                         bytes,
                         RecordBatchFormat.lastOffset(batches, at),
@@ -131,25 +139,22 @@ public final class SegmentWriter {
         position += bytes;
     }
 
-    /** Takes note of a transaction whose marker is among the noted batches. */
-    public void noteAborted(AbortedTransaction transaction) {
+    /** Adds an aborted transaction whose marker is among the staged batches. */
+    public void stageAborted(AbortedTransaction transaction) {
         aborted.add(transaction);
     }
 
-    /** Writes noted batches; they can be read when this returns. */
+    /** Writes the staged batches. They can be read when this returns. */
     public void write(ByteBuffer[] buffers, int count) throws IOException {
-        FileChannel file = channel;
-        if (file == null) {
-            file = open();
-        }
+        FileChannel file = openChannel();
         Writes.fully(file, buffers, count, segment.sizeInBytes());
         if (!aborted.isEmpty()) {
             writeAborted();
         }
-        dirty = true; // last: who forces meanwhile looks at this first, and then at all that was written
-        written = null;
+        dirty = true; // after the writes, so that a flush that sees it flushes all of them
+        beforeStaged = null;
         recentlyUsed = true;
-        segment.grewTo(position);
+        segment.resizeTo(position);
         writeLongIndexTails();
     }
 
@@ -161,39 +166,50 @@ public final class SegmentWriter {
     }
 
     /**
-     * A write has failed for lack of space: cuts what came of it, durably, since nobody expects to find it again; and forgets what was
-     * noted for it.
+     * Reverts a write that failed because the disk is full. Truncates the file and flushes it, because the appends are reported as
+     * failed, and removes the staged index entries.
      */
     public void undoWrite() throws IOException {
         try {
-            cutWritten();
+            truncateToLastWrite();
         } catch (IOException e) {
             throw new IOException(
-                    "what found no space could not be taken back: "
-                            + segment.log().path(),
-                    e);
+                    "Cannot truncate " + segment.log().path() + " after a write that found no space left", e);
         }
         position = segment.sizeInBytes();
         if (position == 0) {
             firstTimestampMs = UNKNOWN;
         }
-        if (written != null) {
-            segment.indexes().backTo(written.indexes);
-            written = null;
+        if (beforeStaged != null) {
+            segment.indexes().revertTo(beforeStaged.indexes);
+            beforeStaged = null;
         }
         aborted.clear();
     }
 
-    private void cutWritten() throws IOException {
+    private void truncateToLastWrite() throws IOException {
+        boolean interrupted = Thread.interrupted(); // an interrupt would close the file
+        try {
+            if (channel != null) {
+                FileChannel file = openChannel();
+                file.truncate(segment.sizeInBytes());
+                file.force(true);
+                file.position(segment.sizeInBytes());
+            }
+            if (beforeStaged != null) {
+                segment.transactions().revertTo(beforeStaged.transactions);
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Returns the open file. Opens it again if an interrupt has closed it. */
+    private synchronized FileChannel openChannel() throws IOException {
         FileChannel file = channel;
-        if (file != null) {
-            file.truncate(segment.sizeInBytes());
-            file.force(true);
-            file.position(segment.sizeInBytes());
-        }
-        if (written != null) {
-            segment.transactions().backTo(written.transactions);
-        }
+        return file != null && file.isOpen() ? file : open();
     }
 
     private FileChannel open() throws IOException {
@@ -205,43 +221,44 @@ public final class SegmentWriter {
     }
 
     /**
-     * Writes index entries that are in memory only, if there are so many that finding them again would take a while. Without space
-     * they stay in memory.
+     * Writes the index entries to the files if there are so many in memory that recovery would take long to create them again. They
+     * stay in memory if the disk is full.
      */
     public void writeLongIndexTails() throws IOException {
         if (segment.indexes().hasLongTail()) {
             try {
                 segment.indexes().writeTails(disk);
             } catch (IOException e) {
-                if (!DiskFault.isSpace(e)) {
+                if (!DiskFault.mayPass(e)) {
                     throw e;
                 }
             }
         }
     }
 
-    /** Up to here the index files are complete, but perhaps not on disk; -1 if they are empty. */
+    /** Offset up to which the index files have all entries, flushed or not. Returns -1 if they are empty. */
     public long indexedOffset() {
         return segment.indexes().indexedOffset();
     }
 
-    /** Of all that has been noted. */
-    public Latest latest() {
-        return segment.indexes().noted();
+    /** Largest timestamp, with the staged batches. */
+    public MaxTimestamp latest() {
+        return segment.indexes().latestAdded();
     }
 
-    /** Nothing more will be written. */
+    /** Completes the indexes. No more batches may be written. */
     public void seal() throws IOException {
-        segment.indexes().noteTime();
+        segment.indexes().addTimeEntry();
         segment.indexes().writeTails(disk);
         segment.seal();
     }
 
-    /** Fills a buffer with what was written, from a position on. */
+    /** Fills a buffer with written bytes, from a position on. */
     public void read(ByteBuffer into, int from) throws IOException {
         FileChannel file = channel;
         if (file == null || !Reads.fully(file, into, from)) {
-            throw new EOFException("the segment at " + segment.baseOffset() + " is shorter than what was written");
+            throw new EOFException(segment.log().path() + " is shorter than the " + segment.sizeInBytes()
+                    + " bytes that were written");
         }
     }
 
@@ -250,15 +267,15 @@ public final class SegmentWriter {
         return dirty;
     }
 
-    /** Puts all that was written before the call on disk. */
+    /** Flushes everything that was written before the call. */
     public void force() throws IOException {
         forcing.lock();
         try {
             if (failure != null) {
-                throw new IOException("an earlier flush has failed", failure);
+                throw new IOException("An earlier flush of " + segment.log().path() + " has failed", failure);
             }
-            FileChannel file = channel;
-            if (dirty && file != null) {
+            if (dirty && channel != null) {
+                FileChannel file = OsError.whenFilesCanBeOpened(this::openChannel);
                 dirty = false;
                 file.force(false);
                 segment.transactions().force();
@@ -275,15 +292,15 @@ public final class SegmentWriter {
         return channel != null;
     }
 
-    /** Whether something was written since this was last asked. */
+    /** Whether something was written since the last call. */
     public boolean takeRecentlyUsed() {
-        boolean was = recentlyUsed;
+        boolean wasUsed = recentlyUsed;
         recentlyUsed = false;
-        return was;
+        return wasUsed;
     }
 
-    /** Closes the file if all in it is on disk; the next {@link #write} opens it again. The writing thread's. */
-    public boolean closeIfForced() throws IOException {
+    /** Closes the file if everything in it is flushed. The next {@link #write} opens it again. Called by the writing thread. */
+    public boolean closeIfFlushed() throws IOException {
         if (dirty || !forcing.tryLock()) {
             return false;
         }
@@ -295,14 +312,14 @@ public final class SegmentWriter {
         }
     }
 
-    /** Whether a file was made since this was last asked, other than the segment's first. */
+    /** Whether the transaction index was created since the last call. The caller then has to flush the directory. */
     public boolean takeNewName() {
         return segment.transactions().takeNewName();
     }
 
-    /** Puts what the index files contain on disk; their names are the caller's matter. */
+    /** Flushes the index files. The caller makes their names durable. */
     public void forceIndexes() throws IOException {
-        segment.indexes().force(disk);
+        segment.indexes().force(new PatientDisk(disk));
     }
 
     public void close() throws IOException {

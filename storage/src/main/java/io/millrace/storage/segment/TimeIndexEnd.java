@@ -8,11 +8,11 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 
-/** What can be told of a segment's age without opening its log. */
+/** Reads the age of a segment from its time index, without opening the log. */
 public final class TimeIndexEnd {
     private TimeIndexEnd() {}
 
-    /** Timestamp of the last entry in a time index, in ms; empty for an index that is missing or has none. */
+    /** Returns the timestamp of the last entry in ms, empty if the index is missing or has no entries. */
     public static OptionalLong read(Disk disk, Path directory, long baseOffset) throws IOException {
         Path file = SegmentName.path(directory, baseOffset, SegmentName.TIME_INDEX);
         if (!disk.exists(file)) {

@@ -11,18 +11,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The aborted transactions whose markers lie in one segment, by the markers' offsets; in Kafka's format, big-endian. There is no
- * file as long as there is none of them.
+ * The aborted transactions whose markers are in one segment, sorted by the offsets of the markers. Uses Kafka's format, big-endian.
+ * Without such transactions there is no file.
  *
  * <pre>
  *  0  2  version (0)
  *  2  8  producer id
  * 10  8  offset of the transaction's first record
  * 18  8  offset of its marker
- * 26  8  last stable offset behind the marker
+ * 26  8  last stable offset after the marker
  * </pre>
  *
- * Entries are added by the thread that appends and forced by the flusher's, with the segment's batches; any thread reads.
+ * The thread that appends adds entries. The flusher thread flushes them with the segment's batches. Any thread reads.
  */
 public final class TransactionIndex {
     private static final short VERSION = 0;
@@ -31,13 +31,13 @@ public final class TransactionIndex {
     private static final int LAST_OFFSET = 18;
     private static final int LAST_STABLE_OFFSET = 26;
     private static final int ENTRY = 34;
-    private static final int READ_AT_ONCE = 240;
+    private static final int CHUNK_ENTRIES = 240;
 
     private final SharedFile file;
     private volatile int entries;
     private volatile @Nullable FileChannel channel;
     private volatile boolean dirty;
-    private volatile boolean newName;
+    private volatile boolean created;
 
     TransactionIndex(SharedFile file) {
         this.file = file;
@@ -51,27 +51,27 @@ public final class TransactionIndex {
         return entries == 0;
     }
 
-    /** Goes on with what the file of a segment that was there before contains. False if it is damaged: then it counts as empty. */
+    /** Continues with the entries of an existing file. Returns false if it is damaged. The index is then empty. */
     public boolean resume(Disk disk) throws IOException {
         if (!disk.exists(file.path())) {
             return true;
         }
         long size = disk.size(file.path());
         entries = (int) (size / ENTRY);
-        if (size % ENTRY == 0 && isSane()) {
+        if (size % ENTRY == 0 && isValid()) {
             return true;
         }
         entries = 0;
         return false;
     }
 
-    private boolean isSane() throws IOException {
+    private boolean isValid() throws IOException {
         long last = -1;
-        for (int from = 0; from < entries; from += READ_AT_ONCE) {
-            ByteBuffer some = read(from);
-            for (int at = 0; at < some.limit(); at += ENTRY) {
-                AbortedTransaction entry = entry(some, at);
-                if (some.getShort(at) != VERSION || !entry.isSane() || entry.lastOffset() <= last) {
+        for (int from = 0; from < entries; from += CHUNK_ENTRIES) {
+            ByteBuffer chunk = read(from);
+            for (int at = 0; at < chunk.limit(); at += ENTRY) {
+                AbortedTransaction entry = entry(chunk, at);
+                if (chunk.getShort(at) != VERSION || !entry.isValid() || entry.lastOffset() <= last) {
                     return false;
                 }
                 last = entry.lastOffset();
@@ -80,34 +80,34 @@ public final class TransactionIndex {
         return true;
     }
 
-    /** Keeps only what ended before an offset. */
-    public void cutTo(Disk disk, long offset) throws IOException {
+    /** Removes the transactions whose markers are at or behind an offset. */
+    public void truncateTo(Disk disk, long offset) throws IOException {
         int kept = firstAtOrBehind(offset);
         if (kept == entries && (kept > 0 || !disk.exists(file.path()))) {
             return;
         }
         entries = kept;
-        try (FileChannel writing = disk.openToWrite(file.path())) {
-            writing.truncate((long) kept * ENTRY);
-            writing.force(true);
+        try (FileChannel opened = disk.openToWrite(file.path())) {
+            opened.truncate((long) kept * ENTRY);
+            opened.force(true);
         }
     }
 
-    /** Adds a transaction that ended behind all others here. */
-    public void add(Disk disk, AbortedTransaction ended) throws IOException {
+    /** Adds a transaction whose marker is behind those of all entries. */
+    public void add(Disk disk, AbortedTransaction transaction) throws IOException {
         int before = entries;
-        FileChannel writing = channel;
-        if (writing == null) {
+        FileChannel open = channel;
+        if (open == null) {
             if (before == 0) {
-                newName = true;
+                created = true;
             }
-            writing = disk.openToWrite(file.path());
-            writing.position((long) before * ENTRY);
-            channel = writing;
+            open = disk.openToWrite(file.path());
+            open.position((long) before * ENTRY);
+            channel = open;
         }
-        ByteBuffer bytes = bytes(ended);
+        ByteBuffer bytes = bytes(transaction);
         while (bytes.hasRemaining()) {
-            writing.write(bytes);
+            open.write(bytes);
         }
         dirty = true;
         entries = before + 1;
@@ -117,65 +117,65 @@ public final class TransactionIndex {
         return entries;
     }
 
-    /** Takes back what was added behind so many entries, durably. The appender's. */
-    void backTo(int kept) throws IOException {
-        FileChannel writing = channel;
+    /** Removes the entries behind the first ones, and flushes. Called by the thread that appends. */
+    void revertTo(int kept) throws IOException {
+        FileChannel open = channel;
         entries = kept;
-        if (writing != null) {
-            writing.truncate((long) kept * ENTRY);
-            writing.position((long) kept * ENTRY);
-            writing.force(true);
+        if (open != null) {
+            open.truncate((long) kept * ENTRY);
+            open.position((long) kept * ENTRY);
+            open.force(true);
         }
     }
 
-    private static ByteBuffer bytes(AbortedTransaction ended) {
+    private static ByteBuffer bytes(AbortedTransaction transaction) {
         return ByteBuffer.allocate(ENTRY)
                 .putShort(VERSION)
-                .putLong(ended.producerId())
-                .putLong(ended.firstOffset())
-                .putLong(ended.lastOffset())
-                .putLong(ended.lastStableOffset())
+                .putLong(transaction.producerId())
+                .putLong(transaction.firstOffset())
+                .putLong(transaction.lastOffset())
+                .putLong(transaction.lastStableOffset())
                 .flip();
     }
 
-    /** Puts what was added before the call on disk. */
+    /** Flushes the entries that were added before the call. */
     public void force() throws IOException {
-        FileChannel writing = channel;
-        if (dirty && writing != null) {
+        FileChannel open = channel;
+        if (dirty && open != null) {
             dirty = false;
-            writing.force(false);
+            open.force(false);
         }
     }
 
-    /** Whether the file was made since this was last asked, so that its name is to be made durable. */
+    /** Whether the file was created since the last call. The caller then has to flush the directory. */
     public boolean takeNewName() {
-        boolean was = newName;
-        if (was) {
-            newName = false;
+        boolean wasCreated = created;
+        if (wasCreated) {
+            created = false;
         }
-        return was;
+        return wasCreated;
     }
 
     public void close() throws IOException {
-        FileChannel writing = channel;
-        if (writing != null) {
+        FileChannel open = channel;
+        if (open != null) {
             channel = null;
-            writing.close();
+            open.close();
         }
     }
 
     /**
-     * Looks for transactions with records in a range of offsets.
+     * Collects the transactions with records in a range of offsets.
      *
-     * @param into takes them, in the order of their ends
-     * @return whether none that ended behind this segment can have records in the range
+     * @param into receives them, in the order of their markers
+     * @return whether the search is complete: no marker in a later segment belongs to a transaction with records in the range
      */
     public boolean collect(long from, long to, List<AbortedTransaction> into) throws IOException {
         int count = entries;
-        for (int index = firstAtOrBehind(from); index < count; index += READ_AT_ONCE) {
-            ByteBuffer some = read(index);
-            for (int at = 0; at < some.limit(); at += ENTRY) {
-                AbortedTransaction entry = entry(some, at);
+        for (int index = firstAtOrBehind(from); index < count; index += CHUNK_ENTRIES) {
+            ByteBuffer chunk = read(index);
+            for (int at = 0; at < chunk.limit(); at += ENTRY) {
+                AbortedTransaction entry = entry(chunk, at);
                 if (entry.firstOffset() < to) {
                     into.add(entry);
                 }
@@ -187,7 +187,7 @@ public final class TransactionIndex {
         return false;
     }
 
-    /** Everything in it. */
+    /** Returns all entries. */
     public List<AbortedTransaction> all() throws IOException {
         List<AbortedTransaction> all = new ArrayList<>();
         collect(0, Long.MAX_VALUE, all);
@@ -200,14 +200,14 @@ public final class TransactionIndex {
         if (count == 0) {
             return 0;
         }
-        return file.using(reading -> {
-            ByteBuffer one = ByteBuffer.allocate(ENTRY);
+        return file.using(open -> {
+            ByteBuffer entry = ByteBuffer.allocate(ENTRY);
             int low = 0;
             int high = count;
             while (low < high) {
                 int middle = (low + high) >>> 1;
-                readFully(reading, one.clear(), middle);
-                if (one.getLong(LAST_OFFSET) < offset) {
+                readFully(open, entry.clear(), middle);
+                if (entry.getLong(LAST_OFFSET) < offset) {
                     low = middle + 1;
                 } else {
                     high = middle;
@@ -218,17 +218,17 @@ public final class TransactionIndex {
     }
 
     private ByteBuffer read(int index) throws IOException {
-        ByteBuffer some = ByteBuffer.allocate(Math.min(READ_AT_ONCE, entries - index) * ENTRY);
-        file.using(reading -> {
-            readFully(reading, some, index);
-            return some;
+        ByteBuffer chunk = ByteBuffer.allocate(Math.min(CHUNK_ENTRIES, entries - index) * ENTRY);
+        file.using(open -> {
+            readFully(open, chunk, index);
+            return chunk;
         });
-        return some.flip();
+        return chunk.flip();
     }
 
-    private void readFully(FileChannel reading, ByteBuffer into, int index) throws IOException {
-        if (!Reads.fully(reading, into, (long) index * ENTRY)) {
-            throw new IOException(file.path() + " is shorter than " + entries + " entries");
+    private void readFully(FileChannel open, ByteBuffer into, int index) throws IOException {
+        if (!Reads.fully(open, into, (long) index * ENTRY)) {
+            throw new IOException(file.path() + " is too short for its " + entries + " entries");
         }
     }
 

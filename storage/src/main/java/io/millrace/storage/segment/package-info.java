@@ -1,15 +1,16 @@
 /**
- * One segment of a log: its file of batches and the two indexes beside it, under Kafka's names and in Kafka's formats.
+ * One segment of a log: the file with its batches and its indexes, with Kafka's file names and formats. This package has no threads and
+ * no clock.
  *
  * <pre>
- * {@link io.millrace.storage.segment.SegmentWriter}  the appender's side: batches and index entries go in at the end
- * {@link io.millrace.storage.segment.Segment}        the readers' side: offset or time -> position
- * {@link io.millrace.storage.segment.BatchCursor}    walks over batch headers, for look-ups and recovery
- * {@link io.millrace.storage.segment.TransactionIndex}  the aborted transactions that end in it
- * {@link io.millrace.storage.segment.IndexFile}      a sorted file of fixed-width entries with its newest ones in memory
+ * {@link io.millrace.storage.segment.SegmentWriter}     appends batches and index entries
+ * {@link io.millrace.storage.segment.Segment}           finds the position of an offset or a timestamp
+ * {@link io.millrace.storage.segment.BatchCursor}       iterates over batches, for lookups and recovery
+ * {@link io.millrace.storage.segment.TransactionIndex}  the aborted transactions whose markers are in the segment
+ * {@link io.millrace.storage.segment.IndexFile}         a sorted file of fixed-width entries
+ * {@link io.millrace.storage.segment.SegmentRecovery}   checks and truncates the active segment after a crash
+ * {@link io.millrace.storage.segment.CleanedSegment}    writes the segment that compaction puts in the place of others
  * </pre>
- *
- * Nothing here owns a thread or knows a clock.
  */
 @NullMarked
 package io.millrace.storage.segment;

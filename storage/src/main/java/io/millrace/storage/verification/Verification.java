@@ -1,9 +1,9 @@
 package io.millrace.storage.verification;
 
 /**
- * A question to a transaction's coordinator that is under way: whether the transaction is open and has this partition in it
- * (KIP-890). Whoever appends with it shows that the answer was yes. A marker written meanwhile makes it void, so that a late
- * answer lets nothing in. Compared by identity.
+ * The verification of a transaction by its coordinator (KIP-890): whether the transaction is open and has this partition. An append passes
+ * it to the log as proof. A marker that is written in the meantime invalidates it, so that a late confirmation admits no batch. Compared
+ * by identity. Safe for any thread.
  */
 public final class Verification {
     private final boolean bumpsEpoch;
@@ -18,31 +18,31 @@ public final class Verification {
         this.bumpsEpoch = bumpsEpoch;
     }
 
-    /** Whether the producer gets a new epoch with each transaction (transaction version 2), so that sequences begin at 0. */
+    /** Whether each transaction of the producer has its own epoch (transaction version 2). Sequences then start at 0. */
     public boolean bumpsEpoch() {
         return bumpsEpoch;
     }
 
-    /** The first of the sequences that are asked for: nothing behind it may go in first. */
+    /** Lowest sequence of the batches that wait for this verification. It has to be written first. */
     public synchronized int lowestSequence() {
         return lowestSequence;
     }
 
-    synchronized void askedFor(short ofEpoch, int sequence) {
-        if (ofEpoch > epoch || (ofEpoch == epoch && sequence < lowestSequence)) {
-            epoch = ofEpoch;
+    synchronized void addBatch(short batchEpoch, int sequence) {
+        if (batchEpoch > epoch || (batchEpoch == epoch && sequence < lowestSequence)) {
+            epoch = batchEpoch;
             lowestSequence = sequence;
         }
     }
 
-    /** The coordinator has said yes for this epoch of the producer. */
-    public synchronized void confirm(short ofEpoch) {
+    /** Records the coordinator's confirmation for an epoch of the producer. */
+    public synchronized void confirm(short producerEpoch) {
         confirmed = true;
-        confirmedEpoch = ofEpoch;
+        confirmedEpoch = producerEpoch;
     }
 
-    /** Whether there is nothing to ask any more, as long as nobody has made it void. */
-    public synchronized boolean isConfirmed(short ofEpoch) {
-        return confirmed && confirmedEpoch == ofEpoch;
+    /** Whether the coordinator has confirmed the transaction for this epoch of the producer. */
+    public synchronized boolean isConfirmed(short producerEpoch) {
+        return confirmed && confirmedEpoch == producerEpoch;
     }
 }

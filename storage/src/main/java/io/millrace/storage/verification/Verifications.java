@@ -5,57 +5,61 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which producers may write to a log as part of a transaction (KIP-890): those that have begun one in it, and those whose
- * coordinator is being asked. Asked by any thread; what is in the log is told by the thread that writes it.
+ * The transaction verifications of one log (KIP-890). A producer may write transactional batches to the log if it has an open transaction
+ * there, or after its transaction coordinator has verified that the partition belongs to the transaction. Any thread starts and cancels
+ * verifications. The log's writer reports the transactions that start and end.
  */
 public final class Verifications {
+    /** Producer epochs by the ids of producers with an open transaction in the log. */
     private final Map<Long, Short> open = new ConcurrentHashMap<>();
-    private final Map<Long, Verification> underWay = new ConcurrentHashMap<>();
+
+    private final Map<Long, Verification> pending = new ConcurrentHashMap<>();
 
     /**
-     * Begins to verify a batch of a transaction.
+     * Starts to verify a transactional batch, or returns the pending verification of its producer.
      *
-     * @param bumpsEpoch whether the producer gets a new epoch with each transaction (transaction version 2)
-     * @return null if the log has the transaction open: there is nothing to ask
+     * @param bumpsEpoch whether each transaction of the producer has its own epoch (transaction version 2)
+     * @return null if the transaction is open in the log, so that no verification is necessary
      */
     public @Nullable Verification begin(long producerId, short epoch, int sequence, boolean bumpsEpoch) {
         if (isOpen(producerId, epoch)) {
             return null;
         }
-        Verification one = underWay.computeIfAbsent(producerId, id -> new Verification(epoch, sequence, bumpsEpoch));
-        one.askedFor(epoch, sequence);
-        return one;
+        Verification verification =
+                pending.computeIfAbsent(producerId, id -> new Verification(epoch, sequence, bumpsEpoch));
+        verification.addBatch(epoch, sequence);
+        return verification;
     }
 
-    /** The coordinator said no, or did not answer. */
-    public void refused(long producerId, Verification verification) {
-        underWay.remove(producerId, verification);
+    /** Removes a verification that the coordinator has denied, or that ended without a response. */
+    public void cancel(long producerId, Verification verification) {
+        pending.remove(producerId, verification);
     }
 
     private boolean isOpen(long producerId, short epoch) {
-        Short of = open.get(producerId);
-        return of != null && of == epoch;
+        Short openEpoch = open.get(producerId);
+        return openEpoch != null && openEpoch == epoch;
     }
 
-    /** The question that is under way for a producer. */
-    public @Nullable Verification underWay(long producerId) {
-        return underWay.get(producerId);
+    /** Returns the verification of a producer that is not used or cancelled yet, null without one. */
+    public @Nullable Verification pending(long producerId) {
+        return pending.get(producerId);
     }
 
-    /** A batch of the transaction, its first perhaps, is in the log. */
-    public void began(long producerId, short epoch) {
+    /** Reports that a batch of the transaction is in the log. */
+    public void transactionStarted(long producerId, short epoch) {
         open.put(producerId, epoch);
-        underWay.remove(producerId);
+        pending.remove(producerId);
     }
 
-    /** The batch that began it is not in the log after all. */
-    public void notBegun(long producerId) {
+    /** Reports that writing the batch that started the transaction has failed. */
+    public void transactionReverted(long producerId) {
         open.remove(producerId);
     }
 
-    /** The transaction has ended: what is asked about it counts no more. */
-    public void ended(long producerId) {
+    /** Reports that the transaction has ended. A pending verification of the producer becomes invalid. */
+    public void transactionEnded(long producerId) {
         open.remove(producerId);
-        underWay.remove(producerId);
+        pending.remove(producerId);
     }
 }

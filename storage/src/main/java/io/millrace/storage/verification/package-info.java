@@ -1,6 +1,6 @@
 /**
- * What a log and those who append to it share about transactions that are being verified (KIP-890): part of storage's facade, as is
- * {@code io.millrace.storage}.
+ * The verification of transactions (KIP-890), shared by a log and its callers. Like {@code io.millrace.storage}, this package is part of
+ * the module's interface.
  */
 @NullMarked
 package io.millrace.storage.verification;

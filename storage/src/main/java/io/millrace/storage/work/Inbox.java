@@ -4,13 +4,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue without locks: any thread puts in, one thread takes out (Vyukov's linked queue, the items being its links). Without
- * bound: who puts in, bounds.
+ * A lock-free queue with many producers and one consumer (Vyukov's linked queue, whose nodes are the items). It has no limit: the threads
+ * that add items have to limit their number.
  *
- * @param <T> the items, each in at most one inbox and once
+ * @param <T> the items. Each one can be added once, to one inbox
  */
 public final class Inbox<T extends Inbox.Item> {
-    /** What can lie in an inbox. */
+    /** Base class of the items. */
     public abstract static class Item {
         private final AtomicReference<@Nullable Item> next = new AtomicReference<>();
     }
@@ -27,13 +27,17 @@ public final class Inbox<T extends Inbox.Item> {
         last = new AtomicReference<>(first);
     }
 
-    /** Any thread. */
+    /** Adds an item. Safe for any thread. */
     public void put(T item) {
         Item before = last.getAndSet(item);
         before.next.set(item);
     }
 
-    /** The owner's. Null where nothing is in, or the next item is not quite in yet ({@link #isEmpty} tells which). */
+    /**
+     * Removes the next item. Called by the consumer.
+     *
+     * @return null if the inbox is empty, or if another thread is just adding the next item ({@link #isEmpty} is false then)
+     */
     public @Nullable T take() {
         Item next = first.next.get();
         if (next == null) {
@@ -44,7 +48,7 @@ public final class Inbox<T extends Inbox.Item> {
         return type.cast(next);
     }
 
-    /** The owner's. */
+    /** Whether there are no items. Called by the consumer. */
     public boolean isEmpty() {
         return first.equals(last.get());
     }

@@ -1,6 +1,8 @@
 package io.millrace.storage.work;
 
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -10,12 +12,13 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A thread for each worker; virtual threads for what may block; one thread as the clock of what repeats. */
+/** Runs each worker on its own platform thread, and blocking and periodic tasks on virtual threads. */
 public final class ThreadWorkers implements Workers {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadWorkers.class);
 
     private final ScheduledThreadPoolExecutor timer;
-    private final List<Future<?>> repeating = new CopyOnWriteArrayList<>();
+    private final List<Future<?>> periodicTasks = new CopyOnWriteArrayList<>();
+    private final Set<Thread> taskThreads = ConcurrentHashMap.newKeySet();
 
     public ThreadWorkers(String name) {
         timer = new ScheduledThreadPoolExecutor(
@@ -34,26 +37,59 @@ public final class ThreadWorkers implements Workers {
 
     @Override
     public Executor blocking() {
-        return task -> Thread.ofVirtual().name("storage-blocking").start(task);
+        return task -> startTask("storage-blocking", task);
+    }
+
+    private void startTask(String name, Runnable task) {
+        Thread thread = Thread.ofVirtual().name(name).unstarted(() -> {
+            try {
+                task.run();
+            } finally {
+                taskThreads.remove(Thread.currentThread());
+            }
+        });
+        taskThreads.add(thread);
+        thread.start();
     }
 
     @Override
     public void repeat(long pauseMs, Runnable task) {
-        repeating.add(timer.scheduleWithFixedDelay(
-                () -> Thread.ofVirtual().name("storage-repeat").start(task), pauseMs, pauseMs, TimeUnit.MILLISECONDS));
+        periodicTasks.add(timer.scheduleWithFixedDelay(
+                () -> startTask("storage-repeat", task), pauseMs, pauseMs, TimeUnit.MILLISECONDS));
     }
 
     @Override
     public void close() {
-        repeating.forEach(task -> task.cancel(false));
+        periodicTasks.forEach(task -> task.cancel(false));
         timer.shutdown();
     }
 
-    /** The thread parks while nobody has asked. */
+    @Override
+    public void awaitTasks() {
+        while (!taskThreads.isEmpty()) { // a task can start another one
+            taskThreads.forEach(ThreadWorkers::awaitEnd);
+        }
+    }
+
+    private static void awaitEnd(Thread thread) {
+        boolean interrupted = false;
+        while (thread.isAlive()) {
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** The thread parks until {@link #wake} or {@link #stop} is called. */
     private static final class ThreadWorker implements Worker, Runnable {
         private final Step step;
-        private volatile boolean asked;
-        private volatile boolean stopping;
+        private volatile boolean woken;
+        private volatile boolean stopRequested;
         private Thread thread = Thread.currentThread();
 
         ThreadWorker(Step step) {
@@ -62,55 +98,45 @@ public final class ThreadWorkers implements Workers {
 
         @Override
         public void wake() {
-            if (!asked) {
-                asked = true;
+            if (!woken) {
+                woken = true;
                 LockSupport.unpark(thread);
             }
         }
 
         @Override
         public void stop() {
-            stopping = true;
+            stopRequested = true;
             LockSupport.unpark(thread);
-            boolean interrupted = false;
-            while (thread.isAlive()) {
-                try {
-                    thread.join();
-                } catch (InterruptedException e) {
-                    interrupted = true;
-                }
-            }
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
+            awaitEnd(thread);
         }
 
         @Override
         public void run() {
             try {
-                while (!workedToTheEnd()) {
+                while (!runUntilIdle()) {
                     Thread.onSpinWait();
                 }
             } catch (RuntimeException | Error e) {
-                end(e);
+                fail(e);
             }
         }
 
-        /** Works when asked to. True if this was the last time. */
-        private boolean workedToTheEnd() {
-            while (!asked && !stopping) {
+        /** Waits for a wake-up and runs steps until there is no more work. Returns whether the worker has to end. */
+        private boolean runUntilIdle() {
+            while (!woken && !stopRequested) {
                 LockSupport.park(this);
             }
-            asked = false;
-            boolean last = stopping; // first: what was put in before the stop is seen by what follows
+            woken = false;
+            boolean last = stopRequested; // read before the steps, so that they see all work from before the stop
             while (step.run()) {
                 Thread.onSpinWait();
             }
             return last && step.isIdle();
         }
 
-        private void end(Throwable cause) {
-            LOG.error("{} has ended", thread.getName(), cause);
+        private void fail(Throwable cause) {
+            LOG.error("Thread {} has failed and ended", thread.getName(), cause);
             step.died(cause);
         }
     }

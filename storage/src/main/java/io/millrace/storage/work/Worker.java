@@ -1,22 +1,22 @@
 package io.millrace.storage.work;
 
-/** Somebody who repeats a step while there is something to do. */
+/** Repeats a step while there is work. */
 public interface Worker {
-    /** What is repeated; always by one thread at a time. */
+    /** The repeated step. It never runs on two threads at a time. */
     interface Step {
-        /** Does what there is to do. Returns whether there may be more. */
+        /** Does the present work. Returns whether there may be more. */
         boolean run();
 
-        /** Whether nothing waits to be done. */
+        /** Whether there is no work. */
         boolean isIdle();
 
-        /** It threw this, and is not run again. */
+        /** Called if {@link #run} has thrown this. The step does not run again. */
         void died(Throwable cause);
     }
 
-    /** Says that there is something to do. Any thread, cheap, never blocking. */
+    /** Tells the worker that there is work. Safe for any thread, cheap, and never blocks. */
     void wake();
 
-    /** Lets it finish what there is to do, and ends it; returns when it has ended. */
+    /** Lets the worker finish the present work, and returns when it has ended. */
     void stop();
 }

@@ -2,18 +2,21 @@ package io.millrace.storage.work;
 
 import java.util.concurrent.Executor;
 
-/** Where workers come from. */
+/** Starts the workers and periodic tasks of a log store. Tests replace it to control the order in which they run. */
 public interface Workers extends AutoCloseable {
-    /** A worker of this name, which runs from now on. */
+    /** Starts a worker with this thread name. */
     Worker start(String name, Worker.Step step);
 
-    /** For work that may block. */
+    /** Returns an executor for tasks that may block. */
     Executor blocking();
 
-    /** Runs something again and again, with pauses of this length, until closed. It must not throw. */
+    /** Repeats a task with this pause until {@link #close}. The task must not throw. */
     void repeat(long pauseMs, Runnable task);
 
-    /** Ends what {@link #repeat} began. */
+    /** Ends the tasks of {@link #repeat}. */
     @Override
     void close();
+
+    /** Waits until no task of {@link #blocking} or {@link #repeat} is running. */
+    void awaitTasks();
 }

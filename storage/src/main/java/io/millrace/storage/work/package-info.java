@@ -1,10 +1,10 @@
 /**
- * Threads, and how work reaches them.
+ * The threads of storage, and the queue through which they get their work.
  *
  * <pre>
- * {@link io.millrace.storage.work.Inbox}          many put in, one takes out, nobody waits
- * {@link io.millrace.storage.work.Worker}         repeats a step while there is something to do; woken when there is again
- * {@link io.millrace.storage.work.Workers}        makes them: threads, or whatever a test drives by hand
+ * {@link io.millrace.storage.work.Workers}  starts workers: on threads, or step by step in tests
+ * {@link io.millrace.storage.work.Worker}   repeats a step while there is work
+ * {@link io.millrace.storage.work.Inbox}    a lock-free queue with many producers and one consumer
  * </pre>
  */
 @NullMarked

@@ -14,8 +14,8 @@ final class WritesTest {
     private static final Path FILE = Path.of("/log");
 
     @Test
-    void allBuffersComeWholeAndInOrderWhateverOneCallTakes() throws IOException {
-        long seed = System.nanoTime();
+    void writesAllBuffersCompletelyDespiteShortWrites() throws IOException {
+        long seed = Long.getLong("seed", System.nanoTime());
         Random random = new Random(seed);
         SimDisk disk = new SimDisk(() -> 0, random);
         disk.shortWrites(true);
@@ -34,13 +34,13 @@ final class WritesTest {
             }
             ByteBuffer written = ByteBuffer.allocate(expected.position());
             assertThat(Reads.fully(file, written, 0)).isTrue();
-            assertThat(written.flip()).as("seed %d", seed).isEqualTo(expected.flip());
+            assertThat(written.flip()).as("-Dseed=%d", seed).isEqualTo(expected.flip());
             assertThat(file.size()).isEqualTo(written.limit());
         }
     }
 
     @Test
-    void aLargeBufferIsCutWhereTheFilesPiecesBegin() throws IOException {
+    void splitsLargeBuffersAtMultiplesOfThePieceSize() throws IOException {
         SimDisk disk = new SimDisk(() -> 0, new Random(1));
         try (FileChannel file = disk.openToWrite(FILE)) {
             Writes.fully(file, new ByteBuffer[] {ByteBuffer.allocate(100)}, 1, 0);

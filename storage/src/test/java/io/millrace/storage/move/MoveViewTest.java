@@ -11,26 +11,26 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MoveViewTest {
     private static final MoveView.Progress DONE = new MoveView.Progress(100, 0, 100, 0);
 
-    /** First: copied to / first offset / end / bytes left. */
+    /** The first column is copiedTo/firstOffset/endOffset/bytesLeft. */
     @ParameterizedTest
     @CsvSource({
-        // far from the end: copy, as fast as allowed
+        // much is left: copy within the limit
         "10/0/100/9000000, true, false, true, COPY",
         "10/0/100/9000000, true, false, false, REST",
-        // near: on disk first, so that appends wait for little
+        // little is left: flush before appends are paused
         "99/0/100/1000, true, false, true, FLUSH",
         "99/0/100/1000, false, false, true, PAUSE",
         "99/0/100/1000, false, false, false, REST",
-        // appends wait: the rest at any speed
+        // appends are paused: no limit
         "99/0/100/1000, false, true, false, COPY",
         "80/0/100/0, false, true, true, SKIP",
         "100/0/100/0, true, true, true, FLUSH",
         "100/0/100/0, false, true, true, SWITCH",
-        // retention was faster
+        // retention has deleted segments that were not copied
         "10/20/100/1000, false, false, true, PREPARE",
         "10/20/100/1000, false, true, true, PREPARE",
     })
-    void theNextStepFollowsFromWhereTheCopyIs(
+    void choosesTheNextStepByTheProgress(
             String progress, boolean unflushed, boolean paused, boolean mayCopy, MoveAction next) {
         assertThat(new MoveView(false, false, true, progress(progress), unflushed, paused, mayCopy).next())
                 .isEqualTo(next);
@@ -42,13 +42,13 @@ class MoveViewTest {
     }
 
     @Test
-    void nothingIsCopiedBeforeThereIsACopy() {
+    void preparesTheFutureLogFirst() {
         assertThat(new MoveView(false, false, false, DONE, false, false, true).next())
                 .isEqualTo(MoveAction.PREPARE);
     }
 
     @Test
-    void aMoveThatIsNotWantedAnyMoreEndsWhereverItIs() {
+    void cancelsInAnyState() {
         assertThat(new MoveView(true, false, true, DONE, false, true, true).next())
                 .isEqualTo(MoveAction.CANCEL);
         assertThat(new MoveView(true, false, false, DONE, false, false, true).next())
@@ -56,7 +56,7 @@ class MoveViewTest {
     }
 
     @Test
-    void withADirectoryOfflineNoFileIsTouched() {
+    void givesUpWhenADirectoryIsOffline() {
         assertThat(new MoveView(true, true, true, DONE, false, true, true).next())
                 .isEqualTo(MoveAction.GIVE_UP);
     }

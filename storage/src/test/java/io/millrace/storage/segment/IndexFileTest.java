@@ -16,7 +16,7 @@ class IndexFileTest {
     private static final IndexFile.Key KEY = (entries, at) -> entries.getLong(at);
 
     @Test
-    void entriesAreFoundHoweverUnevenlyTheyGrow(@TempDir Path directory) throws IOException {
+    void findsEntriesWithUnevenlyGrowingKeys(@TempDir Path directory) throws IOException {
         for (int seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);
             FileDisk disk = new FileDisk();
@@ -37,14 +37,14 @@ class IndexFileTest {
         }
     }
 
-    /** Now and then a large step; the larger the seed, the more so. */
+    /** Adds ascending keys with occasional large steps. The steps grow with the seed. */
     private static long[] fill(IndexFile index, Random random, int seed) throws IOException {
         long[] keys = new long[ENTRIES];
         long key = random.nextInt(100);
         for (int i = 0; i < ENTRIES; i++) {
             keys[i] = key;
-            index.next().putLong(key);
-            index.added();
+            index.nextEntry().putLong(key);
+            index.publishEntry();
             key += 1 + random.nextInt(10) + (random.nextInt(2_000) == 0 ? 1L << (2 * seed) : 0);
         }
         return keys;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Executor;
 
-/** Workers that take a step when the test says so, and clocks that never tick by themselves. */
+/** Workers that run only when a test calls {@link #step} or {@link #drain}, on the thread of the test. */
 public final class ManualWorkers implements Workers {
     private final List<Worker.Step> steps = new ArrayList<>();
 
@@ -17,7 +17,7 @@ public final class ManualWorkers implements Workers {
         return new Worker() {
             @Override
             public void wake() {
-                // the test sees by itself who has something to do
+                // step() asks all workers
             }
 
             @Override
@@ -33,13 +33,13 @@ public final class ManualWorkers implements Workers {
         }
     }
 
-    /** Lets one of those who have something to do take a step. Whether there was one. */
+    /** Runs a step of a random worker that has something to do. Returns whether there may be more. */
     public boolean step(Random random) {
         List<Worker.Step> busy = steps.stream().filter(step -> !step.isIdle()).toList();
         return !busy.isEmpty() && busy.get(random.nextInt(busy.size())).run();
     }
 
-    /** Lets all do all there is to do. */
+    /** Runs all workers until none has anything to do. */
     public void drain(Random random) {
         while (step(random)) {
             Thread.onSpinWait();
@@ -53,11 +53,14 @@ public final class ManualWorkers implements Workers {
 
     @Override
     public void repeat(long pauseMs, Runnable task) {
-        // the test does it when it wants to
+        // the test calls the task itself
     }
 
     @Override
-    public void close() {
-        // there is no thread
+    public void close() {}
+
+    @Override
+    public void awaitTasks() {
+        // tasks run on the thread of their caller
     }
 }

@@ -125,6 +125,6 @@ final class SimChannel extends FileChannel {
 
     @Override
     protected void implCloseChannel() {
-        // nothing is held
+        // there is nothing to release
     }
 }

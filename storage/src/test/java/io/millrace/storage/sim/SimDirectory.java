@@ -8,24 +8,24 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The names in a directory, as they are seen and as they would surely be found after a crash. */
+/** A directory with its present names, and those that are certain to survive a crash. */
 final class SimDirectory implements SimNode {
     private Map<String, SimNode> durable = new TreeMap<>();
-    private final Map<String, SimNode> seen = new TreeMap<>();
+    private final Map<String, SimNode> present = new TreeMap<>();
     private final List<Consumer<Map<String, SimNode>>> changes = new ArrayList<>();
 
     Map<String, SimNode> entries() {
-        return seen;
+        return present;
     }
 
     @Override
     public int size() {
-        return seen.values().stream().mapToInt(SimNode::size).sum();
+        return present.values().stream().mapToInt(SimNode::size).sum();
     }
 
     @Nullable
     SimNode find(String name) {
-        return seen.get(name);
+        return present.get(name);
     }
 
     void add(String name, SimNode node) {
@@ -37,7 +37,7 @@ final class SimDirectory implements SimNode {
     }
 
     void rename(String from, String to) {
-        SimNode node = seen.get(from);
+        SimNode node = present.get(from);
         if (node == null) {
             throw new IllegalStateException("no " + from);
         }
@@ -48,34 +48,33 @@ final class SimDirectory implements SimNode {
     }
 
     private void change(Consumer<Map<String, SimNode>> change) {
-        change.accept(seen);
+        change.accept(present);
         changes.add(change);
     }
 
     void sync() {
-        durable = new TreeMap<>(seen);
+        durable = new TreeMap<>(present);
         changes.clear();
     }
 
-    /** Some of what was not synced is found, in any selection. */
+    /** Keeps the first changes since the last sync, or any selection of them. */
     @Override
     public void crash(Random random) {
-        boolean any = random.nextInt(3) == 0;
+        boolean anySelection = random.nextInt(3) == 0;
         int kept = random.nextInt(3) == 0 ? changes.size() : random.nextInt(changes.size() + 1);
         for (int i = 0; i < changes.size(); i++) {
-            if (any ? random.nextBoolean() : i < kept) {
+            if (anySelection ? random.nextBoolean() : i < kept) {
                 changes.get(i).accept(durable);
             }
         }
-        seen.clear();
-        seen.putAll(durable);
+        present.clear();
+        present.putAll(durable);
         changes.clear();
-        seen.values().forEach(node -> node.crash(random));
+        present.values().forEach(node -> node.crash(random));
     }
 
     @Override
     public void outliveProcess() {
-        sync();
-        seen.values().forEach(SimNode::outliveProcess);
+        present.values().forEach(SimNode::outliveProcess);
     }
 }

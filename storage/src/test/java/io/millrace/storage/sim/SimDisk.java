@@ -13,9 +13,8 @@ import java.util.Random;
 import java.util.function.LongSupplier;
 
 /**
- * A file system in memory. It crashes when told to, or at the n-th change from now; it fails (EIO) or lies where a {@link SimFault}
- * says so; it is full when what lies under a directory at the top has as many bytes as were allowed for it. Channels opened before
- * a crash are of no use after it. For one thread.
+ * A file system in memory that can crash, have faults and fill up. Each top-level directory is a volume. Channels that were
+ * opened before a crash fail after it. Used by one thread.
  */
 public final class SimDisk implements Disk {
     private static final long TOTAL_BYTES = 1L << 40;
@@ -27,7 +26,7 @@ public final class SimDisk implements Disk {
     private final SimFaults faults = new SimFaults();
     private long usableBytes = TOTAL_BYTES;
     private boolean shortWrites;
-    private boolean gone;
+    private boolean outdated;
 
     public SimDisk(LongSupplier clock, Random random) {
         this(new SimDirectory(), clock, random, new HashMap<>());
@@ -40,16 +39,16 @@ public final class SimDisk implements Disk {
         this.capacities = capacities;
     }
 
-    /** The disk as it is found when the machine is up again after a power failure. */
+    /** Returns the disk after a power failure. */
     public SimDisk afterPowerFailure() {
-        gone = true;
+        outdated = true;
         root.crash(random);
         return next();
     }
 
-    /** The disk as it is found by the next process on the same machine. */
+    /** Returns the disk after the process was killed. The page cache survives. */
     public SimDisk afterKill() {
-        gone = true;
+        outdated = true;
         root.outliveProcess();
         return next();
     }
@@ -60,79 +59,79 @@ public final class SimDisk implements Disk {
         return next;
     }
 
-    /** Throws {@link SimulatedCrash} at the n-th change from now, which is not, wholly or partly done. */
+    /** Throws {@link SimulatedCrash} at the n-th change from now. A random part of that change is done. */
     public void crashAtChange(int n) {
         faults.crashAtChange(n);
     }
 
-    /** Whether {@link #crashAtChange} has come true. */
+    /** Whether the crash of {@link #crashAtChange} has happened. */
     public boolean hasCrashed() {
         return faults.hasCrashed();
     }
 
-    /** All fails from the n-th change from now on. */
+    /** Lets all changes fail from the n-th one from now on. */
     public void failAtChange(int n) {
         faults.failAtChange(n);
     }
 
-    /** Has a defect from now on, until the next crash. */
+    /** Adds a fault until the next crash. */
     public void add(SimFault fault) {
         faults.add(fault);
     }
 
-    /** Has no defect any more. */
+    /** Removes all faults. */
     public void repair() {
         faults.clear();
     }
 
-    /** How many changes have been asked for. */
+    /** Number of changes so far. */
     public int changes() {
         return faults.changes();
     }
 
-    /** Writes may do less than they are asked to, as they may anywhere. */
+    /** Sets whether a write may write fewer bytes than requested. */
     public void shortWrites(boolean may) {
         shortWrites = may;
     }
 
-    /** From now on, so much may lie under a directory at the top; also after a crash. */
+    /** Sets the size of a volume. A crash does not change it. */
     public void capacity(String topDirectory, long bytes) {
         capacities.put(topDirectory, bytes);
     }
 
-    /** Whether some directory at the top has a capacity. */
+    /** Whether any volume has a limited size. */
     public boolean isLimited() {
         return capacities.values().stream().anyMatch(bytes -> bytes < Long.MAX_VALUE);
     }
 
-    /** How much lies under a directory at the top. */
+    /** Returns the used bytes of a volume. */
     public int usedBytes(String topDirectory) {
         SimNode node = root.find(topDirectory);
         return node == null ? 0 : node.size();
     }
 
-    /** Turns a bit of a file's contents, without a trace. */
+    /** Flips a bit of a file without an error. */
     public void flipBit(Path file, int at, int bit) throws IOException {
         file(file).flipBit(at, bit);
     }
 
     boolean operate(SimOp operation, Path path) throws IOException {
-        requireHere();
+        requireCurrent();
         return faults.operate(operation, path);
     }
 
     boolean change(SimOp operation, Path path) throws IOException {
-        requireHere();
+        requireCurrent();
         return faults.change(operation, path);
     }
 
-    private void requireHere() throws IOException {
-        if (gone) {
+    private void requireCurrent() throws IOException {
+        if (outdated) {
             throw new IOException("this disk is from before the crash");
         }
     }
 
-    /** Writes as much as the disk likes to, at least a byte; or, where it crashes or fails, any part before it does. */
+    /** Writes all bytes or some of them, and returns the number. A crash or failure leaves a random part. */
     int write(Path path, SimFile file, int at, byte[] bytes) throws IOException {
         int room = room(path, file, at, bytes.length);
         if (room == 0 && bytes.length > 0) {
@@ -157,14 +156,14 @@ public final class SimDisk implements Disk {
         file.modifiedMs = clock.getAsLong();
     }
 
-    private int room(Path path, SimFile file, int at, int wanted) {
+    private int room(Path path, SimFile file, int at, int length) {
         String volume = path.getName(0).toString();
         long capacity = capacities.getOrDefault(volume, Long.MAX_VALUE);
         if (capacity == Long.MAX_VALUE) {
-            return wanted;
+            return length;
         }
         long growth = Math.max(0, capacity - usedBytes(volume));
-        return (int) Math.max(0, Math.min(wanted, file.size() + growth - at));
+        return (int) Math.max(0, Math.min(length, file.size() + growth - at));
     }
 
     void force(Path path, SimFile file) throws IOException {
@@ -265,13 +264,13 @@ public final class SimDisk implements Disk {
 
     @Override
     public long size(Path file) throws IOException {
-        requireHere();
+        requireCurrent();
         return file(file).size();
     }
 
     @Override
     public long lastModifiedMs(Path file) throws IOException {
-        requireHere();
+        requireCurrent();
         return file(file).modifiedMs;
     }
 
@@ -311,7 +310,7 @@ public final class SimDisk implements Disk {
         return Math.min(usableBytes, capacities.getOrDefault(volume, Long.MAX_VALUE) - usedBytes(volume));
     }
 
-    /** Lets it look as if so much were free. */
+    /** Sets the free space that the disk reports at most. */
     public void usableBytes(long bytes) {
         usableBytes = bytes;
     }

@@ -5,22 +5,31 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * A defect of a disk: operations of these kinds, on these files or directories, from the n-th such one on.
+ * A fault of a {@link SimDisk}.
  *
- * @param lies whether they say that all went well and do nothing, rather than fail
+ * @param operations the operations that are affected
+ * @param paths selects the files and directories that are affected
+ * @param from number of the first such operation that is affected, counted from 1
+ * @param error error message of the operating system
+ * @param lies whether the operations report success without an effect, instead of failing
  */
-public record SimFault(Set<SimOp> operations, Predicate<Path> paths, int from, boolean lies) {
-    /** They fail with EIO. */
+public record SimFault(Set<SimOp> operations, Predicate<Path> paths, int from, String error, boolean lies) {
+    /** Lets operations fail with EIO. */
     public static SimFault failing(Set<SimOp> operations, Predicate<Path> paths, int from) {
-        return new SimFault(operations, paths, from, false);
+        return new SimFault(operations, paths, from, "Input/output error", false);
     }
 
-    /** They do nothing, which only a crash brings to light. */
+    /** Lets operations fail with EMFILE. */
+    public static SimFault outOfFiles(Set<SimOp> operations, Predicate<Path> paths) {
+        return new SimFault(operations, paths, 1, "Too many open files", false);
+    }
+
+    /** Lets operations report success without an effect, which only a crash reveals. */
     public static SimFault lying(Set<SimOp> operations, Predicate<Path> paths) {
-        return new SimFault(operations, paths, 1, true);
+        return new SimFault(operations, paths, 1, "", true);
     }
 
-    boolean concerns(SimOp operation, Path path) {
+    boolean affects(SimOp operation, Path path) {
         return operations.contains(operation) && paths.test(path);
     }
 }

@@ -5,11 +5,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Counts what is asked of a disk, and says when it crashes, fails or lies. */
+/** Counts the operations of a disk, and decides which of them crash, fail or have no effect. */
 final class SimFaults {
     static final int NEVER = Integer.MAX_VALUE;
 
-    private final List<Counted> defects = new ArrayList<>();
+    private final List<Counted> faults = new ArrayList<>();
     private int changes;
     private int crashAt = NEVER;
     private int failAt = NEVER;
@@ -22,17 +22,17 @@ final class SimFaults {
             this.fault = fault;
         }
 
-        boolean hits(SimOp operation, Path path) {
-            return fault.concerns(operation, path) && ++seen >= fault.from();
+        boolean applies(SimOp operation, Path path) {
+            return fault.affects(operation, path) && ++seen >= fault.from();
         }
     }
 
     void add(SimFault fault) {
-        defects.add(new Counted(fault));
+        faults.add(new Counted(fault));
     }
 
     void clear() {
-        defects.clear();
+        faults.clear();
         failAt = NEVER;
     }
 
@@ -52,24 +52,24 @@ final class SimFaults {
         failAt = changes + fromNow;
     }
 
-    /** A change is asked for. Whether it is to be done; if not, it is to look as if it had been. */
+    /** Counts a change. Returns false if it must have no effect but report success. */
     boolean change(SimOp operation, Path path) throws IOException {
         if (++changes >= crashAt) {
             throw new SimulatedCrash();
         }
         if (changes >= failAt) {
-            throw failure(operation, path);
+            throw failure("Input/output error", operation, path);
         }
         return operate(operation, path);
     }
 
-    /** The same of an operation that changes nothing. */
+    /** As {@link #change}, for an operation that changes nothing. */
     boolean operate(SimOp operation, Path path) throws IOException {
         boolean done = true;
-        for (Counted defect : defects) {
-            if (defect.hits(operation, path)) {
-                if (!defect.fault.lies()) {
-                    throw failure(operation, path);
+        for (Counted counted : faults) {
+            if (counted.applies(operation, path)) {
+                if (!counted.fault.lies()) {
+                    throw failure(counted.fault.error(), operation, path);
                 }
                 done = false;
             }
@@ -77,7 +77,7 @@ final class SimFaults {
         return done;
     }
 
-    private static IOException failure(SimOp operation, Path path) {
-        return new IOException("Input/output error: simulated, " + operation + " of " + path);
+    private static IOException failure(String error, SimOp operation, Path path) {
+        return new IOException(error + ": simulated, " + operation + " of " + path);
     }
 }

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** A file's contents: as they are seen, as they would surely be found after a crash, and the changes between the two. */
+/** A file with its present contents, those that are certain to survive a crash, and the changes between the two. */
 final class SimFile implements SimNode {
     private static final int SECTOR = 512;
 
@@ -17,7 +17,7 @@ final class SimFile implements SimNode {
     private boolean forceHasFailed;
     long modifiedMs;
 
-    /** Bytes written somewhere; or, without bytes, a cut to this length. */
+    /** A write at a position, or without bytes a truncation to that length. */
     private static final class Change {
         private final int at;
         private final byte[] bytes;
@@ -27,7 +27,7 @@ final class SimFile implements SimNode {
             this.bytes = bytes;
         }
 
-        boolean isCut() {
+        boolean isTruncation() {
             return bytes.length == 0;
         }
     }
@@ -64,7 +64,7 @@ final class SimFile implements SimNode {
     }
 
     private void apply(Change change) {
-        if (change.isCut()) {
+        if (change.isTruncation()) {
             Arrays.fill(seen, Math.min(size, change.at), size, (byte) 0);
             size = Math.min(size, change.at);
             return;
@@ -81,7 +81,10 @@ final class SimFile implements SimNode {
         }
     }
 
-    /** After a force that failed, the next says that all is well, as Linux does: it has forgotten the pages. */
+    /**
+     * Flushes the file. After a failed flush the next one reports success without an effect, as Linux does, which has dropped the
+     * pages.
+     */
     void force() {
         if (!forceHasFailed) {
             durable = Arrays.copyOf(seen, size);
@@ -93,7 +96,7 @@ final class SimFile implements SimNode {
         forceHasFailed = true;
     }
 
-    /** What is on disk after the power went: all of what had not been forced, none, a beginning, or any of its sectors. */
+    /** Keeps all unflushed changes, none, the first ones, or any of their sectors. */
     private void losePower(Random random) {
         List<Change> pending = List.copyOf(changes);
         backToDurable();
@@ -115,7 +118,7 @@ final class SimFile implements SimNode {
     private void loseEnd(List<Change> pending, Random random) {
         int kept = random.nextInt(pending.size() + 1);
         pending.subList(0, kept).forEach(this::apply);
-        if (kept < pending.size() && !pending.get(kept).isCut()) {
+        if (kept < pending.size() && !pending.get(kept).isTruncation()) {
             Change torn = pending.get(kept);
             for (int at = 0; at < torn.bytes.length; at += SECTOR) {
                 int end = Math.min(torn.bytes.length, at + SECTOR);
@@ -126,31 +129,30 @@ final class SimFile implements SimNode {
         }
     }
 
-    /** Each sector is as some moment left it, and so, independently, is the size. */
+    /** Gives each sector, and the size, the state after a random change. */
     private void loseSectors(List<Change> pending, Random random) {
-        List<byte[]> moments = new ArrayList<>(List.of(Arrays.copyOf(seen, size)));
+        List<byte[]> states = new ArrayList<>(List.of(Arrays.copyOf(seen, size)));
         for (Change change : pending) {
             apply(change);
-            moments.add(Arrays.copyOf(seen, size));
+            states.add(Arrays.copyOf(seen, size));
         }
-        int newSize = moments.get(random.nextInt(moments.size())).length;
+        int newSize = states.get(random.nextInt(states.size())).length;
         byte[] found = new byte[Math.max(64, newSize)];
         for (int at = 0; at < newSize; at += SECTOR) {
-            byte[] moment = moments.get(random.nextInt(moments.size()));
-            int end = Math.min(Math.min(at + SECTOR, newSize), moment.length);
+            byte[] state = states.get(random.nextInt(states.size()));
+            int end = Math.min(Math.min(at + SECTOR, newSize), state.length);
             if (at < end) {
-                System.arraycopy(moment, at, found, at, end - at);
+                System.arraycopy(state, at, found, at, end - at);
             }
         }
         seen = found;
         size = newSize;
     }
 
-    /** The page cache outlives the process. */
+    /** The next process can flush what a failed flush has left in the page cache. */
     @Override
     public void outliveProcess() {
         forceHasFailed = false;
-        force();
     }
 
     @Override
@@ -158,7 +160,7 @@ final class SimFile implements SimNode {
         losePower(random);
     }
 
-    /** What a disk does to what lies on it, without a trace. */
+    /** Damages the file without an error. */
     void flipBit(int at, int bit) {
         seen[at] ^= (byte) (1 << bit);
         if (at < durable.length) {

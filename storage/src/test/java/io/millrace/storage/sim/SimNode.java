@@ -4,12 +4,12 @@ import java.util.Random;
 
 /** A file or a directory. */
 sealed interface SimNode permits SimFile, SimDirectory {
-    /** Bytes of all files in it. */
+    /** Size of the file, or of all files in the directory. */
     int size();
 
-    /** The power has gone. */
+    /** Simulates a power failure, which can lose unflushed changes. */
     void crash(Random random);
 
-    /** The process has gone, the machine has not. */
+    /** Simulates the end of the process. Unflushed changes are still visible, and a later power failure can lose them. */
     void outliveProcess();
 }

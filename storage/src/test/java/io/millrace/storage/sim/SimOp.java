@@ -1,6 +1,6 @@
 package io.millrace.storage.sim;
 
-/** What can be asked of a {@link SimDisk}, as far as a test wants it to fail. */
+/** Operations of a {@link SimDisk} that can have faults. */
 public enum SimOp {
     READ,
     OPEN,

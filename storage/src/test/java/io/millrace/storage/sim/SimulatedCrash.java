@@ -1,6 +1,6 @@
 package io.millrace.storage.sim;
 
-/** Ends whatever runs, in the middle of it. An error, so that nobody takes it for a failure of the disk and goes on. */
+/** Ends the simulated process in the middle of an operation. An error, so that no code handles it as a failure of the disk. */
 public final class SimulatedCrash extends Error {
     private static final long serialVersionUID = 1;
 }

@@ -1,10 +1,6 @@
 /**
- * A file system in memory that can crash, and workers that a test drives by hand.
- *
- * <pre>
- * {@link io.millrace.storage.sim.SimDisk}        names and files; what was not made durable may be lost in a crash, wholly or in part
- * {@link io.millrace.storage.sim.ManualWorkers}  one thread plays all workers, in an order that a seed decides
- * </pre>
+ * Simulations for deterministic tests: a disk in memory that can lose unflushed data ({@link SimDisk}), and workers that run on
+ * the thread of the test ({@link ManualWorkers}).
  */
 @NullMarked
 package io.millrace.storage.sim;

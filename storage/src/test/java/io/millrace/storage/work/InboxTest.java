@@ -8,32 +8,32 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class InboxTest {
-    private static final int SENDERS = 4;
-    private static final int EACH = 50_000;
+    private static final int PRODUCERS = 4;
+    private static final int ITEMS_PER_PRODUCER = 50_000;
 
-    private static final class Letter extends Inbox.Item {
-        private final int sender;
+    private static final class Message extends Inbox.Item {
+        private final int producer;
         private final int number;
 
-        Letter(int sender, int number) {
-            this.sender = sender;
+        Message(int producer, int number) {
+            this.producer = producer;
             this.number = number;
         }
     }
 
-    /** Takes all letters, in the order of each sender. */
-    private static final class Reader implements Worker.Step {
-        private final Inbox<Letter> inbox = new Inbox<>(Letter.class);
-        private final int[] next = new int[SENDERS];
+    /** Takes all messages and checks that those of each producer are in order. */
+    private static final class Consumer implements Worker.Step {
+        private final Inbox<Message> inbox = new Inbox<>(Message.class);
+        private final int[] next = new int[PRODUCERS];
         private volatile int taken;
 
         @Override
         public boolean run() {
             int before = taken;
             int count = before;
-            @Nullable Letter letter;
-            while ((letter = inbox.take()) != null) {
-                assertThat(letter.number).isEqualTo(next[letter.sender]++);
+            @Nullable Message message;
+            while ((message = inbox.take()) != null) {
+                assertThat(message.number).isEqualTo(next[message.producer]++);
                 count++;
             }
             taken = count;
@@ -52,25 +52,25 @@ class InboxTest {
     }
 
     @Test
-    void everySendersLettersArriveOnceAndInOrder() throws Exception {
-        Reader reader = new Reader();
+    void deliversTheItemsOfEachProducerOnceAndInOrder() throws Exception {
+        Consumer consumer = new Consumer();
         try (ThreadWorkers workers = new ThreadWorkers("test")) {
-            Worker worker = workers.start("test-reader", reader);
-            List<Thread> senders = new ArrayList<>();
-            for (int i = 0; i < SENDERS; i++) {
-                int sender = i;
-                senders.add(Thread.ofPlatform().start(() -> {
-                    for (int n = 0; n < EACH; n++) {
-                        reader.inbox.put(new Letter(sender, n));
+            Worker worker = workers.start("test-consumer", consumer);
+            List<Thread> producers = new ArrayList<>();
+            for (int i = 0; i < PRODUCERS; i++) {
+                int producer = i;
+                producers.add(Thread.ofPlatform().start(() -> {
+                    for (int n = 0; n < ITEMS_PER_PRODUCER; n++) {
+                        consumer.inbox.put(new Message(producer, n));
                         worker.wake();
                     }
                 }));
             }
-            for (Thread sender : senders) {
-                sender.join();
+            for (Thread producer : producers) {
+                producer.join();
             }
             worker.stop();
         }
-        assertThat(reader.taken).isEqualTo(SENDERS * EACH);
+        assertThat(consumer.taken).isEqualTo(PRODUCERS * ITEMS_PER_PRODUCER);
     }
 }

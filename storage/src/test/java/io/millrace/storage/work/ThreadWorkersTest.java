@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 
 class ThreadWorkersTest {
     private static final int THREADS = 4;
-    private static final int EACH = 20_000;
+    private static final int TASKS_PER_THREAD = 20_000;
 
-    /** Counts what it is given, and notices if two do so at once. */
-    private static final class Counting implements Worker.Step {
-        private final AtomicInteger given = new AtomicInteger();
-        private final AtomicBoolean inside = new AtomicBoolean();
+    /** Counts its tasks, and detects if it runs on two threads at once. */
+    private static final class CountingStep implements Worker.Step {
+        private final AtomicInteger submitted = new AtomicInteger();
+        private final AtomicBoolean running = new AtomicBoolean();
         private final AtomicBoolean overlapped = new AtomicBoolean();
         private volatile int done;
         private volatile boolean failing;
@@ -24,21 +24,21 @@ class ThreadWorkersTest {
 
         @Override
         public boolean run() {
-            if (!inside.compareAndSet(false, true)) {
+            if (!running.compareAndSet(false, true)) {
                 overlapped.set(true);
             }
             if (failing) {
-                throw new IllegalStateException("as asked");
+                throw new IllegalStateException("failure of the test");
             }
             int before = done;
-            done = given.get();
-            inside.set(false);
+            done = submitted.get();
+            running.set(false);
             return done > before;
         }
 
         @Override
         public boolean isIdle() {
-            return done == given.get();
+            return done == submitted.get();
         }
 
         @Override
@@ -48,15 +48,15 @@ class ThreadWorkersTest {
     }
 
     @Test
-    void nothingIsLeftWhoeverBringsIt() throws InterruptedException {
-        Counting step = new Counting();
+    void processesTheTasksOfAllThreads() throws InterruptedException {
+        CountingStep step = new CountingStep();
         try (ThreadWorkers workers = new ThreadWorkers("test")) {
             Worker worker = workers.start("counting", step);
             List<Thread> callers = new ArrayList<>();
             for (int i = 0; i < THREADS; i++) {
                 callers.add(Thread.ofPlatform().start(() -> {
-                    for (int j = 0; j < EACH; j++) {
-                        step.given.incrementAndGet();
+                    for (int j = 0; j < TASKS_PER_THREAD; j++) {
+                        step.submitted.incrementAndGet();
                         worker.wake();
                     }
                 }));
@@ -67,19 +67,19 @@ class ThreadWorkersTest {
             await().until(step::isIdle);
             worker.stop();
         }
-        assertThat(step.done).isEqualTo(THREADS * EACH);
+        assertThat(step.done).isEqualTo(THREADS * TASKS_PER_THREAD);
         assertThat(step.overlapped).isFalse();
     }
 
     @Test
-    void whatWasBroughtBeforeTheStopIsDone() {
+    void finishesTheTasksFromBeforeTheStop() {
         for (int i = 0; i < 500; i++) {
-            Counting step = new Counting();
+            CountingStep step = new CountingStep();
             try (ThreadWorkers workers = new ThreadWorkers("test")) {
                 Worker worker = workers.start("counting", step);
-                step.given.incrementAndGet();
+                step.submitted.incrementAndGet();
                 worker.wake();
-                step.given.incrementAndGet();
+                step.submitted.incrementAndGet();
                 worker.stop();
             }
             assertThat(step.done).isEqualTo(2);
@@ -87,15 +87,15 @@ class ThreadWorkersTest {
     }
 
     @Test
-    void aStepThatFailsEndsTheWorker() {
-        Counting step = new Counting();
+    void endsTheWorkerWhenAStepFails() {
+        CountingStep step = new CountingStep();
         try (ThreadWorkers workers = new ThreadWorkers("test")) {
             Worker worker = workers.start("counting", step);
             step.failing = true;
             worker.wake();
             await().until(() -> step.died);
             step.failing = false;
-            step.given.incrementAndGet();
+            step.submitted.incrementAndGet();
             worker.wake();
             worker.stop();
             assertThat(step.done).isZero();

@@ -1,14 +1,18 @@
 package io.millrace.coordinator.group.assign;
 
-import io.millrace.coordinator.group.record.Partition;
+import io.millrace.coordinator.group.record.AssignedPartition;
 import java.util.Map;
 import java.util.Set;
 
-/** A way to share out partitions. The same task gives the same result. */
+/** A server-side assignor (KIP-848). Deterministic: equal input gives an equal assignment. */
 public interface Assignor {
-    /** As members and {@code group.consumer.assignors} call it. */
+    /** The name by which members and {@code group.consumer.assignors} select the assignor. */
     String name();
 
-    /** Every partition of a topic that somebody reads to exactly one who reads it, by member id; members without any too. */
-    Map<String, Set<Partition>> assign(AssignmentTask task);
+    /**
+     * Assigns each partition of a subscribed topic to exactly one member that subscribes to the topic.
+     *
+     * @return the partitions of every member by member ID, including members without partitions
+     */
+    Map<String, Set<AssignedPartition>> assign(GroupSpec group);
 }

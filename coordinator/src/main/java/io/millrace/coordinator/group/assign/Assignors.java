@@ -3,9 +3,9 @@ package io.millrace.coordinator.group.assign;
 import java.util.List;
 import java.util.Optional;
 
-/** The assignors there are. */
+/** The server-side assignors, by name. */
 public final class Assignors {
-    private static final List<Assignor> ALL = List.of(new Uniform(), new Range());
+    private static final List<Assignor> ALL = List.of(new UniformAssignor(), new RangeAssignor());
 
     private Assignors() {}
 

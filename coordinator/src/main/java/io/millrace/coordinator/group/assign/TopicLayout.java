@@ -5,18 +5,17 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A topic as an assignment sees it.
+ * The partition count of a topic and the racks of its replicas.
  *
- * @param partitions how many
- * @param racks by partition, where its replicas are; empty if brokers do not say
+ * @param racks the racks of each partition's replicas, by partition index; empty if no broker has a rack
  */
 public record TopicLayout(Uuid id, int partitions, List<Set<String>> racks) {
     public TopicLayout {
         racks = List.copyOf(racks);
     }
 
-    /** Whether a partition has a replica in the rack. */
-    boolean isNear(int partition, String rack) {
-        return partition < racks.size() && racks.get(partition).contains(rack);
+    /** The racks of one partition's replicas; empty if unknown. */
+    Set<String> racks(int partition) {
+        return partition < racks.size() ? racks.get(partition) : Set.of();
     }
 }

@@ -1,11 +1,6 @@
 /**
- * How the coordinator shares out partitions among the members of a consumer group (KIP-848). Pure functions of what is there: no
- * group, no record, no clock.
- *
- * <pre>
- * {@link io.millrace.coordinator.group.assign.AssignmentTask}   members, what they read and have; topics and racks
- *   Uniform   evenly, each keeps what it can        Range   runs of neighbours, the same ones of topics that are read together
- * </pre>
+ * Server-side assignors for consumer groups (KIP-848). They are pure functions: an {@link Assignor} gets a
+ * {@link GroupSpec} and returns the partitions of each member. {@link Assignors} finds them by name.
  */
 @NullMarked
 package io.millrace.coordinator.group.assign;

@@ -1,7 +1,7 @@
 package io.millrace.coordinator.group.consumer;
 
 import io.millrace.coordinator.group.assign.TopicLayout;
-import io.millrace.coordinator.group.record.Partition;
+import io.millrace.coordinator.group.record.AssignedPartition;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.PartitionImage;
@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster's topics as consumer groups look at them. */
-final class ClusterTopics {
+/** The topics of the cluster as consumer groups need them: names, IDs, partitions and racks. An immutable snapshot. */
+public final class ClusterTopics {
     private final ClusterImage image;
     private final boolean hasRacks;
 
@@ -30,8 +30,7 @@ final class ClusterTopics {
         return topic == null ? null : topic.id();
     }
 
-    @Nullable
-    String name(Uuid id) {
+    public @Nullable String name(Uuid id) {
         return image.topicNames().get(id);
     }
 
@@ -54,16 +53,18 @@ final class ClusterTopics {
         return racks;
     }
 
-    /** A partition by the name its topic has now; empty if the topic is gone. */
-    Optional<Partition> partition(String topic, int index) {
-        return Optional.ofNullable(id(topic)).map(topicId -> new Partition(topicId, index));
+    /** Identifies a partition by the current ID of its topic. Empty if the topic does not exist. */
+    public Optional<AssignedPartition> partition(String topic, int index) {
+        return Optional.ofNullable(id(topic)).map(topicId -> new AssignedPartition(topicId, index));
     }
 
     /**
-     * Changes when one of these topics is made, deleted or grows, or its replicas come to other racks. Kept in the log, so it must
-     * stay the same in versions to come. 0 if there is none of them.
+     * A hash over the existing topics of these names. It changes when one of them is created or deleted, gets more
+     * partitions, or gets replicas in other racks. 0 if none of them exists.
+     *
+     * <p>The hash is written to the log, so later versions must compute it in the same way.
      */
-    long hash(Collection<String> names) {
+    public long hash(Collection<String> names) {
         long sum = 0;
         for (String name : names) {
             TopicImage topic = image.topics().get(name);
@@ -86,7 +87,7 @@ final class ClusterTopics {
         return hash;
     }
 
-    /** The finaliser of SplitMix64: every bit of the value changes half of the result's. */
+    /** The finaliser of SplitMix64: each bit of the value affects half of the bits of the result. */
     private static long mix(long value) {
         long mixed = value + 0x9e3779b97f4a7c15L;
         mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;

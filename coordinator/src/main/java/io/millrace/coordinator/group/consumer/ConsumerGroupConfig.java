@@ -4,13 +4,13 @@ import io.millrace.coordinator.group.assign.Assignors;
 import java.util.List;
 
 /**
- * What an operator can set about consumer groups of the new protocol, {@code group.consumer.*}.
+ * The configuration of consumer groups, {@code group.consumer.*}.
  *
- * @param sessionTimeoutMs how long a member may be silent; a group may have its own within these bounds
- * @param heartbeatIntervalMs how often members are asked to be heard of; as above
- * @param assignmentIntervalMs least time between two assignments of a group; as above
- * @param maxSize members of a group
- * @param assignors names, the default first
+ * @param sessionTimeoutMs how long the coordinator waits for a heartbeat before it removes a member
+ * @param heartbeatIntervalMs how often members are told to send heartbeats
+ * @param assignmentIntervalMs minimum time between two assignments of a group
+ * @param maxSize maximum number of members of a group
+ * @param assignors names of the allowed assignors, the default first
  */
 public record ConsumerGroupConfig(
         Bounded sessionTimeoutMs,
@@ -27,24 +27,27 @@ public record ConsumerGroupConfig(
             List.of("uniform", "range"),
             MigrationPolicy.BIDIRECTIONAL);
 
-    /** @throws IllegalArgumentException for an assignor that is not known */
+    /** @throws IllegalArgumentException if there is no assignor, an unknown one, or the maximum size is below 1 */
     public ConsumerGroupConfig {
         assignors = List.copyOf(assignors);
-        if (assignors.isEmpty() || maxSize < 1) {
-            throw new IllegalArgumentException(
-                    "group.consumer.assignors and group.consumer.max.size must not be empty");
+        if (maxSize < 1) {
+            throw new IllegalArgumentException("group.consumer.max.size is " + maxSize + ", must be at least 1");
+        }
+        if (assignors.isEmpty()) {
+            throw new IllegalArgumentException("group.consumer.assignors is empty, must name uniform, range or both");
         }
         for (String name : assignors) {
             if (Assignors.named(name).isEmpty()) {
-                throw new IllegalArgumentException("group.consumer.assignors: there is no assignor " + name);
+                throw new IllegalArgumentException("group.consumer.assignors names the unknown assignor " + name
+                        + ", must name uniform, range or both");
             }
         }
     }
 
-    /** A value of the broker, and the least and most that a group may have instead. */
-    public record Bounded(int value, int least, int most) {
-        int of(int wanted) {
-            return Math.clamp(wanted, least, most);
+    /** A broker-wide value, and the range for groups that have their own. */
+    public record Bounded(int value, int min, int max) {
+        int clamp(int groupValue) {
+            return Math.clamp(groupValue, min, max);
         }
     }
 }

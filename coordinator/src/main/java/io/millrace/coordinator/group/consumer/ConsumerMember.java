@@ -1,62 +1,64 @@
 package io.millrace.coordinator.group.consumer;
 
-import io.millrace.coordinator.group.record.ConsumerMemberValue;
 import io.millrace.coordinator.group.record.CurrentAssignmentValue;
+import io.millrace.coordinator.group.record.MemberMetadataValue;
 import io.millrace.coordinator.group.record.MemberState;
 
 /**
- * A member of a consumer group. Deadlines are on the steady clock, in ms, and lost with the shard's leader; {@link #NEVER} for none.
+ * A member of a consumer group. Deadlines are steady-clock times in ms. They are not persistent: a new leader of the
+ * shard starts all of them again.
  *
- * @param about what it has said about itself
- * @param current what it has
- * @param sessionDeadlineMs when it counts as gone unless it is heard of
- * @param rebalanceDeadlineMs when it must have done what was asked of it: given partitions back, or joined again
+ * @param sessionDeadlineMs when the member is removed unless it sends a heartbeat; {@link #NO_DEADLINE} until the
+ *     session starts
+ * @param rebalanceDeadlineMs when the member is removed unless it has revoked partitions or rejoined;
+ *     {@link #NO_DEADLINE} if it need not
  */
 public record ConsumerMember(
         String memberId,
-        ConsumerMemberValue about,
-        CurrentAssignmentValue current,
+        MemberMetadataValue metadata,
+        CurrentAssignmentValue assignment,
         long sessionDeadlineMs,
         long rebalanceDeadlineMs) {
-    static final long NEVER = Long.MAX_VALUE;
+    public static final long NO_DEADLINE = Long.MAX_VALUE;
 
-    /** Member epoch of a static member that has left for a while. */
-    static final int AWAY = -2;
+    /** Member epoch of a static member that has left temporarily. */
+    static final int TEMPORARILY_LEFT = -2;
 
     static ConsumerMember create(String memberId) {
-        return new ConsumerMember(memberId, ConsumerMemberValue.UNKNOWN, CurrentAssignmentValue.NONE, NEVER, NEVER);
+        return new ConsumerMember(
+                memberId, MemberMetadataValue.EMPTY, CurrentAssignmentValue.NONE, NO_DEADLINE, NO_DEADLINE);
     }
 
-    int epoch() {
-        return current.epoch();
+    public int epoch() {
+        return assignment.memberEpoch();
     }
 
-    /** Speaks the classic protocol. */
-    boolean isClassic() {
-        return about.classic() != null;
+    /** Whether the member uses the classic protocol. */
+    public boolean isClassic() {
+        return metadata.classic() != null;
     }
 
-    boolean isAway() {
-        return epoch() == AWAY;
+    public boolean hasTemporarilyLeft() {
+        return epoch() == TEMPORARILY_LEFT;
     }
 
-    boolean isReconciled(int targetEpoch) {
-        return current.state() == MemberState.STABLE && epoch() == targetEpoch;
+    boolean isReconciled(int assignmentEpoch) {
+        return assignment.state() == MemberState.STABLE && epoch() == assignmentEpoch;
     }
 
-    ConsumerMember with(ConsumerMemberValue newAbout) {
-        return new ConsumerMember(memberId, newAbout, current, sessionDeadlineMs, rebalanceDeadlineMs);
+    ConsumerMember withMetadata(MemberMetadataValue newMetadata) {
+        return new ConsumerMember(memberId, newMetadata, assignment, sessionDeadlineMs, rebalanceDeadlineMs);
     }
 
-    ConsumerMember with(CurrentAssignmentValue newCurrent) {
-        return new ConsumerMember(memberId, about, newCurrent, sessionDeadlineMs, rebalanceDeadlineMs);
+    ConsumerMember withAssignment(CurrentAssignmentValue newAssignment) {
+        return new ConsumerMember(memberId, metadata, newAssignment, sessionDeadlineMs, rebalanceDeadlineMs);
     }
 
-    ConsumerMember heardUntil(long newSessionDeadlineMs) {
-        return new ConsumerMember(memberId, about, current, newSessionDeadlineMs, rebalanceDeadlineMs);
+    ConsumerMember withSessionDeadline(long deadlineMs) {
+        return new ConsumerMember(memberId, metadata, assignment, deadlineMs, rebalanceDeadlineMs);
     }
 
-    ConsumerMember dueAt(long newRebalanceDeadlineMs) {
-        return new ConsumerMember(memberId, about, current, sessionDeadlineMs, newRebalanceDeadlineMs);
+    ConsumerMember withRebalanceDeadline(long deadlineMs) {
+        return new ConsumerMember(memberId, metadata, assignment, sessionDeadlineMs, deadlineMs);
     }
 }

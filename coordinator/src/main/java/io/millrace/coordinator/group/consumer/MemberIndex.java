@@ -1,84 +1,82 @@
 package io.millrace.coordinator.group.consumer;
 
+import io.millrace.coordinator.group.record.AssignedPartition;
 import io.millrace.coordinator.group.record.CurrentAssignmentValue;
-import io.millrace.coordinator.group.record.Partition;
 import java.util.HashSet;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * What is counted about the members of a group, so that one member's step costs the same in a large group. A value.
+ * Indexes over the members of a group, so that the cost of one member's request does not grow with the group.
+ * Immutable.
  *
- * @param byInstance member id by group instance id
- * @param readers how many members subscribe to a topic by its name
- * @param owners who has a partition, or has not given it back yet
- * @param classic how many members speak the classic protocol
+ * @param staticMembers member ID by group instance ID
+ * @param subscriberCounts number of members that subscribe to a topic by name, by topic name
+ * @param owners member ID by partition, including partitions that the member has yet to revoke
+ * @param classicMembers number of members that use the classic protocol
  */
-record MemberIndex(
-        PMap<String, String> byInstance, PMap<String, Integer> readers, PMap<Partition, String> owners, int classic) {
+public record MemberIndex(
+        PMap<String, String> staticMembers,
+        PMap<String, Integer> subscriberCounts,
+        PMap<AssignedPartition, String> owners,
+        int classicMembers) {
     static final MemberIndex EMPTY =
             new MemberIndex(HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), 0);
 
     MemberIndex with(ConsumerMember member) {
-        String instance = member.about().instanceId();
+        String instanceId = member.metadata().instanceId();
         return new MemberIndex(
-                instance == null ? byInstance : byInstance.plus(instance, member.memberId()),
-                count(member, 1),
-                hold(member.memberId(), member.current()),
-                classic + (member.isClassic() ? 1 : 0));
+                instanceId == null ? staticMembers : staticMembers.plus(instanceId, member.memberId()),
+                addToSubscriberCounts(member, 1),
+                withAssignment(member.memberId(), CurrentAssignmentValue.NONE, member.assignment())
+                        .owners(),
+                classicMembers + (member.isClassic() ? 1 : 0));
     }
 
     MemberIndex without(ConsumerMember member) {
-        String instance = member.about().instanceId();
-        boolean isHolder = instance != null && member.memberId().equals(byInstance.get(instance));
+        String instanceId = member.metadata().instanceId();
+        boolean hasInstanceId = instanceId != null && member.memberId().equals(staticMembers.get(instanceId));
         return new MemberIndex(
-                isHolder ? byInstance.minus(instance) : byInstance,
-                count(member, -1),
-                release(member.memberId(), member.current()),
-                classic - (member.isClassic() ? 1 : 0));
+                hasInstanceId ? staticMembers.minus(instanceId) : staticMembers,
+                addToSubscriberCounts(member, -1),
+                withAssignment(member.memberId(), member.assignment(), CurrentAssignmentValue.NONE)
+                        .owners(),
+                classicMembers - (member.isClassic() ? 1 : 0));
     }
 
-    private PMap<String, Integer> count(ConsumerMember member, int by) {
-        PMap<String, Integer> result = readers;
-        for (String topic : new HashSet<>(member.about().topics())) {
-            int count = result.getOrDefault(topic, 0) + by;
-            result = count == 0 ? result.minus(topic) : result.plus(topic, count);
+    private PMap<String, Integer> addToSubscriberCounts(ConsumerMember member, int difference) {
+        PMap<String, Integer> counts = subscriberCounts;
+        for (String topic : new HashSet<>(member.metadata().topics())) {
+            int count = counts.getOrDefault(topic, 0) + difference;
+            counts = count == 0 ? counts.minus(topic) : counts.plus(topic, count);
         }
-        return result;
+        return counts;
     }
 
-    /** The same member has something else. */
-    MemberIndex exchanged(String memberId, CurrentAssignmentValue before, CurrentAssignmentValue after) {
-        PMap<Partition, String> held = owners;
-        for (Partition partition : before.held()) {
-            if (!after.holds(partition) && memberId.equals(held.get(partition))) {
-                held = held.minus(partition);
+    /** Updates the owners after the assignment of a member has changed. */
+    MemberIndex withAssignment(String memberId, CurrentAssignmentValue before, CurrentAssignmentValue after) {
+        PMap<AssignedPartition, String> newOwners = owners;
+        for (AssignedPartition partition : before.owned()) {
+            if (!after.owns(partition) && memberId.equals(newOwners.get(partition))) {
+                newOwners = newOwners.minus(partition);
             }
         }
-        for (Partition partition : after.held()) {
-            if (!before.holds(partition)) {
-                held = held.plus(partition, memberId);
+        for (AssignedPartition partition : after.owned()) {
+            if (!before.owns(partition)) {
+                newOwners = newOwners.plus(partition, memberId);
             }
         }
-        return new MemberIndex(byInstance, readers, held, classic);
+        return new MemberIndex(staticMembers, subscriberCounts, newOwners, classicMembers);
     }
 
-    private PMap<Partition, String> hold(String memberId, CurrentAssignmentValue current) {
-        return exchanged(memberId, CurrentAssignmentValue.NONE, current).owners();
-    }
-
-    private PMap<Partition, String> release(String memberId, CurrentAssignmentValue current) {
-        return exchanged(memberId, current, CurrentAssignmentValue.NONE).owners();
-    }
-
-    boolean isHeldByAnother(Partition partition, String memberId) {
+    public boolean isOwnedByAnother(AssignedPartition partition, String memberId) {
         String owner = owners.get(partition);
         return owner != null && !owner.equals(memberId);
     }
 
-    @Nullable
-    String holderOf(@Nullable String instanceId) {
-        return instanceId == null ? null : byInstance.get(instanceId);
+    /** The member ID of the static member with this instance ID; null if there is none. */
+    public @Nullable String staticMember(@Nullable String instanceId) {
+        return instanceId == null ? null : staticMembers.get(instanceId);
     }
 }

@@ -1,17 +1,20 @@
 package io.millrace.coordinator.group.consumer;
 
-/** {@code group.consumer.migration.policy}: whether a group with members may change its protocol. One without always may. */
+/**
+ * {@code group.consumer.migration.policy}: whether a group with members can change between the classic and the consumer
+ * protocol. An empty group always can.
+ */
 public enum MigrationPolicy {
     BIDIRECTIONAL,
     UPGRADE,
     DOWNGRADE,
     DISABLED;
 
-    public boolean mayUpgrade() {
+    public boolean allowsUpgrade() {
         return this == BIDIRECTIONAL || this == UPGRADE;
     }
 
-    public boolean mayDowngrade() {
+    public boolean allowsDowngrade() {
         return this == BIDIRECTIONAL || this == DOWNGRADE;
     }
 }

@@ -1,8 +1,9 @@
 package io.millrace.coordinator.group.consumer;
 
+import io.millrace.coordinator.group.record.AssignedPartition;
+import io.millrace.coordinator.group.record.ConsumerGroupRecord;
 import io.millrace.coordinator.group.record.CurrentAssignmentValue;
 import io.millrace.coordinator.group.record.MemberState;
-import io.millrace.coordinator.group.record.Partition;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,83 +14,117 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's next step towards its target:
+ * Moves a member of a consumer group towards its target assignment:
  *
  * <pre>
- * has something it is not to have   UNREVOKED_PARTITIONS, in its old epoch, until it says that it has given it back
- * otherwise                         in the target's epoch, with all of the target that nobody else holds
- *                                   UNRELEASED_PARTITIONS if there is more, else STABLE
+ * owns partitions outside of the target   keeps its epoch until it reports their revocation: UNREVOKED_PARTITIONS
+ * otherwise                               moves to the assignment epoch and gets all target partitions that are free
+ *   got all of them                       STABLE
+ *   others are still owned                UNRELEASED_PARTITIONS
  * </pre>
  *
- * So a partition has a new owner only when its old one has gone on to a later epoch without it.
+ * So a partition gets a new owner only after the previous one has revoked it.
  */
-final class Reconciliation {
+public final class Reconciliation {
     private Reconciliation() {}
 
     /**
-     * What a member says it has.
+     * The partitions that a member reports as owned.
      *
-     * @param owned null if it does not say
-     * @param isJoining it has none but these, nor is about to get any
+     * @param owned null if the request does not say
+     * @param isJoining whether the member joins: then it owns nothing else, and does not expect a response with more
      */
-    record Claim(@Nullable Set<Partition> owned, boolean isJoining) {
-        static final Claim NONE = new Claim(null, false);
+    public record ReportedPartitions(@Nullable Set<AssignedPartition> owned, boolean isJoining) {
+        public static final ReportedPartitions NONE = new ReportedPartitions(null, false);
 
-        boolean hasGivenBack(Set<Partition> partitions) {
+        boolean hasRevoked(Set<AssignedPartition> partitions) {
             return owned != null && Collections.disjoint(owned, partitions);
         }
     }
 
-    /** What it has from now on; the same as before if nothing is to change. */
-    static CurrentAssignmentValue next(ConsumerState state, ClusterTopics topics, ConsumerMember member, Claim claim) {
-        CurrentAssignmentValue current = member.current();
-        if (current.state() == MemberState.UNREVOKED_PARTITIONS
-                && !claim.hasGivenBack(current.revoking().keySet())) {
-            return current;
+    /**
+     * Computes the next assignment of a member, appends it if it has changed, and starts or cancels the rebalance
+     * timeout.
+     */
+    public static CurrentAssignmentValue reconcile(
+            ConsumerGroupUpdate update, String memberId, ReportedPartitions reported) {
+        ConsumerMember member = update.member(memberId);
+        CurrentAssignmentValue next = next(update.group(), update.topics(), member, reported);
+        if (!next.equals(member.assignment())) {
+            update.append(new ConsumerGroupRecord.CurrentAssignment(update.groupId(), memberId, next));
+            if (next.state() == MemberState.UNREVOKED_PARTITIONS) {
+                update.startRebalanceTimeout(update.member(memberId));
+            } else {
+                update.cancelRebalanceTimeout(update.member(memberId));
+            }
         }
-        if (member.isReconciled(state.epochs().target()) && state.epochs().isAssigned()) {
-            return current;
-        }
-        Set<Partition> target = target(state, topics, member);
-        Map<Partition, Integer> kept = new HashMap<>();
-        Map<Partition, Integer> surplus = new HashMap<>();
-        current.assigned()
-                .forEach((partition, epoch) -> (target.contains(partition) ? kept : surplus).put(partition, epoch));
-        boolean mustWait = !surplus.isEmpty() && !(claim.isJoining() && claim.hasGivenBack(surplus.keySet()));
-        return mustWait
-                ? new CurrentAssignmentValue(
-                        current.epoch(), current.previousEpoch(), MemberState.UNREVOKED_PARTITIONS, kept, surplus)
-                : advance(state, member, kept, target);
+        return next;
     }
 
-    /** While a new assignment is due, what it does not read any more is taken out of the old one. */
-    private static Set<Partition> target(ConsumerState state, ClusterTopics topics, ConsumerMember member) {
-        Set<Partition> target = state.target(member.memberId());
-        if (state.epochs().isAssigned()) {
+    /** Returns the next assignment of a member, or the current one if nothing changes. */
+    public static CurrentAssignmentValue next(
+            ConsumerGroupState group, ClusterTopics topics, ConsumerMember member, ReportedPartitions reported) {
+        CurrentAssignmentValue current = member.assignment();
+        if (current.state() == MemberState.UNREVOKED_PARTITIONS
+                && !reported.hasRevoked(current.pendingRevocation().keySet())) {
+            return current;
+        }
+        if (member.isReconciled(group.epochs().assignmentEpoch())
+                && group.epochs().isAssigned()) {
+            return current;
+        }
+        Set<AssignedPartition> target = target(group, topics, member);
+        Map<AssignedPartition, Integer> kept = new HashMap<>();
+        Map<AssignedPartition, Integer> surplus = new HashMap<>();
+        current.assigned()
+                .forEach((partition, epoch) -> (target.contains(partition) ? kept : surplus).put(partition, epoch));
+        boolean mustRevoke = !surplus.isEmpty() && !(reported.isJoining() && reported.hasRevoked(surplus.keySet()));
+        return mustRevoke
+                ? new CurrentAssignmentValue(
+                        current.memberEpoch(),
+                        current.previousMemberEpoch(),
+                        MemberState.UNREVOKED_PARTITIONS,
+                        kept,
+                        surplus)
+                : advance(group, member, kept, target);
+    }
+
+    /**
+     * The member's target assignment. While a new assignment is due, without topics that the member no longer
+     * subscribes to.
+     */
+    private static Set<AssignedPartition> target(
+            ConsumerGroupState group, ClusterTopics topics, ConsumerMember member) {
+        Set<AssignedPartition> target = group.targetAssignment(member.memberId());
+        if (group.epochs().isAssigned()) {
             return target;
         }
-        Set<Uuid> read = state.topics(member).stream()
+        Set<Uuid> subscribed = group.subscribedTopics(member).stream()
                 .map(topics::id)
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
         return target.stream()
-                .filter(partition -> read.contains(partition.topicId()))
+                .filter(partition -> subscribed.contains(partition.topicId()))
                 .collect(Collectors.toSet());
     }
 
+    /** Moves the member to the assignment epoch, with all partitions of the target that are free. */
     private static CurrentAssignmentValue advance(
-            ConsumerState state, ConsumerMember member, Map<Partition, Integer> kept, Set<Partition> target) {
-        int epoch = state.epochs().target();
-        Map<Partition, Integer> assigned = new HashMap<>(kept);
-        for (Partition partition : target) {
-            if (!state.index().isHeldByAnother(partition, member.memberId())) {
+            ConsumerGroupState group,
+            ConsumerMember member,
+            Map<AssignedPartition, Integer> kept,
+            Set<AssignedPartition> target) {
+        int epoch = group.epochs().assignmentEpoch();
+        Map<AssignedPartition, Integer> assigned = new HashMap<>(kept);
+        for (AssignedPartition partition : target) {
+            if (!group.index().isOwnedByAnother(partition, member.memberId())) {
                 assigned.putIfAbsent(partition, epoch);
             }
         }
-        CurrentAssignmentValue current = member.current();
+        CurrentAssignmentValue current = member.assignment();
         return new CurrentAssignmentValue(
                 epoch,
-                epoch == current.epoch() ? current.previousEpoch() : current.epoch(),
+                epoch == current.memberEpoch() ? current.previousMemberEpoch() : current.memberEpoch(),
                 assigned.size() == target.size() ? MemberState.STABLE : MemberState.UNRELEASED_PARTITIONS,
                 assigned,
                 Map.of());

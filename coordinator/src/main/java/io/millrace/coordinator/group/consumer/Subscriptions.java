@@ -1,91 +1,146 @@
 package io.millrace.coordinator.group.consumer;
 
 import io.millrace.coordinator.group.record.ConsumerGroupRecord;
-import io.millrace.coordinator.group.record.ConsumerGroupRecord.PatternValue;
-import io.millrace.coordinator.group.record.ConsumerMemberValue;
+import io.millrace.coordinator.group.record.ConsumerGroupRecord.ResolvedRegex;
+import io.millrace.coordinator.group.record.MemberMetadataValue;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What members say about themselves, and which topics their regular expressions stand for. */
-final class Subscriptions {
+/** Updates the subscriptions of members and resolves their regular expressions to topics. */
+public final class Subscriptions {
     private Subscriptions() {}
 
-    /** Takes down what a member says; true if the group needs another assignment for it. */
-    static boolean describe(ConsumerStep step, String memberId, ConsumerMemberValue about) {
-        ConsumerMember member = step.state().members().get(memberId);
-        ConsumerMemberValue before = member == null ? ConsumerMemberValue.UNKNOWN : member.about();
-        if (member == null || !about.equals(before)) {
-            step.log(new ConsumerGroupRecord.Member(step.groupId(), memberId, about));
+    /**
+     * Stores the metadata of a member. A regular expression that is new to the group matches no topics until
+     * {@link #resolveNewRegex}.
+     *
+     * @return whether the group needs a new assignment
+     */
+    public static boolean updateMember(ConsumerGroupUpdate update, String memberId, MemberMetadataValue metadata) {
+        ConsumerMember member = update.group().members().get(memberId);
+        MemberMetadataValue before = member == null ? MemberMetadataValue.EMPTY : member.metadata();
+        if (member == null || !metadata.equals(before)) {
+            update.append(new ConsumerGroupRecord.MemberMetadata(update.groupId(), memberId, metadata));
         }
-        if (!expression(about).equals(expression(before))) {
-            resolve(step, expression(about));
-            forgetUnused(step, expression(before));
+        boolean isRegexChanged = !regex(metadata).equals(regex(before));
+        if (isRegexChanged) {
+            removeUnusedRegex(update, regex(before));
         }
-        return !about.topics().equals(before.topics())
-                || !expression(about).equals(expression(before))
-                || !Objects.equals(about.assignor(), before.assignor())
-                || !Objects.equals(about.rackId(), before.rackId());
+        return !metadata.topics().equals(before.topics())
+                || (isRegexChanged && isResolved(update, regex(metadata)))
+                || !Objects.equals(metadata.assignor(), before.assignor())
+                || !Objects.equals(metadata.rackId(), before.rackId());
     }
 
-    /** Clients say that they have none in two ways. */
-    static String expression(ConsumerMemberValue about) {
-        return Objects.requireNonNullElse(about.pattern(), "");
+    /**
+     * The regular expression of a member; empty if it has none, which clients express by null or by an empty string.
+     */
+    static String regex(MemberMetadataValue metadata) {
+        return Objects.requireNonNullElse(metadata.regex(), "");
     }
 
-    private static void resolve(ConsumerStep step, String expression) {
-        if (!expression.isEmpty() && !step.state().patterns().containsKey(expression)) {
-            log(
-                    step,
-                    expression,
-                    step.around().patterns().matching(expression, step.around().image()));
+    private static boolean isResolved(ConsumerGroupUpdate update, String regex) {
+        return regex.isEmpty() || update.group().resolvedRegexes().containsKey(regex);
+    }
+
+    /**
+     * Resolves the regular expression of a member if it is new to the group. As in Kafka, this happens after the
+     * response to the member, which gets the matching topics with a later heartbeat and epoch.
+     *
+     * @return whether the group needs a new assignment
+     */
+    static boolean resolveNewRegex(ConsumerGroupUpdate update, String memberId, MemberMetadataValue before) {
+        String regex = regex(update.member(memberId).metadata());
+        if (isResolved(update, regex)) {
+            return false;
+        }
+        List<String> topics = matchingTopics(update, regex, List.of());
+        append(update, regex, topics);
+        return !topics.isEmpty() || !regex(before).isEmpty();
+    }
+
+    /**
+     * Keeps which topics a member may see that sends its regular expression. If they were unknown since this broker leads the shard,
+     * topics that were created in the meantime are added soon.
+     */
+    static void setVisibleTopics(ConsumerGroupUpdate update, @Nullable String regex, Predicate<String> visibleTopics) {
+        if (regex != null
+                && !regex.isEmpty()
+                && update.context().regexes().subscribers().add(update.groupId(), regex, visibleTopics)
+                && update.context().image().access().enforced()
+                && isResolved(update, regex)) {
+            update.scheduleIn(0, new ScheduledCheck.TopicRefresh());
         }
     }
 
-    private static void log(ConsumerStep step, String expression, @Nullable List<String> topics) {
-        PatternValue value = topics == null
-                ? null
-                : new PatternValue(topics, step.around().image().version(), step.wallMs());
-        step.log(new ConsumerGroupRecord.Pattern(step.groupId(), expression, value));
+    private static Predicate<String> visibleTopics(ConsumerGroupUpdate update, String regex, List<String> resolved) {
+        GroupContext context = update.context();
+        return context.regexes()
+                .subscribers()
+                .visibleTopics(
+                        update.groupId(),
+                        regex,
+                        resolved,
+                        context.image().access().enforced());
     }
 
-    static void forgetUnused(ConsumerStep step, String expression) {
-        ConsumerState state = step.state();
-        if (state.patterns().containsKey(expression)
-                && state.members().values().stream()
-                        .noneMatch(member -> expression(member.about()).equals(expression))) {
-            log(step, expression, null);
+    /** The matching topics that the group may see, sorted. */
+    private static List<String> matchingTopics(ConsumerGroupUpdate update, String regex, List<String> resolved) {
+        GroupContext context = update.context();
+        return context.regexes().matchingTopics(regex, context.image()).stream()
+                .filter(visibleTopics(update, regex, resolved))
+                .toList();
+    }
+
+    private static void append(ConsumerGroupUpdate update, String regex, List<String> topics) {
+        ResolvedRegex resolved =
+                new ResolvedRegex(topics, update.context().image().version(), update.wallMs());
+        update.append(new ConsumerGroupRecord.RegularExpression(update.groupId(), regex, resolved));
+    }
+
+    /** Deletes a regular expression that no member uses any more. */
+    static void removeUnusedRegex(ConsumerGroupUpdate update, String regex) {
+        ConsumerGroupState group = update.group();
+        if (group.resolvedRegexes().containsKey(regex)
+                && group.members().values().stream()
+                        .noneMatch(member -> regex(member.metadata()).equals(regex))) {
+            update.append(new ConsumerGroupRecord.RegularExpression(update.groupId(), regex, null));
         }
     }
 
-    /** All topics may be others than when the group was last looked at. */
-    static void resolveAll(ConsumerStep step) {
-        step.state().patterns().forEach((expression, known) -> {
-            List<String> topics =
-                    step.around().patterns().matching(expression, step.around().image());
-            if (!topics.equals(known.topics())) {
-                log(step, expression, topics);
+    /** Resolves all regular expressions against all topics of the cluster. */
+    static void resolveAllRegexes(ConsumerGroupUpdate update) {
+        update.group().resolvedRegexes().forEach((regex, resolved) -> {
+            List<String> topics = matchingTopics(update, regex, resolved.topics());
+            if (!topics.equals(resolved.topics())) {
+                append(update, regex, topics);
             }
         });
     }
 
-    /** These topics were made or deleted: costs nothing for all the others. */
-    static void resolve(ConsumerStep step, Collection<String> changed) {
-        step.state().patterns().forEach((expression, known) -> {
-            Set<String> topics = new TreeSet<>(known.topics());
-            for (String topic : changed) {
-                if (step.topics().id(topic) == null) {
+    /**
+     * Updates all regular expressions after these topics were created or deleted. The cost does not depend on the other
+     * topics.
+     */
+    static void resolveRegexes(ConsumerGroupUpdate update, Collection<String> changedTopics) {
+        update.group().resolvedRegexes().forEach((regex, resolved) -> {
+            Predicate<String> visible = visibleTopics(update, regex, resolved.topics());
+            Set<String> topics = new TreeSet<>(resolved.topics());
+            for (String topic : changedTopics) {
+                if (update.topics().id(topic) == null) {
                     topics.remove(topic);
-                } else if (step.around().patterns().matches(expression, topic)) {
+                } else if (update.context().regexes().matches(regex, topic) && visible.test(topic)) {
                     topics.add(topic);
                 }
             }
-            if (!topics.equals(new HashSet<>(known.topics()))) {
-                log(step, expression, List.copyOf(topics));
+            if (!topics.equals(new HashSet<>(resolved.topics()))) {
+                append(update, regex, List.copyOf(topics));
             }
         });
     }

@@ -1,16 +1,14 @@
 /**
- * Consumer groups by KIP-848: what such a group is and how it decides, pure as the rest. The package above finds the group, takes
- * the records to the log and knows about groups of the classic protocol.
+ * Consumer groups (KIP-848): their state, and how requests and timeouts change it. Pure functions without I/O.
  *
  * <pre>
- * {@link io.millrace.coordinator.group.consumer.ConsumerState}       a group, as its records make it
- *   {@link io.millrace.coordinator.group.consumer.ConsumerStep}      a decision about it in the making
- *   ConsumerHeartbeats          a member joins, goes on, leaves
- *   ClassicMembers              members that still speak the classic protocol
- *   Departures                  who is taken out, and why
- *   Targets                     a new epoch, and what each member is to have in it
- *   Reconciliation              a member's next step towards that; nobody gets what another has not given back
- * {@link io.millrace.coordinator.group.consumer.GroupSurroundings}   what it sees of cluster and configuration
+ * ConsumerGroupState       the immutable state, built from records
+ * ConsumerGroupUpdate      collects the records and timers of one command
+ * ConsumerGroupHeartbeat   a member joins, reports its partitions or leaves
+ *   Subscriptions          stores its subscription and resolves regular expressions
+ *   TargetAssignments      increases the group epoch and computes the target assignment
+ *   Reconciliation         moves the member towards its target assignment
+ * ConsumerGroupTimers      timeouts, due assignments and changed topics
  * </pre>
  */
 @NullMarked

@@ -1,43 +1,50 @@
 package io.millrace.coordinator.group.record;
 
-import io.millrace.coordinator.record.FieldReader;
-import io.millrace.coordinator.record.FieldWriter;
+import io.millrace.coordinator.record.RecordFieldReader;
+import io.millrace.coordinator.record.RecordFieldWriter;
 import java.nio.ByteBuffer;
 
 /**
- * Keys of the records a consumer group consists of.
+ * Keys of the records of consumer groups.
  *
  * <pre>
- *   int16   type        3 group epoch, 5 member, 6 target's epoch, 7 member's target, 8 member's current assignment,
- *                       16 regular expression
- *   string  group
- *   string  part        of types 5, 7, 8 the member id, of type 16 the expression
+ *   int16   record type
+ *   string  group ID
+ *   string  member ID or regular expression, as the type says
+ *
+ *   type  Kafka's name                             second string
+ *      3  ConsumerGroupMetadata
+ *      5  ConsumerGroupMemberMetadata              member ID
+ *      6  ConsumerGroupTargetAssignmentMetadata
+ *      7  ConsumerGroupTargetAssignmentMember      member ID
+ *      8  ConsumerGroupCurrentMemberAssignment     member ID
+ *     16  ConsumerGroupRegularExpression           regular expression
  * </pre>
  */
 final class ConsumerGroupKey {
-    static final short EPOCH = 3;
-    static final short MEMBER = 5;
-    static final short TARGET_EPOCH = 6;
-    static final short TARGET = 7;
-    static final short CURRENT = 8;
-    static final short PATTERN = 16;
+    static final short GROUP_EPOCH = 3;
+    static final short MEMBER_METADATA = 5;
+    static final short ASSIGNMENT_EPOCH = 6;
+    static final short TARGET_ASSIGNMENT = 7;
+    static final short CURRENT_ASSIGNMENT = 8;
+    static final short REGULAR_EXPRESSION = 16;
 
     private ConsumerGroupKey() {}
 
     static ByteBuffer write(short type, String group) {
-        return new FieldWriter().int16(type).string(group, false).done();
+        return new RecordFieldWriter().int16(type).string(group, false).done();
     }
 
-    static ByteBuffer write(short type, String group, String part) {
-        return new FieldWriter()
+    static ByteBuffer write(short type, String group, String memberIdOrRegex) {
+        return new RecordFieldWriter()
                 .int16(type)
                 .string(group, false)
-                .string(part, false)
+                .string(memberIdOrRegex, false)
                 .done();
     }
 
-    /** The group or the part, whichever is next. */
-    static String next(FieldReader in) {
-        return in.string(false);
+    /** Reads the next string of a key: first the group ID, then the member ID or regular expression. */
+    static String readString(RecordFieldReader key) {
+        return key.string(false);
     }
 }

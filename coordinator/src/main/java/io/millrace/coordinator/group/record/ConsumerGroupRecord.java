@@ -1,8 +1,8 @@
 package io.millrace.coordinator.group.record;
 
-import io.millrace.coordinator.record.FieldReader;
-import io.millrace.coordinator.record.FieldWriter;
 import io.millrace.coordinator.record.MalformedRecordException;
+import io.millrace.coordinator.record.RecordFieldReader;
+import io.millrace.coordinator.record.RecordFieldWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +13,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of a consumer group (KIP-848); without a value it is a tombstone. Each value begins with its version, 0, and ends
- * with tagged fields.
+ * A record of a consumer group (KIP-848). A record without a value is a tombstone. Each value starts with its version,
+ * 0, and ends with tagged fields.
  */
 public sealed interface ConsumerGroupRecord extends GroupRecord {
     String group();
@@ -23,11 +23,11 @@ public sealed interface ConsumerGroupRecord extends GroupRecord {
     @Nullable
     Object value();
 
-    /** How often the group has needed a new assignment. */
-    record Epoch(String group, @Nullable EpochValue value) implements ConsumerGroupRecord {
+    /** The group epoch, which increases whenever the group needs a new assignment. */
+    record GroupEpoch(String group, @Nullable GroupEpochValue value) implements ConsumerGroupRecord {
         @Override
         public ByteBuffer writeKey() {
-            return ConsumerGroupKey.write(ConsumerGroupKey.EPOCH, group);
+            return ConsumerGroupKey.write(ConsumerGroupKey.GROUP_EPOCH, group);
         }
 
         @Override
@@ -36,10 +36,12 @@ public sealed interface ConsumerGroupRecord extends GroupRecord {
         }
     }
 
-    record Member(String group, String memberId, @Nullable ConsumerMemberValue value) implements ConsumerGroupRecord {
+    /** The metadata of a member, as its heartbeats describe it. */
+    record MemberMetadata(
+            String group, String memberId, @Nullable MemberMetadataValue value) implements ConsumerGroupRecord {
         @Override
         public ByteBuffer writeKey() {
-            return ConsumerGroupKey.write(ConsumerGroupKey.MEMBER, group, memberId);
+            return ConsumerGroupKey.write(ConsumerGroupKey.MEMBER_METADATA, group, memberId);
         }
 
         @Override
@@ -48,11 +50,11 @@ public sealed interface ConsumerGroupRecord extends GroupRecord {
         }
     }
 
-    /** The group epoch that the members' targets belong to; written behind them. */
-    record TargetEpoch(String group, @Nullable TargetEpochValue value) implements ConsumerGroupRecord {
+    /** The group epoch that the target assignment was computed for. Written after the members' target assignments. */
+    record AssignmentEpoch(String group, @Nullable AssignmentEpochValue value) implements ConsumerGroupRecord {
         @Override
         public ByteBuffer writeKey() {
-            return ConsumerGroupKey.write(ConsumerGroupKey.TARGET_EPOCH, group);
+            return ConsumerGroupKey.write(ConsumerGroupKey.ASSIGNMENT_EPOCH, group);
         }
 
         @Override
@@ -61,11 +63,12 @@ public sealed interface ConsumerGroupRecord extends GroupRecord {
         }
     }
 
-    /** What a member is to have. */
-    record Target(String group, String memberId, @Nullable Set<Partition> value) implements ConsumerGroupRecord {
+    /** The partitions that the assignor gave a member. */
+    record TargetAssignment(
+            String group, String memberId, @Nullable Set<AssignedPartition> value) implements ConsumerGroupRecord {
         @Override
         public ByteBuffer writeKey() {
-            return ConsumerGroupKey.write(ConsumerGroupKey.TARGET, group, memberId);
+            return ConsumerGroupKey.write(ConsumerGroupKey.TARGET_ASSIGNMENT, group, memberId);
         }
 
         @Override
@@ -73,24 +76,24 @@ public sealed interface ConsumerGroupRecord extends GroupRecord {
             if (value == null) {
                 return null;
             }
-            FieldWriter out = new FieldWriter().int16(0);
+            RecordFieldWriter out = new RecordFieldWriter().int16(0);
             PartitionLists.write(out, value);
             return out.unsignedVarint(0).done();
         }
 
-        private static Set<Partition> read(FieldReader in) {
-            Set<Partition> partitions = PartitionLists.read(in);
+        private static Set<AssignedPartition> read(RecordFieldReader in) {
+            Set<AssignedPartition> partitions = PartitionLists.read(in);
             in.skipTaggedFields();
             return partitions;
         }
     }
 
-    /** What a member has. */
-    record Current(String group, String memberId, @Nullable CurrentAssignmentValue value)
-            implements ConsumerGroupRecord {
+    /** The partitions that a member owns while it moves towards its target assignment. */
+    record CurrentAssignment(
+            String group, String memberId, @Nullable CurrentAssignmentValue value) implements ConsumerGroupRecord {
         @Override
         public ByteBuffer writeKey() {
-            return ConsumerGroupKey.write(ConsumerGroupKey.CURRENT, group, memberId);
+            return ConsumerGroupKey.write(ConsumerGroupKey.CURRENT_ASSIGNMENT, group, memberId);
         }
 
         @Override
@@ -99,11 +102,12 @@ public sealed interface ConsumerGroupRecord extends GroupRecord {
         }
     }
 
-    /** Topics that match a regular expression some member subscribes to. */
-    record Pattern(String group, String pattern, @Nullable PatternValue value) implements ConsumerGroupRecord {
+    /** The topics that match a regular expression to which at least one member subscribes. */
+    record RegularExpression(
+            String group, String regex, @Nullable ResolvedRegex value) implements ConsumerGroupRecord {
         @Override
         public ByteBuffer writeKey() {
-            return ConsumerGroupKey.write(ConsumerGroupKey.PATTERN, group, pattern);
+            return ConsumerGroupKey.write(ConsumerGroupKey.REGULAR_EXPRESSION, group, regex);
         }
 
         @Override
@@ -112,103 +116,120 @@ public sealed interface ConsumerGroupRecord extends GroupRecord {
         }
     }
 
-    /** @param metadataHash of the topics its members read: tells whether they have changed; tagged field 0, int64 */
-    record EpochValue(int epoch, long metadataHash) {
+    /** @param metadataHash hash of the subscribed topics, to detect that they have changed; tagged field 0, int64 */
+    record GroupEpochValue(int epoch, long metadataHash) {
         private ByteBuffer write() {
-            FieldWriter out = new FieldWriter().int16(0).int32(epoch);
+            RecordFieldWriter out = new RecordFieldWriter().int16(0).int32(epoch);
             return writeTag(out, metadataHash).done();
         }
 
-        private static EpochValue read(FieldReader in) {
-            return new EpochValue(in.int32(), readTag(in));
+        private static GroupEpochValue read(RecordFieldReader in) {
+            return new GroupEpochValue(in.int32(), readTag(in));
         }
     }
 
-    /** @param timestampMs when it was assigned, ms since the epoch; tagged field 0, int64 */
-    record TargetEpochValue(int epoch, long timestampMs) {
+    /** @param timestampMs time of the assignment, ms since the epoch; tagged field 0, int64 */
+    record AssignmentEpochValue(int epoch, long timestampMs) {
         private ByteBuffer write() {
-            FieldWriter out = new FieldWriter().int16(0).int32(epoch);
+            RecordFieldWriter out = new RecordFieldWriter().int16(0).int32(epoch);
             return writeTag(out, timestampMs).done();
         }
 
-        private static TargetEpochValue read(FieldReader in) {
-            return new TargetEpochValue(in.int32(), readTag(in));
+        private static AssignmentEpochValue read(RecordFieldReader in) {
+            return new AssignmentEpochValue(in.int32(), readTag(in));
         }
     }
 
     /**
-     * @param topics sorted
-     * @param version of the cluster's metadata that they were found in
-     * @param timestampMs when, ms since the epoch
+     * The topics that matched a regular expression when it was last resolved.
+     *
+     * @param topics topic names, sorted
+     * @param metadataVersion version of the cluster metadata that the expression was resolved against
+     * @param timestampMs time of the resolution, ms since the epoch
      */
-    record PatternValue(List<String> topics, long version, long timestampMs) {
-        public PatternValue {
+    record ResolvedRegex(List<String> topics, long metadataVersion, long timestampMs) {
+        public ResolvedRegex {
             topics = List.copyOf(topics);
         }
 
         private ByteBuffer write() {
-            FieldWriter out = new FieldWriter().int16(0).arraySize(topics.size(), true);
+            RecordFieldWriter out = new RecordFieldWriter().int16(0).arraySize(topics.size(), true);
             topics.forEach(topic -> out.string(topic, true));
-            return out.int64(version).int64(timestampMs).unsignedVarint(0).done();
+            return out.int64(metadataVersion)
+                    .int64(timestampMs)
+                    .unsignedVarint(0)
+                    .done();
         }
 
-        private static PatternValue read(FieldReader in) {
+        private static ResolvedRegex read(RecordFieldReader in) {
             List<String> topics = new ArrayList<>();
             for (int left = in.arraySize(true); left > 0; left--) {
                 topics.add(in.string(true));
             }
-            PatternValue value = new PatternValue(topics, in.int64(), in.int64());
+            ResolvedRegex value = new ResolvedRegex(topics, in.int64(), in.int64());
             in.skipTaggedFields();
             return value;
         }
     }
 
-    /** The one tagged field of some values, left out when it is 0. */
-    private static FieldWriter writeTag(FieldWriter out, long value) {
-        return value == 0 ? out.unsignedVarint(0) : out.unsignedVarint(1).tagged(0, new FieldWriter().int64(value));
+    /** Writes tagged field 0, the only one of the epoch values. It is omitted when it is 0. */
+    private static RecordFieldWriter writeTag(RecordFieldWriter out, long value) {
+        return value == 0
+                ? out.unsignedVarint(0)
+                : out.unsignedVarint(1).tagged(0, new RecordFieldWriter().int64(value));
     }
 
-    private static long readTag(FieldReader in) {
+    private static long readTag(RecordFieldReader in) {
         AtomicLong value = new AtomicLong();
         in.taggedField(0, () -> value.set(in.int64()));
         return value.get();
     }
 
-    /** Reads what follows the type; empty if it is none of a consumer group. */
-    static Optional<GroupRecord> read(short type, FieldReader key, @Nullable ByteBuffer value) {
+    /**
+     * Reads a record of a consumer group. Empty if the type is not one of {@link ConsumerGroupKey}.
+     *
+     * @param key positioned after the type
+     */
+    static Optional<GroupRecord> read(short type, RecordFieldReader key, @Nullable ByteBuffer value) {
         return switch (type) {
-            case ConsumerGroupKey.EPOCH ->
-                Optional.of(new Epoch(ConsumerGroupKey.next(key), read(value, EpochValue::read)));
-            case ConsumerGroupKey.MEMBER ->
-                Optional.of(new Member(
-                        ConsumerGroupKey.next(key),
-                        ConsumerGroupKey.next(key),
-                        read(value, ConsumerMemberValue::read)));
-            case ConsumerGroupKey.TARGET_EPOCH ->
-                Optional.of(new TargetEpoch(ConsumerGroupKey.next(key), read(value, TargetEpochValue::read)));
-            case ConsumerGroupKey.TARGET ->
+            case ConsumerGroupKey.GROUP_EPOCH ->
+                Optional.of(new GroupEpoch(ConsumerGroupKey.readString(key), read(value, GroupEpochValue::read)));
+            case ConsumerGroupKey.MEMBER_METADATA ->
+                Optional.of(new MemberMetadata(
+                        ConsumerGroupKey.readString(key),
+                        ConsumerGroupKey.readString(key),
+                        read(value, MemberMetadataValue::read)));
+            case ConsumerGroupKey.ASSIGNMENT_EPOCH ->
                 Optional.of(
-                        new Target(ConsumerGroupKey.next(key), ConsumerGroupKey.next(key), read(value, Target::read)));
-            case ConsumerGroupKey.CURRENT ->
-                Optional.of(new Current(
-                        ConsumerGroupKey.next(key),
-                        ConsumerGroupKey.next(key),
+                        new AssignmentEpoch(ConsumerGroupKey.readString(key), read(value, AssignmentEpochValue::read)));
+            case ConsumerGroupKey.TARGET_ASSIGNMENT ->
+                Optional.of(new TargetAssignment(
+                        ConsumerGroupKey.readString(key),
+                        ConsumerGroupKey.readString(key),
+                        read(value, TargetAssignment::read)));
+            case ConsumerGroupKey.CURRENT_ASSIGNMENT ->
+                Optional.of(new CurrentAssignment(
+                        ConsumerGroupKey.readString(key),
+                        ConsumerGroupKey.readString(key),
                         read(value, CurrentAssignmentValue::read)));
-            case ConsumerGroupKey.PATTERN ->
-                Optional.of(new Pattern(
-                        ConsumerGroupKey.next(key), ConsumerGroupKey.next(key), read(value, PatternValue::read)));
+            case ConsumerGroupKey.REGULAR_EXPRESSION ->
+                Optional.of(new RegularExpression(
+                        ConsumerGroupKey.readString(key),
+                        ConsumerGroupKey.readString(key),
+                        read(value, ResolvedRegex::read)));
             default -> Optional.empty();
         };
     }
 
-    private static <T> @Nullable T read(@Nullable ByteBuffer value, Function<FieldReader, T> reader) {
+    private static <T> @Nullable T read(@Nullable ByteBuffer value, Function<RecordFieldReader, T> reader) {
         if (value == null) {
             return null;
         }
-        FieldReader in = new FieldReader(value.duplicate());
+        RecordFieldReader in = new RecordFieldReader(value.duplicate());
         short version = in.int16();
         if (version != 0) {
-            throw new MalformedRecordException("a record of a consumer group of unknown version " + version);
+            throw new MalformedRecordException("Cannot read a consumer group record of version " + version
+                    + ": only version 0 is supported. Was it written by a newer version?");
         }
         return reader.apply(in);
     }

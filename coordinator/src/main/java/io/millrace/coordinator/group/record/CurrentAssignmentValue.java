@@ -1,35 +1,37 @@
 package io.millrace.coordinator.group.record;
 
-import io.millrace.coordinator.record.FieldReader;
-import io.millrace.coordinator.record.FieldWriter;
+import io.millrace.coordinator.record.MalformedRecordException;
+import io.millrace.coordinator.record.RecordFieldReader;
+import io.millrace.coordinator.record.RecordFieldWriter;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * What a member of a consumer group has at the moment.
+ * The current assignment of a consumer group member. Kafka's ConsumerGroupCurrentMemberAssignmentValue.
  *
  * <pre>
- *   int16   version             0
- *   int32   member epoch        0: it has none yet; -2: a static member that is away
- *   int32   previous epoch      which it may still believe in, if an answer was lost
- *   int8    state               {@link MemberState}
- *   {@link PartitionLists}      assigned
- *   {@link PartitionLists}      to be given back
- *   tagged fields               none
+ *   int16   version                  0
+ *   int32   member epoch             0: not assigned yet; -2: a static member that has left temporarily
+ *   int32   previous member epoch    still accepted, as the response with the current epoch may have been lost
+ *   int8    state                    {@link MemberState}
+ *   {@link PartitionLists}           assigned partitions
+ *   {@link PartitionLists}           partitions pending revocation
+ *   tagged fields                    none
  * </pre>
  *
- * @param assigned with the member epoch at which it got each of them (KIP-1251)
- * @param revoking as above; nobody else may have them before they are given back
+ * @param assigned partitions, each with the member epoch at which it was assigned (KIP-1251)
+ * @param pendingRevocation partitions that the member must revoke, with epochs as above; no other member gets them
+ *     before that
  */
 public record CurrentAssignmentValue(
-        int epoch,
-        int previousEpoch,
+        int memberEpoch,
+        int previousMemberEpoch,
         MemberState state,
-        Map<Partition, Integer> assigned,
-        Map<Partition, Integer> revoking) {
-    /** Of a member that has just come. */
+        Map<AssignedPartition, Integer> assigned,
+        Map<AssignedPartition, Integer> pendingRevocation) {
+    /** The assignment of a member that has just joined. */
     public static final CurrentAssignmentValue NONE =
             new CurrentAssignmentValue(0, 0, MemberState.STABLE, Map.of(), Map.of());
 
@@ -37,40 +39,45 @@ public record CurrentAssignmentValue(
 
     public CurrentAssignmentValue {
         assigned = Map.copyOf(assigned);
-        revoking = Map.copyOf(revoking);
+        pendingRevocation = Map.copyOf(pendingRevocation);
     }
 
-    /** Whether nobody else may have it. */
-    public boolean holds(Partition partition) {
-        return assigned.containsKey(partition) || revoking.containsKey(partition);
+    /** Whether the partition is assigned or pending revocation, so that no other member may get it. */
+    public boolean owns(AssignedPartition partition) {
+        return assigned.containsKey(partition) || pendingRevocation.containsKey(partition);
     }
 
-    /** All that nobody else may have. */
-    public Set<Partition> held() {
-        if (revoking.isEmpty()) {
+    /** The assigned partitions and those pending revocation. */
+    public Set<AssignedPartition> owned() {
+        if (pendingRevocation.isEmpty()) {
             return assigned.keySet();
         }
-        Set<Partition> held = new HashSet<>(assigned.keySet());
-        held.addAll(revoking.keySet());
-        return held;
+        Set<AssignedPartition> owned = new HashSet<>(assigned.keySet());
+        owned.addAll(pendingRevocation.keySet());
+        return owned;
     }
 
     ByteBuffer write() {
-        FieldWriter out = new FieldWriter().int16(VERSION).int32(epoch).int32(previousEpoch);
+        RecordFieldWriter out =
+                new RecordFieldWriter().int16(VERSION).int32(memberEpoch).int32(previousMemberEpoch);
         out.int8(state.code());
         PartitionLists.write(out, assigned);
-        PartitionLists.write(out, revoking);
+        PartitionLists.write(out, pendingRevocation);
         return out.unsignedVarint(0).done();
     }
 
-    /** @throws MalformedRecordException unless it is a whole value of a known version */
-    static CurrentAssignmentValue read(FieldReader in) {
-        int epoch = in.int32();
-        int previousEpoch = in.int32();
+    /**
+     * Reads the fields after the version.
+     *
+     * @throws MalformedRecordException if the value is truncated or a length is invalid
+     */
+    static CurrentAssignmentValue read(RecordFieldReader in) {
+        int memberEpoch = in.int32();
+        int previousMemberEpoch = in.int32();
         MemberState state = MemberState.of(in.int8());
-        Map<Partition, Integer> assigned = PartitionLists.readEpochs(in, epoch);
-        Map<Partition, Integer> revoking = PartitionLists.readEpochs(in, epoch);
+        Map<AssignedPartition, Integer> assigned = PartitionLists.readEpochs(in, memberEpoch);
+        Map<AssignedPartition, Integer> pendingRevocation = PartitionLists.readEpochs(in, memberEpoch);
         in.skipTaggedFields();
-        return new CurrentAssignmentValue(epoch, previousEpoch, state, assigned, revoking);
+        return new CurrentAssignmentValue(memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation);
     }
 }

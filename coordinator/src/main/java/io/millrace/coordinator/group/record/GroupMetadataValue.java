@@ -1,31 +1,31 @@
 package io.millrace.coordinator.group.record;
 
-import io.millrace.coordinator.record.Blob;
-import io.millrace.coordinator.record.FieldReader;
-import io.millrace.coordinator.record.FieldWriter;
+import io.millrace.coordinator.record.ImmutableBytes;
 import io.millrace.coordinator.record.MalformedRecordException;
+import io.millrace.coordinator.record.RecordFieldReader;
+import io.millrace.coordinator.record.RecordFieldWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A generation of a classic group.
+ * The state of a classic group in one generation.
  *
  * <pre>
  *   version                    0  1  2  3  4
  *   int16   version            x  x  x  x  x
- *   string  protocol type      x  x  x  x  compact    empty: a simple group
+ *   string  protocol type      x  x  x  x  compact    empty: a group that only commits offsets
  *   int32   generation         x  x  x  x  x
  *   string? protocol           x  x  x  x  compact
  *   string? leader             x  x  x  x  compact
- *   int64   state timestamp          x  x  x          ms; -1: not known
+ *   int64   state timestamp          x  x  x          ms; -1: unknown
  *   array   members            x  x  x  x  compact
- *     string  member id        x  x  x  x  compact
- *     string? group instance id         x  compact
- *     string  client id        x  x  x  x  compact
+ *     string  member ID        x  x  x  x  compact
+ *     string? group instance ID         x  compact
+ *     string  client ID        x  x  x  x  compact
  *     string  client host      x  x  x  x  compact
- *     int32   rebalance timeout   x  x  x  x          ms; before version 1 the session timeout stands for it
+ *     int32   rebalance timeout   x  x  x  x          ms; version 0 uses the session timeout
  *     int32   session timeout  x  x  x  x  x          ms
  *     bytes   subscription     x  x  x  x  compact
  *     bytes   assignment       x  x  x  x  compact
@@ -50,7 +50,7 @@ public record GroupMetadataValue(
         members = List.copyOf(members);
     }
 
-    /** A member with what it brought and what it was given. */
+    /** A member with its subscription and its assignment, both in the format of the assignment protocol. */
     public record MemberMetadata(
             String memberId,
             @Nullable String groupInstanceId,
@@ -58,11 +58,11 @@ public record GroupMetadataValue(
             String clientHost,
             int rebalanceTimeoutMs,
             int sessionTimeoutMs,
-            Blob subscription,
-            Blob assignment) {
+            ImmutableBytes subscription,
+            ImmutableBytes assignment) {
         static final int NO_TIMEOUT = -1;
 
-        private void write(FieldWriter out, short version) {
+        private void write(RecordFieldWriter out, short version) {
             boolean compact = version >= 4;
             out.string(memberId, compact);
             if (version >= 3) {
@@ -78,7 +78,7 @@ public record GroupMetadataValue(
             }
         }
 
-        private static MemberMetadata read(FieldReader in, short version) {
+        private static MemberMetadata read(RecordFieldReader in, short version) {
             boolean compact = version >= 4;
             String memberId = in.string(compact);
             String groupInstanceId = version >= 3 ? in.nullableString(compact) : null;
@@ -86,8 +86,8 @@ public record GroupMetadataValue(
             String clientHost = in.string(compact);
             int rebalanceTimeoutMs = version >= 1 ? in.int32() : NO_TIMEOUT;
             int sessionTimeoutMs = in.int32();
-            Blob subscription = in.bytes(compact);
-            Blob assignment = in.bytes(compact);
+            ImmutableBytes subscription = in.bytes(compact);
+            ImmutableBytes assignment = in.bytes(compact);
             if (compact) {
                 in.skipTaggedFields();
             }
@@ -109,7 +109,7 @@ public record GroupMetadataValue(
 
     ByteBuffer write(short version) {
         boolean compact = version >= 4;
-        FieldWriter out = new FieldWriter().int16(version);
+        RecordFieldWriter out = new RecordFieldWriter().int16(version);
         out.string(protocolType, compact).int32(generation);
         out.string(protocol, compact).string(leader, compact);
         if (version >= 2) {
@@ -123,12 +123,15 @@ public record GroupMetadataValue(
         return out.done();
     }
 
-    /** @throws MalformedRecordException unless it is a whole value of a known version */
+    /**
+     * @throws MalformedRecordException if the version is not supported, the value is truncated or a length is invalid
+     */
     static GroupMetadataValue read(ByteBuffer value) {
-        FieldReader in = new FieldReader(value);
+        RecordFieldReader in = new RecordFieldReader(value);
         short version = in.int16();
         if (version < 0 || version > HIGHEST_VERSION) {
-            throw new MalformedRecordException("a group of unknown version " + version);
+            throw new MalformedRecordException("Cannot read a group metadata record of version " + version
+                    + ": versions 0 to " + HIGHEST_VERSION + " are supported. Was it written by a newer version?");
         }
         boolean compact = version >= 4;
         String protocolType = in.string(compact);

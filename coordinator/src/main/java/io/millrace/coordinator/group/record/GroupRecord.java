@@ -1,15 +1,24 @@
 package io.millrace.coordinator.group.record;
 
-import io.millrace.coordinator.record.FieldReader;
 import io.millrace.coordinator.record.MalformedRecordException;
+import io.millrace.coordinator.record.RecordFieldReader;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A record of {@code __consumer_offsets} that this version understands; without a value it is a tombstone. */
-public sealed interface GroupRecord permits GroupRecord.Offset, GroupRecord.Group, ConsumerGroupRecord {
-    /** A committed offset, or that there is none any more. */
-    record Offset(OffsetCommitKey key, @Nullable OffsetCommitValue value) implements GroupRecord {
+/**
+ * A record of {@code __consumer_offsets}. A record without a value is a tombstone.
+ *
+ * <p>The records of a new group type are a sealed interface of their own, permitted here and read by {@link #read}.
+ */
+public sealed interface GroupRecord
+        permits GroupRecord.CommittedOffset,
+                GroupRecord.GroupMetadata,
+                ConsumerGroupRecord,
+                ShareGroupRecord,
+                StreamsGroupRecord {
+    /** A committed offset of any group. */
+    record CommittedOffset(OffsetCommitKey key, @Nullable OffsetCommitValue value) implements GroupRecord {
         @Override
         public ByteBuffer writeKey() {
             return key.write();
@@ -21,8 +30,8 @@ public sealed interface GroupRecord permits GroupRecord.Offset, GroupRecord.Grou
         }
     }
 
-    /** A generation of a group, or that there is no such group any more. */
-    record Group(GroupMetadataKey key, @Nullable GroupMetadataValue value) implements GroupRecord {
+    /** The state of a classic group in one generation. */
+    record GroupMetadata(GroupMetadataKey key, @Nullable GroupMetadataValue value) implements GroupRecord {
         @Override
         public ByteBuffer writeKey() {
             return key.write();
@@ -39,26 +48,39 @@ public sealed interface GroupRecord permits GroupRecord.Offset, GroupRecord.Grou
     @Nullable
     ByteBuffer writeValue();
 
-    /** The type of a record: its key's version. */
+    /** Reads the type of a record, which Kafka calls the version of its key. */
     static short type(ByteBuffer key) {
-        return new FieldReader(key.duplicate()).int16();
+        return new RecordFieldReader(key.duplicate()).int16();
     }
 
     /**
-     * Reads a record; empty for a type that is not known here.
+     * Reads a record. Empty if its type is not supported.
      *
-     * @throws MalformedRecordException if key or value are not what their versions say
+     * @throws MalformedRecordException if the key or the value is truncated, has an invalid length or a version that is
+     *     not supported
      */
     static Optional<GroupRecord> read(ByteBuffer key, @Nullable ByteBuffer value) {
-        FieldReader in = new FieldReader(key.duplicate());
+        RecordFieldReader in = new RecordFieldReader(key.duplicate());
         short type = in.int16();
         return switch (type) {
             case OffsetCommitKey.LEGACY_VERSION, OffsetCommitKey.VERSION ->
-                Optional.of(new Offset(
+                Optional.of(new CommittedOffset(
                         OffsetCommitKey.read(in), value == null ? null : OffsetCommitValue.read(value.duplicate())));
             case GroupMetadataKey.VERSION ->
-                Optional.of(new Group(
+                Optional.of(new GroupMetadata(
                         GroupMetadataKey.read(in), value == null ? null : GroupMetadataValue.read(value.duplicate())));
+            case ShareGroupRecord.MEMBER_METADATA,
+                    ShareGroupRecord.GROUP_EPOCH,
+                    ShareGroupRecord.ASSIGNMENT_EPOCH,
+                    ShareGroupRecord.TARGET_ASSIGNMENT,
+                    ShareGroupRecord.CURRENT_ASSIGNMENT,
+                    ShareGroupRecord.STATE_PARTITIONS -> ShareGroupRecord.read(type, in, value);
+            case StreamsGroupRecord.GROUP_EPOCH,
+                    StreamsGroupRecord.MEMBER_METADATA,
+                    StreamsGroupRecord.ASSIGNMENT_EPOCH,
+                    StreamsGroupRecord.TARGET_ASSIGNMENT,
+                    StreamsGroupRecord.CURRENT_ASSIGNMENT,
+                    StreamsGroupRecord.TOPOLOGY -> StreamsGroupRecord.read(type, in, value);
             default -> ConsumerGroupRecord.read(type, in, value);
         };
     }

@@ -1,12 +1,12 @@
 package io.millrace.coordinator.group.record;
 
-/** How far a member of a consumer group is on its way to its target assignment (KIP-848). */
+/** The progress of a consumer group member towards its target assignment (KIP-848). */
 public enum MemberState {
-    /** It has all of it. */
+    /** The member owns exactly its target assignment. */
     STABLE(0),
-    /** It has to give partitions back before it goes on to the next epoch. */
+    /** The member must revoke partitions before it can move to the next epoch. */
     UNREVOKED_PARTITIONS(1),
-    /** It waits for partitions that others have not given back yet. */
+    /** The member waits for partitions that other members have not revoked yet. */
     UNRELEASED_PARTITIONS(2);
 
     private final byte code;
@@ -19,7 +19,7 @@ public enum MemberState {
         return code;
     }
 
-    /** A state that is not known here is looked at anew, as one that waits. */
+    /** Maps an unknown code to {@link #UNRELEASED_PARTITIONS}, so that the next heartbeat computes the state again. */
     static MemberState of(byte code) {
         return code == STABLE.code
                 ? STABLE

@@ -1,15 +1,15 @@
 package io.millrace.coordinator.group.record;
 
-import io.millrace.coordinator.record.FieldReader;
-import io.millrace.coordinator.record.FieldWriter;
+import io.millrace.coordinator.record.RecordFieldReader;
+import io.millrace.coordinator.record.RecordFieldWriter;
 import java.nio.ByteBuffer;
 
 /**
- * Key of a committed offset.
+ * Key of the record of a committed offset.
  *
  * <pre>
- *   int16   version     0 or 1, the same layout; 1 is written
- *   string  group
+ *   int16   version     0 or 1, with the same layout; written as 1
+ *   string  group ID
  *   string  topic
  *   int32   partition
  * </pre>
@@ -23,7 +23,7 @@ public record OffsetCommitKey(String group, String topic, int partition) {
     }
 
     ByteBuffer write(short version) {
-        return new FieldWriter()
+        return new RecordFieldWriter()
                 .int16(version)
                 .string(group, false)
                 .string(topic, false)
@@ -31,8 +31,8 @@ public record OffsetCommitKey(String group, String topic, int partition) {
                 .done();
     }
 
-    /** Reads what follows the version. */
-    static OffsetCommitKey read(FieldReader in) {
+    /** Reads the fields after the version. */
+    static OffsetCommitKey read(RecordFieldReader in) {
         return new OffsetCommitKey(in.string(false), in.string(false), in.int32());
     }
 }

@@ -1,8 +1,8 @@
 package io.millrace.coordinator.group.record;
 
-import io.millrace.coordinator.record.FieldReader;
-import io.millrace.coordinator.record.FieldWriter;
 import io.millrace.coordinator.record.MalformedRecordException;
+import io.millrace.coordinator.record.RecordFieldReader;
+import io.millrace.coordinator.record.RecordFieldWriter;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 
@@ -13,20 +13,20 @@ import org.apache.kafka.common.Uuid;
  *   version           0  1  2  3  4
  *   int16   version   x  x  x  x  x
  *   int64   offset    x  x  x  x  x
- *   int32   leader epoch         x  x    -1: not known
+ *   int32   leader epoch         x  x    -1: unknown
  *   string  metadata  x  x  x  x  compact
  *   int64   commit timestamp, ms
  *                     x  x  x  x  x
  *   int64   expire timestamp, ms
- *                        x               -1: as the broker's retention says
- *   tagged 0, uuid topic id         x    left out when it is not known
+ *                        x               -1: offsets.retention.minutes applies
+ *   tagged 0, uuid topic ID         x    omitted if unknown
  * </pre>
  *
- * Kafka 4.4 writes version 4, and 1 where the commit named its own retention (OffsetCommit up to version 4).
+ * Kafka 4.4 writes version 4, or version 1 if the request set its own retention (OffsetCommit up to version 4).
  *
- * @param leaderEpoch epoch of the last consumed record, {@link #NONE} if not known
- * @param expireTimestampMs end of the retention the client asked for, {@link #NONE} without
- * @param topicId {@link Uuid#ZERO_UUID} if not known
+ * @param leaderEpoch epoch of the last consumed record, {@link #NONE} if unknown
+ * @param expireTimestampMs when the retention that the client requested ends; {@link #NONE} if it requested none
+ * @param topicId {@link Uuid#ZERO_UUID} if unknown
  */
 public record OffsetCommitValue(
         long offset, int leaderEpoch, String metadata, long commitTimestampMs, long expireTimestampMs, Uuid topicId) {
@@ -40,7 +40,7 @@ public record OffsetCommitValue(
     }
 
     ByteBuffer write(short version) {
-        FieldWriter out = new FieldWriter().int16(version).int64(offset);
+        RecordFieldWriter out = new RecordFieldWriter().int16(version).int64(offset);
         if (version >= 3) {
             out.int32(leaderEpoch);
         }
@@ -54,7 +54,7 @@ public record OffsetCommitValue(
         return out.done();
     }
 
-    private void writeTags(FieldWriter out) {
+    private void writeTags(RecordFieldWriter out) {
         if (topicId.equals(Uuid.ZERO_UUID)) {
             out.unsignedVarint(0);
         } else {
@@ -65,12 +65,15 @@ public record OffsetCommitValue(
         }
     }
 
-    /** @throws MalformedRecordException unless it is a whole value of a known version */
+    /**
+     * @throws MalformedRecordException if the version is not supported, the value is truncated or a length is invalid
+     */
     static OffsetCommitValue read(ByteBuffer value) {
-        FieldReader in = new FieldReader(value);
+        RecordFieldReader in = new RecordFieldReader(value);
         short version = in.int16();
         if (version < 0 || version > HIGHEST_VERSION) {
-            throw new MalformedRecordException("a committed offset of unknown version " + version);
+            throw new MalformedRecordException("Cannot read a committed offset of version " + version
+                    + ": versions 0 to " + HIGHEST_VERSION + " are supported. Was it written by a newer version?");
         }
         long offset = in.int64();
         int leaderEpoch = version >= 3 ? in.int32() : NONE;
@@ -81,7 +84,7 @@ public record OffsetCommitValue(
         return new OffsetCommitValue(offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs, topicId);
     }
 
-    private static Uuid readTags(FieldReader in) {
+    private static Uuid readTags(RecordFieldReader in) {
         Uuid topicId = Uuid.ZERO_UUID;
         for (int left = in.unsignedVarint(); left > 0; left--) {
             int tag = in.unsignedVarint();

@@ -1,12 +1,8 @@
 /**
- * The records of {@code __consumer_offsets}, byte for byte as Kafka writes them: one class per key and per value, each headed
- * by its layout in every version.
+ * The records of {@code __consumer_offsets}, byte for byte as Kafka writes them. Each key and value has a class, whose
+ * comment shows the layout of every version. {@link GroupRecord#read} returns the record for a key and a value.
  *
- * <pre>
- * record of the log -> {@link io.millrace.coordinator.group.record.GroupRecord} -> key + value of one of the types here
- * </pre>
- *
- * Nothing here knows what the records mean.
+ * <p>This package only converts bytes. {@code group.state} applies the records.
  */
 @NullMarked
 package io.millrace.coordinator.group.record;

@@ -1,14 +1,14 @@
 package io.millrace.coordinator.transaction.record;
 
-import io.millrace.coordinator.record.FieldReader;
-import io.millrace.coordinator.record.FieldWriter;
 import io.millrace.coordinator.record.MalformedRecordException;
+import io.millrace.coordinator.record.RecordFieldReader;
+import io.millrace.coordinator.record.RecordFieldWriter;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of {@code __transaction_state}: what a transactional id's transaction has come to. Without a value it is a tombstone.
+ * A record of {@code __transaction_state}: the state of one transactional id. Without a value it is a tombstone.
  *
  * <pre>
  *   key:  int16   version             0
@@ -20,12 +20,12 @@ public record TransactionRecord(
     private static final short KEY_VERSION = 0;
 
     /**
-     * Reads a record; empty for a type that is not known here.
+     * Reads a record; empty for a record type that this version does not know.
      *
-     * @throws MalformedRecordException if key or value are not what their versions say
+     * @throws MalformedRecordException if key or value do not have the format of their version
      */
     public static Optional<TransactionRecord> read(ByteBuffer key, @Nullable ByteBuffer value) {
-        FieldReader in = new FieldReader(key.duplicate());
+        RecordFieldReader in = new RecordFieldReader(key.duplicate());
         if (in.int16() != KEY_VERSION) {
             return Optional.empty();
         }
@@ -34,7 +34,7 @@ public record TransactionRecord(
     }
 
     public ByteBuffer writeKey() {
-        return new FieldWriter()
+        return new RecordFieldWriter()
                 .int16(KEY_VERSION)
                 .string(transactionalId, false)
                 .done();

@@ -2,7 +2,7 @@ package io.millrace.coordinator.transaction.record;
 
 import io.millrace.coordinator.record.MalformedRecordException;
 
-/** How far a transaction has come, with the number that stands for it in records (KIP-98, KIP-360). */
+/** The state of a transactional id, with its number in records (KIP-98, KIP-360). */
 public enum TransactionStatus {
     EMPTY(0, "Empty"),
     ONGOING(1, "Ongoing"),
@@ -21,7 +21,7 @@ public enum TransactionStatus {
         this.text = text;
     }
 
-    /** The name under which Kafka's tools know it. */
+    /** Kafka's name of the state, as in responses and tools. */
     public String text() {
         return text;
     }
@@ -33,7 +33,7 @@ public enum TransactionStatus {
     static TransactionStatus of(byte number) {
         TransactionStatus[] all = values();
         if (number < 0 || number >= all.length) {
-            throw new MalformedRecordException("a transaction of unknown status " + number);
+            throw new MalformedRecordException("unknown transaction state " + number);
         }
         return all[number];
     }

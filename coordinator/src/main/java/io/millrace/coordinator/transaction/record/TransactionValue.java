@@ -1,8 +1,8 @@
 package io.millrace.coordinator.transaction.record;
 
-import io.millrace.coordinator.record.FieldReader;
-import io.millrace.coordinator.record.FieldWriter;
 import io.millrace.coordinator.record.MalformedRecordException;
+import io.millrace.coordinator.record.RecordFieldReader;
+import io.millrace.coordinator.record.RecordFieldWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a transactional id's transaction has come to.
+ * The state of a transactional id, as stored in a record.
  *
  * <pre>
  *   version                        0  1
@@ -24,15 +24,14 @@ import java.util.TreeMap;
  *     array   int32 partition      x  compact
  *     tagged fields                   x
  *   int64   last update timestamp  x  x        ms
- *   int64   start timestamp        x  x        ms; -1: none has begun
+ *   int64   start timestamp        x  x        ms; -1 before the first transaction
  *   tagged 0, int64 previous producer id       -1 without
  *   tagged 1, int64 next producer id           -1 without
- *   tagged 2, int16 client's transaction version
+ *   tagged 2, int16 client transaction version
  *   tagged 3, int16 next producer epoch        -1 without
  * </pre>
  *
- * @param partitions that take part, by topic
- * @param ids the ids and the epoch before and behind, as far as they are known
+ * @param partitions partitions of the transaction, by topic
  */
 public record TransactionValue(
         Producer producer,
@@ -41,32 +40,32 @@ public record TransactionValue(
         SortedMap<String, List<Integer>> partitions,
         long lastUpdateTimestampMs,
         long startTimestampMs,
-        Neighbours ids) {
+        TaggedFields taggedFields) {
     private static final short HIGHEST_VERSION = 1;
     private static final short NONE = -1;
     private static final int NULL_ARRAY = -1;
 
-    /** Who writes in the transaction. */
+    /** A producer id with its epoch. */
     public record Producer(long id, short epoch) {}
 
-    /** What the producer was and will be, and the version of transactions its client speaks (KIP-890). */
-    public record Neighbours(
+    /** The fields of KIP-890: neighbouring producers, and the transactions version that the client uses. */
+    public record TaggedFields(
             long previousProducerId, long nextProducerId, short nextProducerEpoch, short clientTransactionVersion) {
-        public static final Neighbours NOT_KNOWN = new Neighbours(NONE, NONE, NONE, (short) 0);
+        public static final TaggedFields ABSENT = new TaggedFields(NONE, NONE, NONE, (short) 0);
     }
 
-    /** @throws MalformedRecordException unless it is a whole value of a known version */
+    /** @throws MalformedRecordException unless this is a complete value of a known version */
     static TransactionValue read(ByteBuffer value) {
-        FieldReader in = new FieldReader(value);
+        RecordFieldReader in = new RecordFieldReader(value);
         short version = in.int16();
         if (version < 0 || version > HIGHEST_VERSION) {
-            throw new MalformedRecordException("a transaction of unknown version " + version);
+            throw new MalformedRecordException("unknown version " + version + " of a transaction's value");
         }
         boolean compact = version >= 1;
         Producer producer = new Producer(in.int64(), in.int16());
         int timeoutMs = in.int32();
         TransactionStatus status = TransactionStatus.of(in.int8());
-        SortedMap<String, List<Integer>> partitions = partitions(in, compact);
+        SortedMap<String, List<Integer>> partitions = readPartitions(in, compact);
         long lastUpdateTimestampMs = in.int64();
         long startTimestampMs = in.int64();
         return new TransactionValue(
@@ -76,12 +75,12 @@ public record TransactionValue(
                 partitions,
                 lastUpdateTimestampMs,
                 startTimestampMs,
-                compact ? neighbours(in) : Neighbours.NOT_KNOWN);
+                compact ? readTaggedFields(in) : TaggedFields.ABSENT);
     }
 
-    /** In the highest version. A transaction that is empty has no array of partitions, as Kafka has it. */
+    /** Writes the highest version. Like Kafka, it writes a null array of partitions for state Empty. */
     ByteBuffer write() {
-        FieldWriter out = new FieldWriter()
+        RecordFieldWriter out = new RecordFieldWriter()
                 .int16(HIGHEST_VERSION)
                 .int64(producer.id())
                 .int16(producer.epoch())
@@ -89,46 +88,47 @@ public record TransactionValue(
                 .int8(status.number())
                 .arraySize(status == TransactionStatus.EMPTY ? NULL_ARRAY : partitions.size(), true);
         if (status != TransactionStatus.EMPTY) {
-            partitions.forEach((topic, ids) -> write(out, topic, ids));
+            partitions.forEach((topic, indexes) -> writeTopic(out, topic, indexes));
         }
-        writeNeighbours(out.int64(lastUpdateTimestampMs).int64(startTimestampMs));
+        writeTaggedFields(out.int64(lastUpdateTimestampMs).int64(startTimestampMs));
         return out.done();
     }
 
-    private static void write(FieldWriter out, String topic, List<Integer> ids) {
-        out.string(topic, true).arraySize(ids.size(), true);
-        ids.forEach(out::int32);
+    private static void writeTopic(RecordFieldWriter out, String topic, List<Integer> indexes) {
+        out.string(topic, true).arraySize(indexes.size(), true);
+        indexes.forEach(out::int32);
         out.unsignedVarint(0);
     }
 
-    /** Tagged fields: those that say something, in the order of their tags. */
-    private void writeNeighbours(FieldWriter out) {
-        boolean previous = ids.previousProducerId() != NONE;
-        boolean next = ids.nextProducerId() != NONE;
-        boolean client = ids.clientTransactionVersion() != 0;
-        boolean nextEpoch = ids.nextProducerEpoch() != NONE;
-        out.unsignedVarint((previous ? 1 : 0) + (next ? 1 : 0) + (client ? 1 : 0) + (nextEpoch ? 1 : 0));
-        if (previous) {
-            out.unsignedVarint(0).unsignedVarint(Long.BYTES).int64(ids.previousProducerId());
+    /** Writes the fields that differ from their default, in the order of their tags. */
+    private void writeTaggedFields(RecordFieldWriter out) {
+        boolean hasPreviousId = taggedFields.previousProducerId() != NONE;
+        boolean hasNextId = taggedFields.nextProducerId() != NONE;
+        boolean hasVersion = taggedFields.clientTransactionVersion() != 0;
+        boolean hasNextEpoch = taggedFields.nextProducerEpoch() != NONE;
+        out.unsignedVarint(
+                (hasPreviousId ? 1 : 0) + (hasNextId ? 1 : 0) + (hasVersion ? 1 : 0) + (hasNextEpoch ? 1 : 0));
+        if (hasPreviousId) {
+            out.unsignedVarint(0).unsignedVarint(Long.BYTES).int64(taggedFields.previousProducerId());
         }
-        if (next) {
-            out.unsignedVarint(1).unsignedVarint(Long.BYTES).int64(ids.nextProducerId());
+        if (hasNextId) {
+            out.unsignedVarint(1).unsignedVarint(Long.BYTES).int64(taggedFields.nextProducerId());
         }
-        if (client) {
-            out.unsignedVarint(2).unsignedVarint(Short.BYTES).int16(ids.clientTransactionVersion());
+        if (hasVersion) {
+            out.unsignedVarint(2).unsignedVarint(Short.BYTES).int16(taggedFields.clientTransactionVersion());
         }
-        if (nextEpoch) {
-            out.unsignedVarint(3).unsignedVarint(Short.BYTES).int16(ids.nextProducerEpoch());
+        if (hasNextEpoch) {
+            out.unsignedVarint(3).unsignedVarint(Short.BYTES).int16(taggedFields.nextProducerEpoch());
         }
     }
 
-    private static SortedMap<String, List<Integer>> partitions(FieldReader in, boolean compact) {
+    private static SortedMap<String, List<Integer>> readPartitions(RecordFieldReader in, boolean compact) {
         SortedMap<String, List<Integer>> partitions = new TreeMap<>();
         for (int topics = in.nullableArraySize(compact); topics > 0; topics--) {
             String topic = in.string(compact);
-            List<Integer> ids = partitions.computeIfAbsent(topic, name -> new ArrayList<>());
+            List<Integer> indexes = partitions.computeIfAbsent(topic, name -> new ArrayList<>());
             for (int left = in.arraySize(compact); left > 0; left--) {
-                ids.add(in.int32());
+                indexes.add(in.int32());
             }
             if (compact) {
                 in.skipTaggedFields();
@@ -137,7 +137,7 @@ public record TransactionValue(
         return partitions;
     }
 
-    private static Neighbours neighbours(FieldReader in) {
+    private static TaggedFields readTaggedFields(RecordFieldReader in) {
         long previousProducerId = NONE;
         long nextProducerId = NONE;
         short nextProducerEpoch = NONE;
@@ -153,6 +153,6 @@ public record TransactionValue(
                 default -> in.skip(size);
             }
         }
-        return new Neighbours(previousProducerId, nextProducerId, nextProducerEpoch, clientTransactionVersion);
+        return new TaggedFields(previousProducerId, nextProducerId, nextProducerEpoch, clientTransactionVersion);
     }
 }

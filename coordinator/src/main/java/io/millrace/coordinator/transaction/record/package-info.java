@@ -1,7 +1,4 @@
-/**
- * The records of {@code __transaction_state}, as Kafka writes them: one class per key and per value, each headed by its layout in every
- * version. Nothing here knows what the records mean.
- */
+/** The records of {@code __transaction_state}, in Kafka's format. Each class starts with the layout of all its versions. */
 @NullMarked
 package io.millrace.coordinator.transaction.record;
 

@@ -2,9 +2,11 @@ package io.millrace.coordinator.group.assign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.coordinator.group.assign.AssignmentTask.Reader;
-import io.millrace.coordinator.group.record.Partition;
+import io.millrace.coordinator.ModelSeeds;
+import io.millrace.coordinator.group.assign.GroupSpec.MemberSpec;
+import io.millrace.coordinator.group.record.AssignedPartition;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,236 +15,246 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random groups, of which members come and go: each assignment follows from the one before. */
+/**
+ * Checks the assignors with random groups. Members and topics change between assignments, and each one starts from the
+ * previous one.
+ */
 class AssignorsTest {
     private static final int ROUNDS = 400;
 
-    private final long seed = new Random().nextLong();
+    private final long seed = ModelSeeds.random();
     private final Random random = new Random(seed);
     private final Map<Uuid, TopicLayout> topics = new TreeMap<>();
-    private final Map<String, Reader> readers = new TreeMap<>();
-    private int named;
+    private final Map<String, MemberSpec> members = new TreeMap<>();
+    private int lastMemberId;
 
     private static Assignor assignor(String name) {
         return Assignors.named(name).orElseThrow();
     }
 
-    private void topic(int partitions, List<Set<String>> racks) {
+    private void addTopic(int partitions, List<Set<String>> racks) {
         Uuid id = new Uuid(random.nextLong(), random.nextLong());
         topics.put(id, new TopicLayout(id, partitions, racks));
     }
 
-    private String join(Set<Uuid> reads, @Nullable String rack) {
-        String memberId = "m" + named++;
-        readers.put(memberId, new Reader(null, rack, Set.copyOf(reads), Set.of()));
-        return memberId;
+    private void addMember(Set<Uuid> subscription, @Nullable String rack) {
+        members.put("m" + lastMemberId++, new MemberSpec(null, rack, Set.copyOf(subscription), Set.of()));
     }
 
-    private Map<String, Set<Partition>> assign(String name) {
-        AssignmentTask task = new AssignmentTask(Map.copyOf(readers), Map.copyOf(topics));
-        Map<String, Set<Partition>> assigned = assignor(name).assign(task);
-        assertThat(assignor(name).assign(task))
-                .as("seed %d: the same task again", seed)
-                .isEqualTo(assigned);
-        checkComplete(assigned);
-        assigned.forEach((memberId, partitions) -> readers.computeIfPresent(
+    /** Assigns the partitions, checks what must hold for each assignor, and updates the members. */
+    private Map<String, Set<AssignedPartition>> assign(String name) {
+        GroupSpec group = new GroupSpec(Map.copyOf(members), Map.copyOf(topics));
+        Map<String, Set<AssignedPartition>> assignment = assignor(name).assign(group);
+        assertThat(assignor(name).assign(group))
+                .as("seed %d: second assignment with equal input", seed)
+                .isEqualTo(assignment);
+        checkComplete(assignment);
+        assignment.forEach((memberId, partitions) -> members.computeIfPresent(
                 memberId,
-                (id, reader) ->
-                        new Reader(reader.instanceId(), reader.rackId(), reader.topics(), Set.copyOf(partitions))));
-        return assigned;
+                (id, member) ->
+                        new MemberSpec(member.instanceId(), member.rackId(), member.topics(), Set.copyOf(partitions))));
+        return assignment;
     }
 
-    /** Every partition that is read has one owner, who reads it. */
-    private void checkComplete(Map<String, Set<Partition>> assigned) {
-        assertThat(assigned.keySet()).as("seed %d", seed).isEqualTo(readers.keySet());
-        Map<Partition, String> owners = new HashMap<>();
-        assigned.forEach((memberId, partitions) -> partitions.forEach(partition -> {
-            assertThat(reader(memberId).topics()).as("seed %d", seed).contains(partition.topicId());
+    /** Each subscribed partition has exactly one owner, which subscribes to the topic. */
+    private void checkComplete(Map<String, Set<AssignedPartition>> assignment) {
+        assertThat(assignment.keySet()).as("seed %d", seed).isEqualTo(members.keySet());
+        Map<AssignedPartition, String> owners = new HashMap<>();
+        assignment.forEach((memberId, partitions) -> partitions.forEach(partition -> {
+            assertThat(Objects.requireNonNull(members.get(memberId)).topics())
+                    .as("seed %d", seed)
+                    .contains(partition.topicId());
             assertThat(owners.put(partition, memberId))
-                    .as("seed %d: %s", seed, partition)
+                    .as("seed %d: second owner of %s", seed, partition)
                     .isNull();
         }));
-        Set<Partition> read = new HashSet<>();
-        readers.values().forEach(reader -> reader.topics().forEach(topicId -> read.addAll(partitions(topicId))));
-        assertThat(owners.keySet()).as("seed %d", seed).isEqualTo(read);
+        Set<AssignedPartition> subscribed = new HashSet<>();
+        members.values().forEach(member -> member.topics().forEach(topicId -> subscribed.addAll(partitions(topicId))));
+        assertThat(owners.keySet()).as("seed %d", seed).isEqualTo(subscribed);
     }
 
-    private Reader reader(String memberId) {
-        return Objects.requireNonNull(readers.get(memberId));
-    }
-
-    private List<Partition> partitions(Uuid topicId) {
+    private List<AssignedPartition> partitions(Uuid topicId) {
         TopicLayout topic = topics.get(topicId);
         return IntStream.range(0, topic == null ? 0 : topic.partitions())
-                .mapToObj(index -> new Partition(topicId, index))
+                .mapToObj(index -> new AssignedPartition(topicId, index))
                 .toList();
     }
 
-    private void change(boolean sameTopics) {
-        int dice = random.nextInt(10);
-        if (topics.isEmpty() || dice == 0) {
-            topic(1 + random.nextInt(9), List.of());
-        } else if (dice == 1 && topics.size() > 1) {
+    /** Adds or removes a topic or a member. */
+    private void changeGroup(boolean haveEqualSubscriptions) {
+        int choice = random.nextInt(10);
+        if (topics.isEmpty() || choice == 0) {
+            addTopic(1 + random.nextInt(9), List.of());
+        } else if (choice == 1 && topics.size() > 1) {
             topics.remove(topics.keySet().iterator().next());
-        } else if (dice < 6 || readers.isEmpty()) {
-            join(topics.keySet(), null);
+        } else if (choice < 6 || members.isEmpty()) {
+            addMember(topics.keySet(), null);
         } else {
-            readers.remove(List.copyOf(readers.keySet()).get(random.nextInt(readers.size())));
+            members.remove(List.copyOf(members.keySet()).get(random.nextInt(members.size())));
         }
-        readers.replaceAll((memberId, reader) -> {
-            Set<Uuid> reads = sameTopics ? topics.keySet() : some(reader.topics());
-            return new Reader(null, null, Set.copyOf(reads), reader.current());
+        members.replaceAll((memberId, member) -> {
+            Set<Uuid> subscription = haveEqualSubscriptions ? topics.keySet() : maybeChange(member.topics());
+            return new MemberSpec(null, null, Set.copyOf(subscription), member.assigned());
         });
     }
 
-    private Set<Uuid> some(Set<Uuid> before) {
+    private Set<Uuid> maybeChange(Set<Uuid> subscription) {
         if (random.nextInt(4) > 0) {
-            return before;
+            return subscription;
         }
-        Set<Uuid> some = new HashSet<>(topics.keySet());
-        some.removeIf(topic -> random.nextBoolean());
-        return some;
+        return topics.keySet().stream().filter(topic -> random.nextBoolean()).collect(Collectors.toSet());
     }
 
     @Test
-    void uniformIsEvenAndMovesNoMoreThanThatTakes() {
+    void uniformBalancesEqualSubscriptionsWithTheFewestMoves() {
         for (int i = 0; i < ROUNDS; i++) {
-            change(true);
-            Map<String, Set<Partition>> before = new HashMap<>();
-            readers.forEach((memberId, reader) -> before.put(memberId, existing(reader.current())));
-            Map<String, Set<Partition>> assigned = assign("uniform");
+            changeGroup(true);
+            Map<String, Set<AssignedPartition>> before = new HashMap<>();
+            members.forEach((memberId, member) -> before.put(memberId, existing(member.assigned())));
+            Map<String, Set<AssignedPartition>> assignment = assign("uniform");
 
-            if (readers.isEmpty()) {
+            if (members.isEmpty()) {
                 continue;
             }
-            int partitions = assigned.values().stream().mapToInt(Set::size).sum();
-            int least = partitions / readers.size();
-            int withOneMore = partitions % readers.size();
-            assertThat(assigned.values())
+            int partitions = assignment.values().stream().mapToInt(Set::size).sum();
+            int minimum = partitions / members.size();
+            int membersWithOneMore = partitions % members.size();
+            assertThat(assignment.values())
                     .as("seed %d", seed)
-                    .allMatch(one -> one.size() == least || one.size() == least + 1);
-            assertThat(kept(before, assigned))
-                    .as("seed %d, round %d", seed, i)
-                    .isEqualTo(mostKept(before, least, withOneMore));
+                    .allMatch(assigned -> assigned.size() == minimum || assigned.size() == minimum + 1);
+            assertThat(countKept(before, assignment))
+                    .as("seed %d, round %d: partitions that did not move", seed, i)
+                    .isEqualTo(maxKept(before, minimum, membersWithOneMore));
         }
     }
 
-    private Set<Partition> existing(Set<Partition> partitions) {
-        Set<Partition> left = new HashSet<>(partitions);
-        left.removeIf(partition -> !partitions(partition.topicId()).contains(partition));
-        return left;
+    private Set<AssignedPartition> existing(Set<AssignedPartition> partitions) {
+        return partitions.stream()
+                .filter(partition -> partitions(partition.topicId()).contains(partition))
+                .collect(Collectors.toSet());
     }
 
-    private static int kept(Map<String, Set<Partition>> before, Map<String, Set<Partition>> after) {
+    private static int countKept(
+            Map<String, Set<AssignedPartition>> before, Map<String, Set<AssignedPartition>> after) {
         return before.entrySet().stream()
-                .mapToInt(one -> (int) one.getValue().stream()
-                        .filter(after.getOrDefault(one.getKey(), Set.of())::contains)
+                .mapToInt(member -> (int) member.getValue().stream()
+                        .filter(after.getOrDefault(member.getKey(), Set.of())::contains)
                         .count())
                 .sum();
     }
 
-    /** What can stay at all if shares are even: of so many members one more. */
-    private static int mostKept(Map<String, Set<Partition>> before, int least, int withOneMore) {
-        long above = before.values().stream().filter(one -> one.size() > least).count();
+    /** How many partitions can keep their owner in a balanced assignment. */
+    private static int maxKept(Map<String, Set<AssignedPartition>> before, int minimum, int membersWithOneMore) {
+        long aboveMinimum =
+                before.values().stream().filter(owned -> owned.size() > minimum).count();
         int kept = before.values().stream()
-                .mapToInt(one -> Math.min(one.size(), least))
+                .mapToInt(owned -> Math.min(owned.size(), minimum))
                 .sum();
-        return kept + (int) Math.min(above, withOneMore);
+        return kept + (int) Math.min(aboveMinimum, membersWithOneMore);
     }
 
     @Test
-    void uniformEvensOutWhatCanBeWhenMembersReadDifferentTopics() {
+    void uniformBalancesDifferentSubscriptions() {
         for (int i = 0; i < ROUNDS; i++) {
-            change(false);
-            Map<String, Set<Partition>> assigned = assign("uniform");
+            changeGroup(false);
+            Map<String, Set<AssignedPartition>> assignment = assign("uniform");
 
-            assigned.forEach((memberId, partitions) ->
-                    partitions.forEach(partition -> readers.forEach((other, reader) -> {
-                        if (reader.topics().contains(partition.topicId())) {
-                            int others =
-                                    Objects.requireNonNull(assigned.get(other)).size();
+            assignment.forEach((memberId, partitions) ->
+                    partitions.forEach(partition -> members.forEach((other, member) -> {
+                        if (member.topics().contains(partition.topicId())) {
+                            int otherCount = Objects.requireNonNull(assignment.get(other))
+                                    .size();
                             assertThat(partitions.size())
-                                    .as("seed %d: %s has %s, which %s could have", seed, memberId, partition, other)
-                                    .isLessThanOrEqualTo(others + 1);
+                                    .as(
+                                            "seed %d: partitions of %s, of which %s could go to %s",
+                                            seed, memberId, partition, other)
+                                    .isLessThanOrEqualTo(otherCount + 1);
                         }
                     })));
             assertThat(assign("uniform"))
-                    .as("seed %d: nothing has changed", seed)
-                    .isEqualTo(assigned);
+                    .as("seed %d: assignment of an unchanged group", seed)
+                    .isEqualTo(assignment);
         }
     }
 
     @Test
-    void rangeGivesNeighboursAndTheSameOnesOfTopicsThatAreReadTogether() {
+    void rangeAssignsEqualRangesOfCoPartitionedTopics() {
         for (int i = 0; i < ROUNDS; i++) {
-            change(true);
-            Map<String, Set<Partition>> assigned = assign("range");
+            changeGroup(true);
+            Map<String, Set<AssignedPartition>> assignment = assign("range");
 
-            assigned.forEach((memberId, partitions) -> {
-                Map<Integer, Set<Set<Integer>>> bySize = new HashMap<>();
+            assignment.forEach((memberId, partitions) -> {
+                Map<Integer, Set<Set<Integer>>> rangesByPartitionCount = new HashMap<>();
                 for (TopicLayout topic : topics.values()) {
-                    Set<Integer> indexes = new HashSet<>();
-                    partitions.stream()
+                    Set<Integer> range = partitions.stream()
                             .filter(partition -> partition.topicId().equals(topic.id()))
-                            .forEach(partition -> indexes.add(partition.index()));
-                    checkRun(indexes, topic);
-                    bySize.computeIfAbsent(topic.partitions(), size -> new HashSet<>())
-                            .add(indexes);
+                            .map(AssignedPartition::index)
+                            .collect(Collectors.toSet());
+                    checkRange(range, topic);
+                    rangesByPartitionCount
+                            .computeIfAbsent(topic.partitions(), count -> new HashSet<>())
+                            .add(range);
                 }
-                assertThat(bySize.values()).as("seed %d: topics alike", seed).allMatch(alike -> alike.size() == 1);
+                assertThat(rangesByPartitionCount.values())
+                        .as("seed %d: ranges of topics with equal partition counts", seed)
+                        .allMatch(ranges -> ranges.size() == 1);
             });
-            assertThat(assign("range")).as("seed %d: nothing has changed", seed).isEqualTo(assigned);
+            assertThat(assign("range"))
+                    .as("seed %d: assignment of an unchanged group", seed)
+                    .isEqualTo(assignment);
         }
     }
 
-    private void checkRun(Set<Integer> indexes, TopicLayout topic) {
-        int least = topic.partitions() / readers.size();
-        assertThat(indexes.size()).as("seed %d", seed).isBetween(least, least + 1);
-        if (!indexes.isEmpty()) {
-            int first = indexes.stream().mapToInt(Integer::intValue).min().orElseThrow();
-            assertThat(indexes)
+    /** The partitions are consecutive, and as many as each member should get. */
+    private void checkRange(Set<Integer> range, TopicLayout topic) {
+        int minimum = topic.partitions() / members.size();
+        assertThat(range.size()).as("seed %d", seed).isBetween(minimum, minimum + 1);
+        if (!range.isEmpty()) {
+            int first = Collections.min(range);
+            assertThat(range)
                     .as("seed %d", seed)
-                    .containsExactlyInAnyOrderElementsOf(IntStream.range(first, first + indexes.size())
-                            .boxed()
-                            .toList());
+                    .containsExactlyInAnyOrderElementsOf(
+                            IntStream.range(first, first + range.size()).boxed().toList());
         }
     }
 
-    @Test
-    void membersGetWhatLiesInTheirRack() {
-        for (String name : List.of("uniform", "range")) {
-            topics.clear();
-            readers.clear();
-            List<Set<String>> racks = new ArrayList<>();
-            for (int index = 0; index < 12; index++) {
-                racks.add(Set.of("r" + (name.equals("uniform") ? index % 3 : 2 - index / 4)));
-            }
-            topic(12, racks);
-            for (int i = 0; i < 6; i++) {
-                join(topics.keySet(), "r" + i % 3);
-            }
-            AssignmentTask task = new AssignmentTask(readers, topics);
-
-            assign(name)
-                    .forEach((memberId, partitions) -> assertThat(partitions)
-                            .as("%s, %s", name, memberId)
-                            .hasSize(2)
-                            .allMatch(partition -> task.isNear(memberId, partition)));
+    @ParameterizedTest
+    @ValueSource(strings = {"uniform", "range"})
+    void prefersPartitionsInTheRackOfTheMember(String name) {
+        List<Set<String>> racks = new ArrayList<>();
+        for (int index = 0; index < 12; index++) {
+            racks.add(Set.of("r" + (name.equals("uniform") ? index % 3 : 2 - index / 4)));
         }
+        addTopic(12, racks);
+        for (int i = 0; i < 6; i++) {
+            addMember(topics.keySet(), "r" + i % 3);
+        }
+        GroupSpec group = new GroupSpec(members, topics);
+
+        assign(name)
+                .forEach((memberId, partitions) -> assertThat(partitions)
+                        .as("partitions of %s", memberId)
+                        .hasSize(2)
+                        .allMatch(partition -> group.isInRack(memberId, partition)));
     }
 
     @Test
-    void aLargeGroupIsAssignedInNoTime() {
+    @Timeout(30)
+    void assignsTenThousandPartitionsToAThousandMembers() {
         for (int i = 0; i < 200; i++) {
-            topic(50, List.of());
+            addTopic(50, List.of());
         }
         for (int i = 0; i < 1_000; i++) {
-            join(topics.keySet(), null);
+            addMember(topics.keySet(), null);
         }
         assertThat(assign("uniform").values()).allMatch(partitions -> partitions.size() == 10);
         assertThat(assign("range").values()).allMatch(partitions -> partitions.size() % 200 == 0);

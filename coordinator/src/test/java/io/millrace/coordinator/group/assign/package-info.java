@@ -1,4 +1,4 @@
-/** Tests of the assignors: what must hold of every assignment. */
+/** Randomized tests of the server-side assignors. */
 @NullMarked
 package io.millrace.coordinator.group.assign;
 

@@ -1,4 +1,4 @@
-/** What must hold inside a consumer group's state. */
+/** Checks of a consumer group's state, for the model tests. */
 @NullMarked
 package io.millrace.coordinator.group.consumer;
 

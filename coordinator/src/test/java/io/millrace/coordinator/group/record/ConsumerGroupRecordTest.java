@@ -3,10 +3,11 @@ package io.millrace.coordinator.group.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.coordinator.group.record.ConsumerGroupRecord.EpochValue;
-import io.millrace.coordinator.group.record.ConsumerGroupRecord.PatternValue;
-import io.millrace.coordinator.group.record.ConsumerGroupRecord.TargetEpochValue;
-import io.millrace.coordinator.record.Blob;
+import io.millrace.coordinator.ModelSeeds;
+import io.millrace.coordinator.group.record.ConsumerGroupRecord.AssignmentEpochValue;
+import io.millrace.coordinator.group.record.ConsumerGroupRecord.GroupEpochValue;
+import io.millrace.coordinator.group.record.ConsumerGroupRecord.ResolvedRegex;
+import io.millrace.coordinator.record.ImmutableBytes;
 import io.millrace.coordinator.record.MalformedRecordException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -38,26 +39,26 @@ import org.apache.kafka.coordinator.group.generated.ConsumerGroupTargetAssignmen
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Random contents, both ways, against the classes that Kafka generates from its own schemas. */
+/** Writes and reads random records, and compares them with those of Kafka's generated classes. */
 class ConsumerGroupRecordTest {
     private static final int ROUNDS = 300;
 
-    private final long seed = new Random().nextLong();
+    private final long seed = ModelSeeds.random();
     private final Random random = new Random(seed);
 
     @Test
-    void epochsAreWhatKafkaWritesAndReads() {
+    void epochsAreCompatibleWithKafka() {
         for (int i = 0; i < ROUNDS; i++) {
-            EpochValue epoch = new EpochValue(random.nextInt(), random.nextBoolean() ? 0 : random.nextLong());
-            TargetEpochValue target = new TargetEpochValue(random.nextInt(), i == 0 ? 0 : random.nextLong());
+            GroupEpochValue epoch = new GroupEpochValue(random.nextInt(), random.nextBoolean() ? 0 : random.nextLong());
+            AssignmentEpochValue target = new AssignmentEpochValue(random.nextInt(), i == 0 ? 0 : random.nextLong());
             String group = text();
 
             check(
-                    new ConsumerGroupRecord.Epoch(group, epoch),
+                    new ConsumerGroupRecord.GroupEpoch(group, epoch),
                     new ConsumerGroupMetadataKey().setGroupId(group),
                     new ConsumerGroupMetadataValue().setEpoch(epoch.epoch()).setMetadataHash(epoch.metadataHash()));
             check(
-                    new ConsumerGroupRecord.TargetEpoch(group, target),
+                    new ConsumerGroupRecord.AssignmentEpoch(group, target),
                     new ConsumerGroupTargetAssignmentMetadataKey().setGroupId(group),
                     new ConsumerGroupTargetAssignmentMetadataValue()
                             .setAssignmentEpoch(target.epoch())
@@ -66,21 +67,21 @@ class ConsumerGroupRecordTest {
     }
 
     @Test
-    void membersAreWhatKafkaWritesAndReads() {
+    void memberMetadataIsCompatibleWithKafka() {
         for (int i = 0; i < ROUNDS; i++) {
-            ConsumerMemberValue ours = member();
+            MemberMetadataValue ours = member();
             String group = text();
             String member = text();
 
             check(
-                    new ConsumerGroupRecord.Member(group, member, ours),
+                    new ConsumerGroupRecord.MemberMetadata(group, member, ours),
                     new ConsumerGroupMemberMetadataKey().setGroupId(group).setMemberId(member),
                     kafkaMember(ours));
         }
     }
 
     @Test
-    void assignmentsAreWhatKafkaWritesAndReads() {
+    void assignmentsAreCompatibleWithKafka() {
         for (int i = 0; i < ROUNDS; i++) {
             CurrentAssignmentValue current = new CurrentAssignmentValue(
                     random.nextInt(),
@@ -92,19 +93,19 @@ class ConsumerGroupRecordTest {
             String member = text();
 
             check(
-                    new ConsumerGroupRecord.Current(group, member, current),
+                    new ConsumerGroupRecord.CurrentAssignment(group, member, current),
                     new ConsumerGroupCurrentMemberAssignmentKey()
                             .setGroupId(group)
                             .setMemberId(member),
                     new ConsumerGroupCurrentMemberAssignmentValue()
-                            .setMemberEpoch(current.epoch())
-                            .setPreviousMemberEpoch(current.previousEpoch())
+                            .setMemberEpoch(current.memberEpoch())
+                            .setPreviousMemberEpoch(current.previousMemberEpoch())
                             .setState(current.state().code())
                             .setAssignedPartitions(kafkaPartitions(current.assigned()))
-                            .setPartitionsPendingRevocation(kafkaPartitions(current.revoking())));
-            Map<Partition, Integer> target = partitions();
+                            .setPartitionsPendingRevocation(kafkaPartitions(current.pendingRevocation())));
+            Map<AssignedPartition, Integer> target = partitions();
             check(
-                    new ConsumerGroupRecord.Target(group, member, target.keySet()),
+                    new ConsumerGroupRecord.TargetAssignment(group, member, target.keySet()),
                     new ConsumerGroupTargetAssignmentMemberKey()
                             .setGroupId(group)
                             .setMemberId(member),
@@ -118,20 +119,20 @@ class ConsumerGroupRecordTest {
     }
 
     @Test
-    void regularExpressionsAreWhatKafkaWritesAndReads() {
-        PatternValue ours = new PatternValue(texts(), random.nextLong(), random.nextLong());
+    void regularExpressionsAreCompatibleWithKafka() {
+        ResolvedRegex ours = new ResolvedRegex(texts(), random.nextLong(), random.nextLong());
 
         check(
-                new ConsumerGroupRecord.Pattern("g", "a.*", ours),
+                new ConsumerGroupRecord.RegularExpression("g", "a.*", ours),
                 new ConsumerGroupRegularExpressionKey().setGroupId("g").setRegularExpression("a.*"),
                 new ConsumerGroupRegularExpressionValue()
                         .setTopics(ours.topics())
-                        .setVersion(ours.version())
+                        .setVersion(ours.metadataVersion())
                         .setTimestamp(ours.timestampMs()));
     }
 
     @Test
-    void memberStatesHaveKafkasNumbers() {
+    void memberStatesHaveTheSameCodesAsInKafka() {
         for (MemberState state : MemberState.values()) {
             assertThat(org.apache.kafka.coordinator.group.modern.MemberState.fromValue(state.code())
                             .name())
@@ -140,7 +141,7 @@ class ConsumerGroupRecordTest {
     }
 
     @Test
-    void partitionsWithoutEpochsOfTheirOwnHaveTheMembers() {
+    void usesMemberEpochForPartitionsWithoutAssignmentEpoch() {
         ConsumerGroupCurrentMemberAssignmentValue old = new ConsumerGroupCurrentMemberAssignmentValue()
                 .setMemberEpoch(7)
                 .setState((byte) 0)
@@ -150,22 +151,26 @@ class ConsumerGroupRecordTest {
                 .setPartitionsPendingRevocation(List.of());
 
         assertThat(GroupRecord.read(
-                        new ConsumerGroupRecord.Current("g", "m", null).writeKey(),
+                        new ConsumerGroupRecord.CurrentAssignment("g", "m", null).writeKey(),
                         MessageUtil.toVersionPrefixedByteBuffer((short) 0, old)))
-                .contains(new ConsumerGroupRecord.Current(
+                .contains(new ConsumerGroupRecord.CurrentAssignment(
                         "g",
                         "m",
                         new CurrentAssignmentValue(
-                                7, 0, MemberState.STABLE, Map.of(new Partition(Uuid.ONE_UUID, 3), 7), Map.of())));
+                                7,
+                                0,
+                                MemberState.STABLE,
+                                Map.of(new AssignedPartition(Uuid.ONE_UUID, 3), 7),
+                                Map.of())));
     }
 
     @Test
-    void anyCutOfAMemberIsRefused() {
-        ConsumerGroupRecord.Member record = new ConsumerGroupRecord.Member("g", "m", member());
+    void rejectsTruncatedMemberMetadata() {
+        ConsumerGroupRecord.MemberMetadata record = new ConsumerGroupRecord.MemberMetadata("g", "m", member());
         ByteBuffer whole = Objects.requireNonNull(record.writeValue());
         for (int length = 0; length < whole.remaining(); length++) {
-            ByteBuffer cut = whole.duplicate().limit(length).slice();
-            assertThatThrownBy(() -> GroupRecord.read(record.writeKey(), cut))
+            ByteBuffer truncated = whole.duplicate().limit(length).slice();
+            assertThatThrownBy(() -> GroupRecord.read(record.writeKey(), truncated))
                     .as("seed %d, %d bytes", seed, length)
                     .isInstanceOf(MalformedRecordException.class);
         }
@@ -175,36 +180,46 @@ class ConsumerGroupRecordTest {
         ByteBuffer kafkaKey = MessageUtil.toCoordinatorTypePrefixedByteBuffer(key);
         ByteBuffer kafkaValue = MessageUtil.toVersionPrefixedByteBuffer((short) 0, value);
 
-        assertThat(ours.writeKey()).as("seed %d", seed).isEqualTo(kafkaKey);
-        assertThat(ours.writeValue()).as("seed %d, %s", seed, ours).isEqualTo(kafkaValue);
-        assertThat(GroupRecord.read(kafkaKey, kafkaValue)).as("seed %d", seed).contains(ours);
+        assertThat(ours.writeKey()).as("-Dmodel.seed=%d", seed).isEqualTo(kafkaKey);
+        assertThat(ours.writeValue()).as("-Dmodel.seed=%d, %s", seed, ours).isEqualTo(kafkaValue);
+        assertThat(GroupRecord.read(kafkaKey, kafkaValue))
+                .as("-Dmodel.seed=%d", seed)
+                .contains(ours);
         assertThat(GroupRecord.read(kafkaKey, null).orElseThrow().writeValue()).isNull();
     }
 
-    private ConsumerMemberValue member() {
-        ConsumerMemberValue.Classic classic = random.nextBoolean()
+    private MemberMetadataValue member() {
+        MemberMetadataValue.ClassicMetadata classic = random.nextBoolean()
                 ? null
-                : new ConsumerMemberValue.Classic(
+                : new MemberMetadataValue.ClassicMetadata(
                         random.nextInt(),
                         texts().stream()
-                                .map(name -> new ConsumerMemberValue.Protocol(
-                                        name, Blob.of(text().getBytes(StandardCharsets.UTF_8))))
+                                .map(name -> new MemberMetadataValue.ClassicProtocol(
+                                        name, ImmutableBytes.of(text().getBytes(StandardCharsets.UTF_8))))
                                 .toList());
-        return new ConsumerMemberValue(
-                maybe(), maybe(), text(), text(), texts(), maybe(), random.nextInt(), maybe(), classic);
+        return new MemberMetadataValue(
+                textOrNull(),
+                textOrNull(),
+                text(),
+                text(),
+                texts(),
+                textOrNull(),
+                random.nextInt(),
+                textOrNull(),
+                classic);
     }
 
-    private static ConsumerGroupMemberMetadataValue kafkaMember(ConsumerMemberValue ours) {
+    private static ConsumerGroupMemberMetadataValue kafkaMember(MemberMetadataValue ours) {
         ConsumerGroupMemberMetadataValue value = new ConsumerGroupMemberMetadataValue()
                 .setInstanceId(ours.instanceId())
                 .setRackId(ours.rackId())
                 .setClientId(ours.clientId())
                 .setClientHost(ours.clientHost())
                 .setSubscribedTopicNames(ours.topics())
-                .setSubscribedTopicRegex(ours.pattern())
+                .setSubscribedTopicRegex(ours.regex())
                 .setRebalanceTimeoutMs(ours.rebalanceTimeoutMs())
                 .setServerAssignor(ours.assignor());
-        ConsumerMemberValue.Classic classic = ours.classic();
+        MemberMetadataValue.ClassicMetadata classic = ours.classic();
         return classic == null
                 ? value
                 : value.setClassicMemberMetadata(new ConsumerGroupMemberMetadataValue.ClassicMemberMetadata()
@@ -217,18 +232,19 @@ class ConsumerGroupRecordTest {
     }
 
     private static List<ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions> kafkaPartitions(
-            Map<Partition, Integer> partitions) {
+            Map<AssignedPartition, Integer> partitions) {
         return byTopic(
                 partitions,
                 (topicId, indexes) -> new ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions()
                         .setTopicId(topicId)
                         .setPartitions(indexes)
                         .setAssignmentEpochs(indexes.stream()
-                                .map(index -> partitions.get(new Partition(topicId, index)))
+                                .map(index -> partitions.get(new AssignedPartition(topicId, index)))
                                 .toList()));
     }
 
-    private static <T> List<T> byTopic(Map<Partition, Integer> partitions, BiFunction<Uuid, List<Integer>, T> list) {
+    private static <T> List<T> byTopic(
+            Map<AssignedPartition, Integer> partitions, BiFunction<Uuid, List<Integer>, T> list) {
         Map<Uuid, List<Integer>> topics = new TreeMap<>();
         partitions.keySet().stream()
                 .sorted()
@@ -239,18 +255,18 @@ class ConsumerGroupRecordTest {
         return lists;
     }
 
-    private Map<Partition, Integer> partitions() {
-        Map<Partition, Integer> partitions = new HashMap<>();
+    private Map<AssignedPartition, Integer> partitions() {
+        Map<AssignedPartition, Integer> partitions = new HashMap<>();
         List<Uuid> topics = IntStream.range(0, 3)
                 .mapToObj(i -> new Uuid(random.nextLong(), random.nextLong()))
                 .toList();
         for (int left = random.nextInt(8); left > 0; left--) {
-            partitions.put(new Partition(topics.get(random.nextInt(3)), random.nextInt(100)), random.nextInt());
+            partitions.put(new AssignedPartition(topics.get(random.nextInt(3)), random.nextInt(100)), random.nextInt());
         }
         return partitions;
     }
 
-    private @Nullable String maybe() {
+    private @Nullable String textOrNull() {
         return random.nextBoolean() ? null : text();
     }
 

@@ -3,10 +3,11 @@ package io.millrace.coordinator.group.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.coordinator.ModelSeeds;
 import io.millrace.coordinator.group.record.GroupMetadataValue.MemberMetadata;
-import io.millrace.coordinator.record.Blob;
-import io.millrace.coordinator.record.FieldWriter;
+import io.millrace.coordinator.record.ImmutableBytes;
 import io.millrace.coordinator.record.MalformedRecordException;
+import io.millrace.coordinator.record.RecordFieldWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -22,40 +23,40 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random contents, both ways, against the classes that Kafka generates from its own schemas. */
+/** Writes and reads random records, and compares them with those of Kafka's generated classes. */
 class GroupRecordTest {
     private static final int ROUNDS = 500;
 
-    private final long seed = new Random().nextLong();
+    private final long seed = ModelSeeds.random();
     private final Random random = new Random(seed);
 
     @ParameterizedTest
     @ValueSource(shorts = {0, 1, 2, 3, 4})
-    void committedOffsetIsWhatKafkaWritesAndReads(short version) {
+    void committedOffsetsAreCompatibleWithKafka(short version) {
         for (int i = 0; i < ROUNDS; i++) {
             OffsetCommitValue ours = offset(version);
-            ByteBuffer kafkas = MessageUtil.toVersionPrefixedByteBuffer(version, kafkaOffset(ours));
+            ByteBuffer kafkaBytes = MessageUtil.toVersionPrefixedByteBuffer(version, kafkaOffset(ours));
 
-            assertThat(ours.write(version)).as("seed %d", seed).isEqualTo(kafkas);
-            assertThat(OffsetCommitValue.read(kafkas)).as("seed %d", seed).isEqualTo(ours);
+            assertThat(ours.write(version)).as("seed %d", seed).isEqualTo(kafkaBytes);
+            assertThat(OffsetCommitValue.read(kafkaBytes)).as("seed %d", seed).isEqualTo(ours);
             assertThat(readByKafka(ours.write(version))).as("seed %d", seed).isEqualTo(kafkaOffset(ours));
         }
     }
 
     @ParameterizedTest
     @ValueSource(shorts = {0, 1, 2, 3, 4})
-    void groupIsWhatKafkaWritesAndReads(short version) {
+    void groupMetadataIsCompatibleWithKafka(short version) {
         for (int i = 0; i < ROUNDS; i++) {
             GroupMetadataValue ours = group(version);
-            ByteBuffer kafkas = MessageUtil.toVersionPrefixedByteBuffer(version, kafkaGroup(ours, version));
+            ByteBuffer kafkaBytes = MessageUtil.toVersionPrefixedByteBuffer(version, kafkaGroup(ours, version));
 
-            assertThat(ours.write(version)).as("seed %d", seed).isEqualTo(kafkas);
-            assertThat(GroupMetadataValue.read(kafkas)).as("seed %d", seed).isEqualTo(ours);
+            assertThat(ours.write(version)).as("seed %d", seed).isEqualTo(kafkaBytes);
+            assertThat(GroupMetadataValue.read(kafkaBytes)).as("seed %d", seed).isEqualTo(ours);
         }
     }
 
     @Test
-    void keysAreWhatKafkaWrites() {
+    void keysAreCompatibleWithKafka() {
         String group = text();
         String topic = text();
         int partition = random.nextInt();
@@ -72,25 +73,26 @@ class GroupRecordTest {
     }
 
     @Test
-    void keysOfBothVersionsAreRead() {
+    void readsOffsetKeysOfBothVersions() {
         OffsetCommitKey key = new OffsetCommitKey("g", "t", 3);
 
-        assertThat(GroupRecord.read(key.write((short) 0), null)).contains(new GroupRecord.Offset(key, null));
-        assertThat(GroupRecord.read(key.write((short) 1), null)).contains(new GroupRecord.Offset(key, null));
+        assertThat(GroupRecord.read(key.write((short) 0), null)).contains(new GroupRecord.CommittedOffset(key, null));
+        assertThat(GroupRecord.read(key.write((short) 1), null)).contains(new GroupRecord.CommittedOffset(key, null));
     }
 
     @Test
-    void offsetsAreWrittenInTheNewestVersionUnlessTheyExpireByThemselves() {
-        OffsetCommitValue lasting = new OffsetCommitValue(1, 2, "m", 3, OffsetCommitValue.NONE, Uuid.randomUuid());
-        OffsetCommitValue expiring = new OffsetCommitValue(1, -1, "m", 3, 4, Uuid.ZERO_UUID);
+    void writesHighestVersionUnlessTheOffsetHasItsOwnRetention() {
+        OffsetCommitValue withoutRetention =
+                new OffsetCommitValue(1, 2, "m", 3, OffsetCommitValue.NONE, Uuid.randomUuid());
+        OffsetCommitValue withRetention = new OffsetCommitValue(1, -1, "m", 3, 4, Uuid.ZERO_UUID);
 
-        assertThat(lasting.write().getShort(0)).isEqualTo((short) 4);
-        assertThat(expiring.write().getShort(0)).isEqualTo((short) 1);
+        assertThat(withoutRetention.write().getShort(0)).isEqualTo((short) 4);
+        assertThat(withRetention.write().getShort(0)).isEqualTo((short) 1);
     }
 
     @Test
-    void unknownTaggedFieldsAreSkipped() {
-        ByteBuffer value = new FieldWriter()
+    void skipsUnknownTaggedFields() {
+        ByteBuffer value = new RecordFieldWriter()
                 .int16(4)
                 .int64(7)
                 .int32(1)
@@ -110,24 +112,24 @@ class GroupRecordTest {
     }
 
     @Test
-    void unknownKindsAreLeftAlone() {
+    void ignoresUnknownRecordTypes() {
         assertThat(GroupRecord.read(ByteBuffer.wrap(new byte[] {0, 99, 1, 2}), null))
                 .isEmpty();
     }
 
     @Test
-    void anyCutOfARecordIsRefused() {
+    void rejectsTruncatedRecords() {
         ByteBuffer whole = group((short) 4).write((short) 4);
         for (int length = 0; length < whole.remaining(); length++) {
-            ByteBuffer cut = whole.duplicate().limit(length).slice();
-            assertThatThrownBy(() -> GroupMetadataValue.read(cut))
+            ByteBuffer truncated = whole.duplicate().limit(length).slice();
+            assertThatThrownBy(() -> GroupMetadataValue.read(truncated))
                     .as("seed %d, %d bytes", seed, length)
                     .isInstanceOf(MalformedRecordException.class);
         }
     }
 
     @Test
-    void randomBytesAreReadOrRefusedButNeverBelieved() {
+    void rejectsInvalidRecordsWithoutOtherExceptions() {
         for (int i = 0; i < 20_000; i++) {
             byte[] bytes = new byte[random.nextInt(60)];
             random.nextBytes(bytes);
@@ -138,7 +140,7 @@ class GroupRecordTest {
             try {
                 GroupRecord.read(new GroupMetadataKey("g").write(), ByteBuffer.wrap(bytes));
             } catch (MalformedRecordException expected) {
-                assertThat(expected).as("seed %d", seed).hasMessageMatching("(?s).+");
+                assertThat(expected).as("-Dmodel.seed=%d", seed).hasMessageMatching("(?s).+");
             }
         }
     }
@@ -190,8 +192,8 @@ class GroupRecordTest {
                 text(),
                 version >= 1 ? random.nextInt(1_000_000) : sessionTimeoutMs,
                 sessionTimeoutMs,
-                blob(),
-                blob());
+                randomBytes(),
+                randomBytes());
     }
 
     private static Message kafkaGroup(GroupMetadataValue ours, short version) {
@@ -228,9 +230,9 @@ class GroupRecordTest {
         return random.nextInt(3) == 0 ? null : text();
     }
 
-    private Blob blob() {
+    private ImmutableBytes randomBytes() {
         byte[] bytes = new byte[random.nextInt(200)];
         random.nextBytes(bytes);
-        return Blob.of(bytes);
+        return ImmutableBytes.of(bytes);
     }
 }

@@ -1,4 +1,4 @@
-/** Record formats against Kafka's generated classes. */
+/** Compares the record formats with Kafka's generated classes. */
 @NullMarked
 package io.millrace.coordinator.group.record;
 

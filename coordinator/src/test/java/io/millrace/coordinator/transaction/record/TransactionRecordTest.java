@@ -3,6 +3,7 @@ package io.millrace.coordinator.transaction.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.coordinator.ModelSeeds;
 import io.millrace.coordinator.record.MalformedRecordException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,52 +21,53 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random contents, as the classes write them that Kafka generates from its own schemas. */
+/** Compares random records with those of the classes that Kafka generates from its schemas. */
 class TransactionRecordTest {
     private static final int ROUNDS = 500;
 
-    private final long seed = new Random().nextLong();
+    private final long seed = ModelSeeds.random();
     private final Random random = new Random(seed);
 
     @ParameterizedTest
     @ValueSource(shorts = {0, 1})
-    void transactionIsReadAsKafkaHasWrittenIt(short version) {
+    void readsRecordsThatKafkaWrites(short version) {
         for (int i = 0; i < ROUNDS; i++) {
-            TransactionLogValue kafkas = value(version);
+            TransactionLogValue kafkaValue = value(version);
 
-            assertThat(TransactionRecord.read(key("id " + i), MessageUtil.toVersionPrefixedByteBuffer(version, kafkas)))
-                    .as("seed %d", seed)
-                    .contains(new TransactionRecord("id " + i, expected(kafkas)));
+            assertThat(TransactionRecord.read(
+                            key("id " + i), MessageUtil.toVersionPrefixedByteBuffer(version, kafkaValue)))
+                    .as("-Dmodel.seed=%d", seed)
+                    .contains(new TransactionRecord("id " + i, expected(kafkaValue)));
         }
     }
 
     @Test
-    void aTransactionIsWrittenAsKafkaWritesIt() {
+    void writesTheSameBytesAsKafka() {
         for (int i = 0; i < ROUNDS; i++) {
-            TransactionLogValue kafkas = value((short) 1);
-            TransactionRecord own = new TransactionRecord("id " + i, expected(kafkas));
-            if (kafkas.transactionStatus() == TransactionState.EMPTY.id()) {
-                kafkas.setTransactionPartitions(null);
+            TransactionLogValue kafkaValue = value((short) 1);
+            TransactionRecord record = new TransactionRecord("id " + i, expected(kafkaValue));
+            if (kafkaValue.transactionStatus() == TransactionState.EMPTY.id()) {
+                kafkaValue.setTransactionPartitions(null);
             }
 
-            assertThat(own.writeKey()).as("seed %d", seed).isEqualTo(key("id " + i));
-            assertThat(own.writeValue())
-                    .as("seed %d", seed)
-                    .isEqualTo(MessageUtil.toVersionPrefixedByteBuffer((short) 1, kafkas));
+            assertThat(record.writeKey()).as("-Dmodel.seed=%d", seed).isEqualTo(key("id " + i));
+            assertThat(record.writeValue())
+                    .as("-Dmodel.seed=%d", seed)
+                    .isEqualTo(MessageUtil.toVersionPrefixedByteBuffer((short) 1, kafkaValue));
         }
     }
 
     @Test
-    void aTransactionWithoutPartitionsHasNone() {
-        TransactionLogValue kafkas = value((short) 0).setTransactionPartitions(null);
+    void readsANullArrayOfPartitionsAsEmpty() {
+        TransactionLogValue kafkaValue = value((short) 0).setTransactionPartitions(null);
 
-        TransactionValue value = TransactionValue.read(MessageUtil.toVersionPrefixedByteBuffer((short) 0, kafkas));
+        TransactionValue value = TransactionValue.read(MessageUtil.toVersionPrefixedByteBuffer((short) 0, kafkaValue));
 
         assertThat(value.partitions()).isEmpty();
     }
 
     @Test
-    void statusesAreCalledAsKafkaCallsThem() {
+    void usesKafkasStateNames() {
         for (TransactionState state : TransactionState.values()) {
             assertThat(TransactionStatus.of(state.id()).text()).isEqualTo(state.stateName());
         }
@@ -73,24 +75,24 @@ class TransactionRecordTest {
     }
 
     @Test
-    void aTombstoneHasNoValue() {
-        assertThat(TransactionRecord.read(key("gone"), null)).contains(new TransactionRecord("gone", null));
+    void readsTombstones() {
+        assertThat(TransactionRecord.read(key("expired"), null)).contains(new TransactionRecord("expired", null));
     }
 
     @Test
-    void aTypeOfTheFutureIsLeftAlone() {
+    void ignoresUnknownRecordTypes() {
         assertThat(TransactionRecord.read(ByteBuffer.wrap(new byte[] {0, 1, 9, 9}), null))
                 .isEqualTo(Optional.empty());
     }
 
     @Test
-    void whatIsCutOffIsMalformed() {
-        ByteBuffer whole = MessageUtil.toVersionPrefixedByteBuffer((short) 1, value((short) 1));
+    void rejectsTruncatedRecords() {
+        ByteBuffer complete = MessageUtil.toVersionPrefixedByteBuffer((short) 1, value((short) 1));
 
-        for (int length = 0; length < whole.limit(); length++) {
-            ByteBuffer part = whole.duplicate().limit(length);
-            assertThatThrownBy(() -> TransactionValue.read(part))
-                    .as("seed %d, %d bytes", seed, length)
+        for (int length = 0; length < complete.limit(); length++) {
+            ByteBuffer truncated = complete.duplicate().limit(length);
+            assertThatThrownBy(() -> TransactionValue.read(truncated))
+                    .as("-Dmodel.seed=%d, %d bytes", seed, length)
                     .isInstanceOf(MalformedRecordException.class);
         }
     }
@@ -124,20 +126,20 @@ class TransactionRecordTest {
         return value;
     }
 
-    private static TransactionValue expected(TransactionLogValue kafkas) {
+    private static TransactionValue expected(TransactionLogValue kafkaValue) {
         SortedMap<String, List<Integer>> partitions = new TreeMap<>();
-        kafkas.transactionPartitions().forEach(topic -> partitions.put(topic.topic(), topic.partitionIds()));
+        kafkaValue.transactionPartitions().forEach(topic -> partitions.put(topic.topic(), topic.partitionIds()));
         return new TransactionValue(
-                new TransactionValue.Producer(kafkas.producerId(), kafkas.producerEpoch()),
-                TransactionStatus.of(kafkas.transactionStatus()),
-                kafkas.transactionTimeoutMs(),
+                new TransactionValue.Producer(kafkaValue.producerId(), kafkaValue.producerEpoch()),
+                TransactionStatus.of(kafkaValue.transactionStatus()),
+                kafkaValue.transactionTimeoutMs(),
                 partitions,
-                kafkas.transactionLastUpdateTimestampMs(),
-                kafkas.transactionStartTimestampMs(),
-                new TransactionValue.Neighbours(
-                        kafkas.previousProducerId(),
-                        kafkas.nextProducerId(),
-                        kafkas.nextProducerEpoch(),
-                        kafkas.clientTransactionVersion()));
+                kafkaValue.transactionLastUpdateTimestampMs(),
+                kafkaValue.transactionStartTimestampMs(),
+                new TransactionValue.TaggedFields(
+                        kafkaValue.previousProducerId(),
+                        kafkaValue.nextProducerId(),
+                        kafkaValue.nextProducerEpoch(),
+                        kafkaValue.clientTransactionVersion()));
     }
 }

@@ -5,30 +5,30 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * What a connection carries, after both ends have introduced themselves. Big endian.
+ * A request or response between two peers, after the handshake. Big-endian.
  *
  * <pre>
- *  0  length  int32: bytes behind this field
- *  4  kind    int8: 0 answer, -1 failure (the body is its text in UTF-8), otherwise what is asked for
- *  5  call    int64: chosen by who asks, repeated in the answer
+ *  0  length  int32: bytes after this field
+ *  4  kind    int8: 0 response, -1 failure (the body is the message in UTF-8), otherwise the type of the request
+ *  5  id      int64: chosen by the requesting peer, repeated in the response
  * 13  body
  * </pre>
  */
 final class Frame {
-    static final byte ANSWER = 0;
+    static final byte RESPONSE = 0;
     static final byte FAILURE = -1;
-    /** Above the largest append and the largest part of a snapshot. */
+    /** Larger than any request to append entries and any part of a snapshot. */
     static final int MAX_BYTES = 16 << 20;
 
-    private static final int HEAD_BYTES = Byte.BYTES + Long.BYTES;
+    private static final int HEADER_BYTES = Byte.BYTES + Long.BYTES;
 
     private final byte kind;
-    private final long call;
+    private final long id;
     private final byte[] body;
 
-    Frame(byte kind, long call, byte[] body) {
+    Frame(byte kind, long id, byte[] body) {
         this.kind = kind;
-        this.call = call;
+        this.id = id;
         this.body = body;
     }
 
@@ -36,8 +36,8 @@ final class Frame {
         return kind;
     }
 
-    long call() {
-        return call;
+    long id() {
+        return id;
     }
 
     byte[] body() {
@@ -46,20 +46,20 @@ final class Frame {
 
     static Frame read(DataInputStream in) throws IOException {
         int length = in.readInt();
-        if (length < HEAD_BYTES || length > MAX_BYTES) {
-            throw new IOException("A frame says it has " + length + " bytes");
+        if (length < HEADER_BYTES || length > MAX_BYTES) {
+            throw new IOException("Invalid frame length: " + length);
         }
         byte kind = in.readByte();
-        long call = in.readLong();
-        byte[] body = new byte[length - HEAD_BYTES];
+        long id = in.readLong();
+        byte[] body = new byte[length - HEADER_BYTES];
         in.readFully(body);
-        return new Frame(kind, call, body);
+        return new Frame(kind, id, body);
     }
 
     void write(DataOutputStream out) throws IOException {
-        out.writeInt(HEAD_BYTES + body.length);
+        out.writeInt(HEADER_BYTES + body.length);
         out.writeByte(kind);
-        out.writeLong(call);
+        out.writeLong(id);
         out.write(body);
     }
 }

@@ -14,27 +14,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One end of a connection: a virtual thread reads, another writes, so that nobody who sends waits for the other end. What
- * waits to be written is bounded; beyond that the other end counts as gone. Safe for any thread.
+ * One end of a connection. A virtual thread reads and another one writes, so {@link #send} never blocks. If too many frames are queued, the
+ * connection is closed. Thread-safe.
  */
 final class FrameConnection {
     private static final Logger LOG = LoggerFactory.getLogger(FrameConnection.class);
-    private static final int MAX_WAITING_FRAMES = 4096;
-    private static final long MAX_WAITING_BYTES = 64 << 20;
+    private static final int MAX_QUEUED_FRAMES = 4096;
+    private static final long MAX_QUEUED_BYTES = 64 << 20;
+    private static final int BUFFER_BYTES = 64 << 10;
     private static final Frame END = new Frame(Frame.FAILURE, -1, new byte[0]);
 
     private final Socket socket;
     private final DataInputStream in;
     private final DataOutputStream out;
-    private final BlockingQueue<Frame> outgoing = new LinkedBlockingQueue<>(MAX_WAITING_FRAMES);
-    private final AtomicLong waitingBytes = new AtomicLong();
+    private final BlockingQueue<Frame> outgoing = new LinkedBlockingQueue<>(MAX_QUEUED_FRAMES);
+    private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** What becomes of what is read: on the reading thread, in order. */
+    /** Handles the frames of a connection, in order, on its reading thread. */
     interface Receiver {
         void received(Frame frame);
 
-        /** Once, at the end. */
+        /** Called once, after the last frame. */
         void closed(IOException cause);
     }
 
@@ -42,16 +43,16 @@ final class FrameConnection {
         this.socket = socket;
         socket.setTcpNoDelay(true);
         socket.setKeepAlive(true);
-        in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1 << 16));
-        out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), 1 << 16));
+        in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES));
+        out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES));
     }
 
-    /** For the introduction, before {@link #start}. */
+    /** For the handshake only, before {@link #start}. */
     DataInputStream in() {
         return in;
     }
 
-    /** For the introduction, before {@link #start}. */
+    /** For the handshake only, before {@link #start}. */
     DataOutputStream out() {
         return out;
     }
@@ -61,13 +62,13 @@ final class FrameConnection {
         Thread.ofVirtual().name(name + "-read").start(() -> read(receiver));
     }
 
-    /** False if it will not be sent: the connection is closed or is being closed because too much waits. */
+    /** Returns false if the frame will not be sent, because the connection is closed or has too many queued frames. */
     boolean send(Frame frame) {
         if (closed.get()) {
             return false;
         }
-        long waiting = waitingBytes.addAndGet(frame.body().length);
-        if (waiting > MAX_WAITING_BYTES || !outgoing.offer(frame)) {
+        long queued = queuedBytes.addAndGet(frame.body().length);
+        if (queued > MAX_QUEUED_BYTES || !outgoing.offer(frame)) {
             close();
             return false;
         }
@@ -81,7 +82,7 @@ final class FrameConnection {
             try {
                 socket.close();
             } catch (IOException e) {
-                LOG.debug("Closing {} failed", socket, e);
+                LOG.debug("Cannot close {}", socket, e);
             }
         }
     }
@@ -95,7 +96,7 @@ final class FrameConnection {
         } catch (IOException e) {
             cause = e;
         } catch (RuntimeException e) {
-            LOG.warn("Handling a frame from {} failed", socket, e);
+            LOG.warn("Closing {}: a frame cannot be handled", socket, e);
             cause = new IOException(e);
         }
         close();
@@ -105,14 +106,14 @@ final class FrameConnection {
     private void write() {
         try {
             for (Frame frame = outgoing.take(); frame != END; frame = outgoing.take()) {
-                waitingBytes.addAndGet(-frame.body().length);
+                queuedBytes.addAndGet(-frame.body().length);
                 frame.write(out);
                 if (outgoing.isEmpty()) {
                     out.flush();
                 }
             }
         } catch (IOException e) {
-            LOG.debug("Writing to {} failed", socket, e);
+            LOG.debug("Cannot write to {}", socket, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

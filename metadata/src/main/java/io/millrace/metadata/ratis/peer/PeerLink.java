@@ -1,5 +1,6 @@
 package io.millrace.metadata.ratis.peer;
 
+import io.millrace.protocol.OsError;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -12,60 +13,60 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The way to one peer: connects, on a virtual thread, when there is something to ask. Safe for any thread. */
+/** Sends requests to one peer. Connects on demand, on a virtual thread. Thread-safe. */
 final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
-    private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofSeconds(1);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+    private static final Duration RETRY_PAUSE_AFTER_REJECTION = Duration.ofSeconds(1);
 
     private final PeerSettings settings;
-    private final PeerNetwork.Acquaintance acquaintance;
+    private final PeerNetwork.PositionCheck positions;
     private final String peer;
-    /** Guards what follows. */
+    /** Guards everything below. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private String address = "";
-    private @Nullable CompletableFuture<PeerCalls> connection;
+    private @Nullable CompletableFuture<PeerRequests> connection;
     private long retryAtNanos = System.nanoTime();
     private boolean closed;
-    private String lastProblem = "";
-    private OptionalLong desertedSince = OptionalLong.empty();
+    private String lastError = "";
+    private OptionalLong refusedSince = OptionalLong.empty();
 
-    PeerLink(PeerSettings settings, PeerNetwork.Acquaintance acquaintance, String peer) {
+    PeerLink(PeerSettings settings, PeerNetwork.PositionCheck positions, String peer) {
         this.settings = settings;
-        this.acquaintance = acquaintance;
+        this.positions = positions;
         this.peer = peer;
     }
 
-    void address(String newAddress) {
+    void setAddress(String newAddress) {
         lock.lock();
         try {
             if (!newAddress.equals(address)) {
                 address = newAddress;
-                drop();
+                disconnect();
             }
         } finally {
             lock.unlock();
         }
     }
 
-    /** Since when, by {@link System#nanoTime}, nobody listens where this peer did: its process has ended. Empty if it listens, or nothing answers at all. */
-    OptionalLong desertedSince() {
+    /** See {@link PeerNetwork#refusedSince}. */
+    OptionalLong refusedSince() {
         lock.lock();
         try {
-            return desertedSince;
+            return refusedSince;
         } finally {
             lock.unlock();
         }
     }
 
-    private void deserted(boolean isSo) {
+    private void setRefused(boolean isRefused) {
         lock.lock();
         try {
-            if (!isSo) {
-                desertedSince = OptionalLong.empty();
-            } else if (desertedSince.isEmpty()) {
-                desertedSince = OptionalLong.of(System.nanoTime());
+            if (!isRefused) {
+                refusedSince = OptionalLong.empty();
+            } else if (refusedSince.isEmpty()) {
+                refusedSince = OptionalLong.of(System.nanoTime());
             }
         } finally {
             lock.unlock();
@@ -73,35 +74,35 @@ final class PeerLink {
     }
 
     CompletableFuture<byte[]> call(byte kind, byte[] body, Duration timeout) {
-        if (!settings.gate().isOpen(settings.self(), peer)) {
-            return CompletableFuture.failedFuture(new IOException("The way to peer " + peer + " is cut"));
+        if (!settings.filter().passes(settings.self(), peer)) {
+            return CompletableFuture.failedFuture(new IOException("Frames to peer " + peer + " are filtered"));
         }
-        return connection().thenCompose(calls -> calls.call(kind, body, timeout));
+        return connection().thenCompose(requests -> requests.call(kind, body, timeout));
     }
 
-    /** Whether a connection stands; if none does, one is tried. */
-    boolean isReached() {
-        CompletableFuture<PeerCalls> made = connection();
-        return made.isDone()
-                && !made.isCompletedExceptionally()
-                && !made.resultNow().isClosed();
+    /** Starts to connect if there is no connection. */
+    boolean isConnected() {
+        CompletableFuture<PeerRequests> current = connection();
+        return current.isDone()
+                && !current.isCompletedExceptionally()
+                && !current.resultNow().isClosed();
     }
 
     void close() {
         lock.lock();
         try {
             closed = true;
-            drop();
+            disconnect();
         } finally {
             lock.unlock();
         }
     }
 
-    private void drop() {
+    private void disconnect() {
         if (connection != null) {
-            var _ = connection.whenComplete((calls, failure) -> {
-                if (calls != null) {
-                    calls.close();
+            var _ = connection.whenComplete((requests, failure) -> {
+                if (requests != null) {
+                    requests.close();
                 }
             });
             connection = null;
@@ -109,13 +110,13 @@ final class PeerLink {
         retryAtNanos = System.nanoTime();
     }
 
-    private CompletableFuture<PeerCalls> connection() {
+    private CompletableFuture<PeerRequests> connection() {
         lock.lock();
         try {
             if (closed) {
-                return CompletableFuture.failedFuture(new IOException("This peer is closed"));
+                return CompletableFuture.failedFuture(new IOException("This broker is shutting down"));
             }
-            if (connection == null || isOver(connection)) {
+            if (connection == null || needsReconnect(connection)) {
                 connection = new CompletableFuture<>();
                 connect(address, connection);
             }
@@ -125,25 +126,26 @@ final class PeerLink {
         }
     }
 
-    /** A failed attempt stands for a little while. */
-    private boolean isOver(CompletableFuture<PeerCalls> made) {
-        if (!made.isDone()) {
+    /** Requests during the pause after a failed attempt fail with the error of that attempt. */
+    private boolean needsReconnect(CompletableFuture<PeerRequests> current) {
+        if (!current.isDone()) {
             return false;
         }
-        return made.isCompletedExceptionally()
+        return current.isCompletedExceptionally()
                 ? System.nanoTime() - retryAtNanos >= 0
-                : made.resultNow().isClosed();
+                : current.resultNow().isClosed();
     }
 
-    private void connect(String to, CompletableFuture<PeerCalls> made) {
+    private void connect(String target, CompletableFuture<PeerRequests> result) {
         Thread.ofVirtual().name("peer-" + peer + "-connect").start(() -> {
             try {
-                made.complete(open(to));
-                problem("");
+                result.complete(open(target));
+                reportError("");
             } catch (IOException | RuntimeException e) {
-                pause(e instanceof PeerRefusedException ? PAUSE_AFTER_REFUSAL : PAUSE);
-                made.completeExceptionally(new IOException("Peer " + peer + " at " + to + ": " + e.getMessage(), e));
-                problem(to + ": " + e);
+                pause(e instanceof HandshakeRejectedException ? RETRY_PAUSE_AFTER_REJECTION : RETRY_PAUSE);
+                String error = "Cannot connect to peer " + peer + " at " + target + ": " + e.getMessage();
+                result.completeExceptionally(new IOException(error, e));
+                reportError(error);
             }
         });
     }
@@ -157,72 +159,72 @@ final class PeerLink {
         }
     }
 
-    /** Says a problem once, not at each attempt. */
-    private void problem(String problem) {
+    /** Logs an error once, not at each attempt. */
+    private void reportError(String error) {
         lock.lock();
         try {
-            if (!problem.isEmpty() && !problem.equals(lastProblem)) {
-                LOG.warn("No way to peer {} at {}", peer, problem);
+            if (!error.isEmpty() && !error.equals(lastError)) {
+                LOG.warn("{}. Retrying", error);
             }
-            lastProblem = problem;
+            lastError = error;
         } finally {
             lock.unlock();
         }
     }
 
-    private PeerCalls open(String to) throws IOException {
+    private PeerRequests open(String target) throws IOException {
         Socket socket = settings.clientSockets().createSocket();
         try {
             int timeoutMs = Math.toIntExact(settings.connectTimeout().toMillis());
-            connect(socket, resolved(to), timeoutMs);
+            connect(socket, resolve(target), timeoutMs);
             socket.setSoTimeout(timeoutMs);
             FrameConnection frames = new FrameConnection(socket);
-            introduce(frames);
+            shakeHands(frames);
             socket.setSoTimeout(0);
-            PeerCalls calls = new PeerCalls(settings, peer, frames);
-            frames.start("peer-" + peer, calls);
-            return calls;
+            PeerRequests requests = new PeerRequests(settings, peer, frames);
+            frames.start("peer-" + peer, requests);
+            return requests;
         } catch (IOException | RuntimeException e) {
             socket.close();
             throw e;
         }
     }
 
-    /** A host that lives says so when nobody listens; one that is gone, or cut off, says nothing. */
-    private void connect(Socket socket, InetSocketAddress to, int timeoutMs) throws IOException {
+    /** Connections are refused if the host is up and the process has ended. A host that is down or unreachable does not respond. */
+    private void connect(Socket socket, InetSocketAddress target, int timeoutMs) throws IOException {
         try {
-            socket.connect(to, timeoutMs);
-            deserted(false);
+            socket.connect(target, timeoutMs);
+            setRefused(false);
         } catch (ConnectException e) {
-            deserted("Connection refused".equals(e.getMessage()));
+            setRefused(OsError.of(e) == OsError.CONNECTION_REFUSED);
             throw e;
         } catch (IOException e) {
-            deserted(false);
+            setRefused(false);
             throw e;
         }
     }
 
-    private void introduce(FrameConnection frames) throws IOException {
-        new Introduction(settings.cluster(), settings.self(), peer, acquaintance.position()).write(frames.out());
-        Introductions.check(settings, acquaintance, answer(frames), peer);
+    private void shakeHands(FrameConnection frames) throws IOException {
+        new Handshake(settings.cluster(), settings.self(), peer, positions.own()).write(frames.out());
+        HandshakePolicy.check(settings, positions, readHandshake(frames), peer);
     }
 
-    private Introduction answer(FrameConnection frames) throws IOException {
+    private Handshake readHandshake(FrameConnection frames) throws IOException {
         try {
-            return Introduction.read(frames.in());
-        } catch (PeerRefusedException e) {
-            acquaintance.refusedBy(peer, e.refusal());
+            return Handshake.read(frames.in());
+        } catch (HandshakeRejectedException e) {
+            positions.rejectedBy(peer, e.rejection());
             throw e;
         }
     }
 
-    private static InetSocketAddress resolved(String address) throws IOException {
+    private static InetSocketAddress resolve(String address) throws IOException {
         int colon = address.lastIndexOf(':');
         try {
             String host = address.substring(0, Math.max(0, colon)).replaceAll("^\\[|\\]$", "");
             return new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1)));
         } catch (IllegalArgumentException e) {
-            throw new IOException("\"" + address + "\" is not HOST:PORT", e);
+            throw new IOException("Invalid address \"" + address + "\": expected HOST:PORT", e);
         }
     }
 }

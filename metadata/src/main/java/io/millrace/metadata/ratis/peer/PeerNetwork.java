@@ -11,82 +11,87 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** This peer's end of all connections. Safe for any thread; nothing but {@link #listen} and {@link #close} ever blocks. */
+/** Connects this peer with all others. Thread-safe. Only {@link #listen} and {@link #close} block. */
 public final class PeerNetwork implements Closeable {
     private final PeerSettings settings;
-    private final Acquaintance acquaintance;
+    private final PositionCheck positions;
     private final PeerServer server;
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
-    private final Set<String> moved = ConcurrentHashMap.newKeySet();
+    private final Set<String> withUpdatedAddress = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    /** What is done when others ask. */
+    /** Handles requests of other peers. */
     public interface Handler {
-        /** Called in the order of the asking peer's calls, and must not block. A failure's text is what the other end gets. */
+        /** Called in the order of the peer's requests. Must not block. If the future fails, the peer receives the exception's text. */
         CompletableFuture<byte[]> handle(String from, byte kind, byte[] body);
     }
 
-    /** What is known of peers. */
-    public interface Acquaintance {
-        /** How far this peer's own storage goes. */
-        PeerPosition position();
+    /** Detects peers whose storage has lost confirmed entries. */
+    public interface PositionCheck {
+        /** Position of this peer's storage. */
+        PeerPosition own();
 
-        /** Why not to talk to a peer whose storage goes so far; empty if there is nothing against it. */
-        Optional<PeerRefusal> objection(String peer, PeerPosition position);
+        /** Returns a rejection if the peer has confirmed more than its storage contains. */
+        Optional<HandshakeRejection> check(String peer, PeerPosition position);
 
-        /** Another one does not want to talk to us. */
-        void refusedBy(String peer, PeerRefusal refusal);
+        /** Called when another peer has rejected this one's handshake. */
+        void rejectedBy(String peer, HandshakeRejection rejection);
     }
 
-    public PeerNetwork(PeerSettings settings, Acquaintance acquaintance, Handler handler) {
+    public PeerNetwork(PeerSettings settings, PositionCheck positions, Handler handler) {
         this.settings = settings;
-        this.acquaintance = acquaintance;
-        server = new PeerServer(settings, acquaintance, handler);
+        this.positions = positions;
+        server = new PeerServer(settings, positions, handler);
     }
 
-    /** Where others reach this peer from now on. */
+    /** Starts to accept connections, and returns the address. */
     public InetSocketAddress listen() throws IOException {
         return server.listen();
     }
 
-    /** Where a peer is by what the group's configuration says, which does not learn of a new address: {@link #moved} counts more. */
-    public void address(String peer, String address) {
-        if (!moved.contains(peer)) {
-            connectTo(peer, address);
+    /**
+     * Sets the address that the Raft configuration has for a peer. The configuration does not change when a broker moves, so the address is
+     * ignored after {@link #updateAddress}.
+     */
+    public void setConfiguredAddress(String peer, String address) {
+        if (!withUpdatedAddress.contains(peer)) {
+            setAddress(peer, address);
         }
     }
 
-    /** Where a peer is, as HOST:PORT; a connection to a former address is given up. */
-    public void moved(String peer, String address) {
-        moved.add(peer);
-        connectTo(peer, address);
+    /** Sets the current address of a peer. Closes a connection to another address. */
+    public void updateAddress(String peer, String address) {
+        withUpdatedAddress.add(peer);
+        setAddress(peer, address);
     }
 
-    private void connectTo(String peer, String address) {
-        links.computeIfAbsent(peer, id -> new PeerLink(settings, acquaintance, id))
-                .address(address);
+    private void setAddress(String peer, String address) {
+        links.computeIfAbsent(peer, id -> new PeerLink(settings, positions, id)).setAddress(address);
         if (closed) {
             close();
         }
     }
 
-    /** Since when, by {@link System#nanoTime}, connections to a peer are refused, because its process has ended; empty if they are not, or nobody has tried. */
-    public OptionalLong desertedSince(String peer) {
+    /**
+     * The {@link System#nanoTime} since which connections to a peer are refused, which means that its process has ended. Empty if they are not
+     * refused, or there was no attempt.
+     */
+    public OptionalLong refusedSince(String peer) {
         PeerLink link = links.get(peer);
-        return link == null ? OptionalLong.empty() : link.desertedSince();
+        return link == null ? OptionalLong.empty() : link.refusedSince();
     }
 
-    /** Whether a connection to a peer stands, that is, it is where it is looked for, and wants to talk. If none does, one is tried. */
-    public boolean isReached(String peer) {
+    /** Whether there is a connection to a peer, after a successful handshake. If not, starts to connect. */
+    public boolean isConnected(String peer) {
         PeerLink link = links.get(peer);
-        return link != null && link.isReached();
+        return link != null && link.isConnected();
     }
 
-    /** Asks a peer. Fails with an IOException if it cannot be reached, does not answer in time, or failed itself. */
+    /** Sends a request. The future fails with an IOException if the peer cannot be reached, fails or does not respond in time. */
     public CompletableFuture<byte[]> call(String peer, byte kind, byte[] body, Duration timeout) {
         PeerLink link = links.get(peer);
         if (link == null) {
-            return CompletableFuture.failedFuture(new IOException("No address is known of peer " + peer));
+            return CompletableFuture.failedFuture(new IOException("The address of peer " + peer + " is unknown"));
         }
         return link.call(kind, body, timeout);
     }

@@ -1,22 +1,22 @@
 package io.millrace.metadata.ratis.peer;
 
 /**
- * How far a peer's own storage goes.
+ * Position of the end of a peer's storage.
  *
- * @param term newest term it has taken part in
- * @param index of the last entry in its log or snapshot
+ * @param term latest term that the peer has taken part in
+ * @param index last entry in its log or snapshot
  */
 public record PeerPosition(long term, long index) {
-    /** Of a directory that holds nothing. */
-    public static final PeerPosition NOTHING = new PeerPosition(0, -1);
+    /** Position of an empty storage. */
+    public static final PeerPosition NONE = new PeerPosition(0, -1);
 
-    /** Whether a peer that was here before has lost something if it is now there. */
-    public boolean isBeyond(PeerPosition now) {
-        return term > now.term || index > now.index;
+    /** Whether a storage that was at this position has lost something if it is at the other one now. */
+    public boolean isAheadOf(PeerPosition other) {
+        return term > other.term || index > other.index;
     }
 
-    /** The farther of the two, in each respect. */
-    public PeerPosition raisedTo(PeerPosition other) {
+    /** The higher term and the higher index of both. */
+    public PeerPosition max(PeerPosition other) {
         return new PeerPosition(Math.max(term, other.term), Math.max(index, other.index));
     }
 }

@@ -11,22 +11,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes other peers' connections and has their questions answered. A virtual thread accepts. */
+/** Accepts connections of other peers, and passes their requests to the handler. Thread-safe. */
 final class PeerServer {
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
-    /** Far more than a cluster has peers: what is above is not from peers. */
+    /** Far more than a cluster has brokers. */
     private static final int MAX_CONNECTIONS = 1024;
 
     private final PeerSettings settings;
-    private final PeerNetwork.Acquaintance acquaintance;
+    private final PeerNetwork.PositionCheck positions;
     private final PeerNetwork.Handler handler;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable ServerSocket listening;
+    private volatile @Nullable ServerSocket listener;
     private volatile boolean closed;
 
-    PeerServer(PeerSettings settings, PeerNetwork.Acquaintance acquaintance, PeerNetwork.Handler handler) {
+    PeerServer(PeerSettings settings, PeerNetwork.PositionCheck positions, PeerNetwork.Handler handler) {
         this.settings = settings;
-        this.acquaintance = acquaintance;
+        this.positions = positions;
         this.handler = handler;
     }
 
@@ -37,21 +37,21 @@ final class PeerServer {
             server.bind(settings.listen());
         } catch (IOException e) {
             server.close();
-            throw new IOException("Peers cannot be listened for at " + settings.listen() + ": " + e.getMessage(), e);
+            throw new IOException("Cannot listen for other brokers at " + settings.listen() + ": " + e.getMessage(), e);
         }
-        listening = server;
+        listener = server;
         Thread.ofVirtual().name("peers-accept").start(() -> accept(server));
         return new InetSocketAddress(server.getInetAddress(), server.getLocalPort());
     }
 
     void close() {
         closed = true;
-        ServerSocket server = listening;
+        ServerSocket server = listener;
         if (server != null) {
             try {
                 server.close();
             } catch (IOException e) {
-                LOG.debug("Closing {} failed", server, e);
+                LOG.debug("Cannot close {}", server, e);
             }
         }
         sockets.forEach(PeerServer::close);
@@ -65,26 +65,26 @@ final class PeerServer {
                     close(socket);
                 } else {
                     sockets.add(socket);
-                    Thread.ofVirtual().name("peer-greet").start(() -> greet(socket));
+                    Thread.ofVirtual().name("peer-handshake").start(() -> shakeHands(socket));
                 }
             } catch (IOException e) {
                 if (!server.isClosed()) {
-                    LOG.warn("A peer's connection could not be taken", e);
+                    LOG.warn("Cannot accept a connection of another broker", e);
                 }
             }
         }
     }
 
-    private void greet(Socket socket) {
+    private void shakeHands(Socket socket) {
         try {
             socket.setSoTimeout(Math.toIntExact(settings.connectTimeout().toMillis()));
             FrameConnection frames = new FrameConnection(socket);
-            Introduction other = Introduction.read(frames.in());
-            answer(frames, other);
+            Handshake other = Handshake.read(frames.in());
+            respond(frames, other);
             socket.setSoTimeout(0);
-            frames.start("peer-" + other.from() + "-served", new Served(other.from(), socket, frames));
+            frames.start("peer-" + other.from() + "-served", new ServedPeer(other.from(), socket, frames));
         } catch (IOException e) {
-            LOG.info("A connection from {} was not taken: {}", socket.getRemoteSocketAddress(), e.getMessage());
+            LOG.info("Rejected a connection from {}: {}", socket.getRemoteSocketAddress(), e.getMessage());
             sockets.remove(socket);
             close(socket);
         }
@@ -93,50 +93,49 @@ final class PeerServer {
         }
     }
 
-    private void answer(FrameConnection frames, Introduction other) throws IOException {
+    private void respond(FrameConnection frames, Handshake other) throws IOException {
         try {
-            Introductions.check(settings, acquaintance, other, "");
-        } catch (PeerRefusedException e) {
-            Introduction.refuse(frames.out(), e.refusal());
+            HandshakePolicy.check(settings, positions, other, "");
+        } catch (HandshakeRejectedException e) {
+            Handshake.reject(frames.out(), e.rejection());
             throw e;
         }
-        new Introduction(settings.cluster(), settings.self(), other.from(), acquaintance.position())
-                .write(frames.out());
+        new Handshake(settings.cluster(), settings.self(), other.from(), positions.own()).write(frames.out());
     }
 
     private static void close(Socket socket) {
         try {
             socket.close();
         } catch (IOException e) {
-            LOG.debug("Closing {} failed", socket, e);
+            LOG.debug("Cannot close {}", socket, e);
         }
     }
 
-    /** A connection whose questions are answered. */
-    private final class Served implements FrameConnection.Receiver {
+    /** Handles the requests on one connection. */
+    private final class ServedPeer implements FrameConnection.Receiver {
         private final String peer;
         private final Socket socket;
         private final FrameConnection frames;
 
-        Served(String peer, Socket socket, FrameConnection frames) {
+        ServedPeer(String peer, Socket socket, FrameConnection frames) {
             this.peer = peer;
             this.socket = socket;
             this.frames = frames;
         }
 
         @Override
-        public void received(Frame frame) {
-            if (!settings.gate().isOpen(peer, settings.self())) {
+        public void received(Frame request) {
+            if (!settings.filter().passes(peer, settings.self())) {
                 return;
             }
-            var _ = handler.handle(peer, frame.kind(), frame.body())
-                    .whenComplete((answer, failure) -> answer(frame.call(), answer, failure));
+            var _ = handler.handle(peer, request.kind(), request.body())
+                    .whenComplete((response, failure) -> respond(request.id(), response, failure));
         }
 
-        private void answer(long call, byte @Nullable [] answer, @Nullable Throwable failure) {
-            Frame frame = answer != null
-                    ? new Frame(Frame.ANSWER, call, answer)
-                    : new Frame(Frame.FAILURE, call, String.valueOf(failure).getBytes(StandardCharsets.UTF_8));
+        private void respond(long id, byte @Nullable [] response, @Nullable Throwable failure) {
+            Frame frame = response != null
+                    ? new Frame(Frame.RESPONSE, id, response)
+                    : new Frame(Frame.FAILURE, id, String.valueOf(failure).getBytes(StandardCharsets.UTF_8));
             var _ = frames.send(frame);
         }
 

@@ -7,15 +7,14 @@ import javax.net.SocketFactory;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What a peer needs to be reached and to reach others.
+ * Network settings of a peer.
  *
- * @param cluster that all peers belong to
- * @param self this peer's id
- * @param listen where others connect to; port 0 is any free one
- * @param connectTimeout for a connection and its introduction together
+ * @param cluster id of the cluster
+ * @param self id of this peer
+ * @param listen address to listen at. Port 0 chooses a free port
+ * @param connectTimeout for connecting and the handshake together
  * @param clientSockets plain or TLS
  * @param serverSockets plain or TLS
- * @param gate which ways are open: all of them, except in tests
  */
 public record PeerSettings(
         Uuid cluster,
@@ -24,9 +23,9 @@ public record PeerSettings(
         Duration connectTimeout,
         SocketFactory clientSockets,
         ServerSocketFactory serverSockets,
-        Gate gate) {
+        FrameFilter filter) {
 
-    /** Over plain TCP. */
+    /** Settings for plain TCP. */
     public static PeerSettings plain(Uuid cluster, String self, InetSocketAddress listen, Duration connectTimeout) {
         return new PeerSettings(
                 cluster,
@@ -38,9 +37,8 @@ public record PeerSettings(
                 (from, to) -> true);
     }
 
-    /** The seam at which tests cut the network. */
-    public interface Gate {
-        /** Whether what one peer sends arrives at another. */
-        boolean isOpen(String from, String to);
+    /** Drops frames between two peers. Tests use it to partition the network; otherwise all frames pass. */
+    public interface FrameFilter {
+        boolean passes(String from, String to);
     }
 }

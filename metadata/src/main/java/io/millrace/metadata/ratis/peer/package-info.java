@@ -1,12 +1,13 @@
 /**
- * How the brokers of a metadata group reach each other: calls over TCP, with an introduction that keeps strangers out.
+ * Requests between the members of the metadata quorum, over TCP. Each connection starts with a handshake that rejects members of other clusters and
+ * outdated data directories.
  *
  * <pre>
- * {@link io.millrace.metadata.ratis.peer.PeerNetwork#call} -> PeerLink (one per peer, connects when needed) -> FrameConnection
- *      ==TCP==> PeerServer -> {@link io.millrace.metadata.ratis.peer.PeerNetwork.Handler} -> answer, the same way back
+ * {@link io.millrace.metadata.ratis.peer.PeerNetwork#call} -> PeerLink (one per peer, connects on demand) -> PeerRequests -> FrameConnection
+ *      ==TCP==> PeerServer -> {@link io.millrace.metadata.ratis.peer.PeerNetwork.Handler} -> response on the same connection
  * </pre>
  *
- * Threads are virtual: two for each end of a connection. Nothing here knows of Raft.
+ * Each end of a connection has two virtual threads. Nothing here depends on Raft.
  */
 @NullMarked
 package io.millrace.metadata.ratis.peer;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.millrace.metadata.ratis.peer.PeerNetwork.Acquaintance;
+import io.millrace.metadata.ratis.peer.HandshakeRejection.Kind;
 import io.millrace.metadata.ratis.peer.PeerNetwork.Handler;
-import io.millrace.metadata.ratis.peer.PeerRefusal.Kind;
+import io.millrace.metadata.ratis.peer.PeerNetwork.PositionCheck;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -30,13 +30,13 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class PeerNetworkTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final byte ECHO = 1;
     private static final byte FAIL = 2;
-    private static final byte NEVER = 3;
+    private static final byte IGNORE = 3;
 
     private final List<PeerNetwork> networks = new ArrayList<>();
-    private final List<PeerRefusal> refusals = new CopyOnWriteArrayList<>();
+    private final List<HandshakeRejection> rejections = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void close() {
@@ -49,148 +49,153 @@ class PeerNetworkTest {
         default -> new CompletableFuture<>();
     };
 
-    private final class Known implements Acquaintance {
+    private final class KnownPositions implements PositionCheck {
         private final PeerPosition own;
+        /** What all other peers have confirmed. */
         private final PeerPosition others;
 
-        Known(PeerPosition own, PeerPosition others) {
+        KnownPositions(PeerPosition own, PeerPosition others) {
             this.own = own;
             this.others = others;
         }
 
         @Override
-        public PeerPosition position() {
+        public PeerPosition own() {
             return own;
         }
 
         @Override
-        public Optional<PeerRefusal> objection(String peer, PeerPosition position) {
-            return others.isBeyond(position)
-                    ? Optional.of(new PeerRefusal(Kind.OUTDATED, peer + " is outdated"))
+        public Optional<HandshakeRejection> check(String peer, PeerPosition position) {
+            return others.isAheadOf(position)
+                    ? Optional.of(new HandshakeRejection(Kind.OUTDATED, peer + " is outdated"))
                     : Optional.empty();
         }
 
         @Override
-        public void refusedBy(String peer, PeerRefusal refusal) {
-            refusals.add(refusal);
+        public void rejectedBy(String peer, HandshakeRejection rejection) {
+            rejections.add(rejection);
         }
     }
 
-    private PeerNetwork network(Uuid cluster, String self, Acquaintance known) {
+    private PeerNetwork network(Uuid cluster, String self, PositionCheck positions) {
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         PeerNetwork network =
-                new PeerNetwork(PeerSettings.plain(cluster, self, any, Duration.ofSeconds(5)), known, handler);
+                new PeerNetwork(PeerSettings.plain(cluster, self, any, Duration.ofSeconds(5)), positions, handler);
         networks.add(network);
         return network;
     }
 
     private PeerNetwork network(String self) {
-        return network(Uuid.ONE_UUID, self, new Known(PeerPosition.NOTHING, PeerPosition.NOTHING));
+        return network(Uuid.ONE_UUID, self, new KnownPositions(PeerPosition.NONE, PeerPosition.NONE));
     }
 
-    private static String address(PeerNetwork listening) throws IOException {
-        return "127.0.0.1:" + listening.listen().getPort();
+    private static String address(PeerNetwork server) throws IOException {
+        return "127.0.0.1:" + server.listen().getPort();
     }
 
     private static byte[] call(PeerNetwork network, String peer, byte kind, byte[] body) throws Exception {
-        return network.call(peer, kind, body, PATIENCE).get(30, TimeUnit.SECONDS);
+        return network.call(peer, kind, body, TIMEOUT).get(30, TimeUnit.SECONDS);
     }
 
     @Test
-    void whereAPeerHasMovedCountsMoreThanWhatTheConfigurationSays() throws Exception {
-        PeerNetwork asking = network("a");
-        String former = address(network("former"));
-        asking.address("b", former);
-        asking.moved("b", address(network("b")));
-        asking.address("b", former);
-        assertThat(call(asking, "b", ECHO, new byte[] {1})).containsExactly(1);
+    void prefersAnUpdatedAddressToTheConfiguredOne() throws Exception {
+        PeerNetwork caller = network("a");
+        String configured = address(network("other"));
+        caller.setConfiguredAddress("b", configured);
+        caller.updateAddress("b", address(network("b")));
+        caller.setConfiguredAddress("b", configured);
+        assertThat(call(caller, "b", ECHO, new byte[] {1})).containsExactly(1);
     }
 
     @Test
-    void whatIsAskedIsAnsweredInWhateverSizeAndNumber() throws Exception {
-        PeerNetwork asking = network("a");
-        asking.address("b", address(network("b")));
+    void respondsToManyRequestsOfAllSizes() throws Exception {
+        PeerNetwork caller = network("a");
+        caller.setConfiguredAddress("b", address(network("b")));
         Random random = new Random(1);
         List<byte[]> bodies = new ArrayList<>();
-        List<CompletableFuture<byte[]>> answers = new ArrayList<>();
+        List<CompletableFuture<byte[]>> responses = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
             byte[] body = new byte[random.nextInt(i % 20 == 0 ? 1 << 20 : 1000)];
             random.nextBytes(body);
             bodies.add(body);
-            answers.add(asking.call("b", ECHO, body, PATIENCE));
+            responses.add(caller.call("b", ECHO, body, TIMEOUT));
         }
         for (int i = 0; i < bodies.size(); i++) {
-            assertThat(answers.get(i).get(30, TimeUnit.SECONDS)).isEqualTo(bodies.get(i));
+            assertThat(responses.get(i).get(30, TimeUnit.SECONDS)).isEqualTo(bodies.get(i));
         }
     }
 
     @Test
-    void aFailureComesWithItsTextAndLeavesTheConnection() throws Exception {
-        PeerNetwork asking = network("a");
-        asking.address("b", address(network("b")));
-        assertThatThrownBy(() -> call(asking, "b", FAIL, new byte[0])).hasMessageContaining("no such thing for a");
-        assertThat(call(asking, "b", ECHO, new byte[] {7})).containsExactly(7);
+    void reportsAFailureAndKeepsTheConnection() throws Exception {
+        PeerNetwork caller = network("a");
+        caller.setConfiguredAddress("b", address(network("b")));
+        assertThatThrownBy(() -> call(caller, "b", FAIL, new byte[0])).hasMessageContaining("no such thing for a");
+        assertThat(call(caller, "b", ECHO, new byte[] {7})).containsExactly(7);
     }
 
     @Test
-    void whoDoesNotAnswerInTimeIsGivenUpAndConnectedToAnew() throws Exception {
-        PeerNetwork asking = network("a");
-        asking.address("b", address(network("b")));
-        assertThatThrownBy(() -> asking.call("b", NEVER, new byte[0], Duration.ofMillis(100))
+    void reconnectsAfterATimeout() throws Exception {
+        PeerNetwork caller = network("a");
+        caller.setConfiguredAddress("b", address(network("b")));
+        assertThatThrownBy(() -> caller.call("b", IGNORE, new byte[0], Duration.ofMillis(100))
                         .get(30, TimeUnit.SECONDS))
                 .isNotNull();
         await().untilAsserted(() ->
-                assertThat(call(asking, "b", ECHO, new byte[] {7})).containsExactly(7));
+                assertThat(call(caller, "b", ECHO, new byte[] {7})).containsExactly(7));
     }
 
     @Test
-    void aPeerThatComesBackAtAnotherAddressIsFoundThere() throws Exception {
-        PeerNetwork asking = network("a");
+    void connectsToTheNewAddressOfARestartedPeer() throws Exception {
+        PeerNetwork caller = network("a");
         PeerNetwork first = network("b");
-        asking.address("b", address(first));
-        call(asking, "b", ECHO, new byte[0]);
+        caller.setConfiguredAddress("b", address(first));
+        call(caller, "b", ECHO, new byte[0]);
         first.close();
         await().untilAsserted(() ->
-                assertThatThrownBy(() -> call(asking, "b", ECHO, new byte[0])).isNotNull());
-        asking.address("b", address(network("b")));
-        assertThat(call(asking, "b", ECHO, new byte[] {1})).containsExactly(1);
+                assertThatThrownBy(() -> call(caller, "b", ECHO, new byte[0])).isNotNull());
+        caller.setConfiguredAddress("b", address(network("b")));
+        assertThat(call(caller, "b", ECHO, new byte[] {1})).containsExactly(1);
     }
 
     @Test
-    void aPeerOfAnotherClusterIsRefused() throws Exception {
-        PeerNetwork asking = network("a");
-        PeerNetwork stranger = network(new Uuid(5, 5), "b", new Known(PeerPosition.NOTHING, PeerPosition.NOTHING));
-        asking.address("b", address(stranger));
-        assertThatThrownBy(() -> call(asking, "b", ECHO, new byte[0]))
+    void rejectsAPeerOfAnotherCluster() throws Exception {
+        PeerNetwork caller = network("a");
+        PeerNetwork other = network(new Uuid(5, 5), "b", new KnownPositions(PeerPosition.NONE, PeerPosition.NONE));
+        caller.setConfiguredAddress("b", address(other));
+        assertThatThrownBy(() -> call(caller, "b", ECHO, new byte[0]))
                 .hasMessageContaining("belongs to cluster")
                 .hasMessageContaining(Uuid.ONE_UUID.toString());
-        assertThat(refusals).extracting(PeerRefusal::kind).containsOnly(Kind.OTHER_CLUSTER);
+        assertThat(rejections).extracting(HandshakeRejection::kind).containsOnly(Kind.WRONG_CLUSTER);
     }
 
     @Test
-    void anotherPeerAtTheAddressIsNotAsked() throws Exception {
-        PeerNetwork asking = network("a");
-        asking.address("b", address(network("c")));
-        assertThatThrownBy(() -> call(asking, "b", ECHO, new byte[0]))
-                .hasMessageContaining("Where peer b was expected, there is peer c");
+    void rejectsAnotherPeerAtTheSameAddress() throws Exception {
+        PeerNetwork caller = network("a");
+        caller.setConfiguredAddress("b", address(network("c")));
+        assertThatThrownBy(() -> call(caller, "b", ECHO, new byte[0]))
+                .hasMessageContaining("Expected peer b, but found peer c");
     }
 
     @Test
-    void whoHasLostWhatItConfirmedIsToldSoWhicheverConnects() throws Exception {
-        PeerNetwork outdated = network(Uuid.ONE_UUID, "old", new Known(new PeerPosition(3, 10), PeerPosition.NOTHING));
-        PeerNetwork knowing = network(Uuid.ONE_UUID, "b", new Known(new PeerPosition(3, 20), new PeerPosition(3, 11)));
-        outdated.address("b", address(knowing));
-        knowing.address("old", address(outdated));
-        assertThatThrownBy(() -> call(knowing, "old", ECHO, new byte[0])).hasMessageContaining("old is outdated");
-        assertThat(refusals).as("what only one side knows is no reproach to it").isEmpty();
+    void rejectsAPeerThatHasLostConfirmedEntries() throws Exception {
+        PeerNetwork outdated =
+                network(Uuid.ONE_UUID, "old", new KnownPositions(new PeerPosition(3, 10), PeerPosition.NONE));
+        PeerNetwork current =
+                network(Uuid.ONE_UUID, "b", new KnownPositions(new PeerPosition(3, 20), new PeerPosition(3, 11)));
+        outdated.setConfiguredAddress("b", address(current));
+        current.setConfiguredAddress("old", address(outdated));
+        assertThatThrownBy(() -> call(current, "old", ECHO, new byte[0])).hasMessageContaining("old is outdated");
+        assertThat(rejections)
+                .as("the peer that rejects is not rejected itself")
+                .isEmpty();
         assertThatThrownBy(() -> call(outdated, "b", ECHO, new byte[0])).hasMessageContaining("old is outdated");
-        assertThat(refusals).extracting(PeerRefusal::kind).containsExactly(Kind.OUTDATED);
+        assertThat(rejections).extracting(HandshakeRejection::kind).containsExactly(Kind.OUTDATED);
     }
 
     @Test
-    void strangersNeitherGetInNorDoHarm() throws Exception {
-        PeerNetwork listening = network("b");
-        int port = listening.listen().getPort();
+    void closesConnectionsThatSendGarbage() throws Exception {
+        PeerNetwork server = network("b");
+        int port = server.listen().getPort();
         for (byte[] garbage : List.of(
                 "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8), new byte[] {0, 0, 0, 1}, new byte[5000])) {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
@@ -199,19 +204,19 @@ class PeerNetworkTest {
                 assertThat(socket.getInputStream().read()).isNegative();
             }
         }
-        PeerNetwork asking = network("a");
-        asking.address("b", "127.0.0.1:" + port);
-        assertThat(call(asking, "b", ECHO, new byte[] {7})).containsExactly(7);
+        PeerNetwork caller = network("a");
+        caller.setConfiguredAddress("b", "127.0.0.1:" + port);
+        assertThat(call(caller, "b", ECHO, new byte[] {7})).containsExactly(7);
     }
 
     @Test
-    void aFrameThatLiesAboutItsLengthEndsTheConnection() throws Exception {
-        PeerNetwork listening = network("b");
+    void closesAConnectionAfterAnInvalidFrameLength() throws Exception {
+        PeerNetwork server = network("b");
         try (Socket socket =
-                new Socket(InetAddress.getLoopbackAddress(), listening.listen().getPort())) {
+                new Socket(InetAddress.getLoopbackAddress(), server.listen().getPort())) {
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-            new Introduction(Uuid.ONE_UUID, "a", "b", PeerPosition.NOTHING).write(out);
-            assertThat(Introduction.read(new DataInputStream(socket.getInputStream()))
+            new Handshake(Uuid.ONE_UUID, "a", "b", PeerPosition.NONE).write(out);
+            assertThat(Handshake.read(new DataInputStream(socket.getInputStream()))
                             .from())
                     .isEqualTo("b");
             out.writeInt(Integer.MAX_VALUE);
@@ -221,16 +226,17 @@ class PeerNetworkTest {
     }
 
     @Test
-    void nobodyAtTheAddressIsAFailureAndNotAWait() throws Exception {
+    void failsRequestsToUnreachableOrUnknownPeers() throws Exception {
         int port;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();
         }
-        PeerNetwork asking = network("a");
-        asking.address("b", "127.0.0.1:" + port);
-        assertThatThrownBy(() -> call(asking, "b", ECHO, new byte[0])).hasMessageContaining("127.0.0.1:" + port);
-        assertThatThrownBy(() -> call(asking, "c", ECHO, new byte[0])).hasMessageContaining("No address is known");
-        asking.address("d", "nonsense");
-        assertThatThrownBy(() -> call(asking, "d", ECHO, new byte[0])).hasMessageContaining("is not HOST:PORT");
+        PeerNetwork caller = network("a");
+        caller.setConfiguredAddress("b", "127.0.0.1:" + port);
+        assertThatThrownBy(() -> call(caller, "b", ECHO, new byte[0])).hasMessageContaining("127.0.0.1:" + port);
+        assertThatThrownBy(() -> call(caller, "c", ECHO, new byte[0]))
+                .hasMessageContaining("address of peer c is unknown");
+        caller.setConfiguredAddress("d", "nonsense");
+        assertThatThrownBy(() -> call(caller, "d", ECHO, new byte[0])).hasMessageContaining("expected HOST:PORT");
     }
 }

@@ -1,0 +1,108 @@
+package io.millrace.broker;
+
+import io.millrace.broker.network.NetworkServer;
+import io.millrace.broker.network.SaslListener;
+import io.millrace.broker.network.TlsListener;
+import io.millrace.broker.network.peer.PlainPeerSockets;
+import io.millrace.metadata.BrokerRegistration.Endpoint;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.ratis.UpgradableMetadataLog;
+import io.millrace.security.BrokerKey;
+import io.millrace.security.ClusterSecrets;
+import io.millrace.security.tls.BrokerTls;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the listeners of a broker. They are usually opened last. A free port must be open before it can be advertised,
+ * and a member of a cluster must be reachable for the others before it has metadata. Safe for any thread.
+ */
+final class BrokerListeners {
+    private final BrokerConfig config;
+    /** Null if no listener uses TLS. */
+    private final @Nullable TlsSetup tls;
+    /** Null if the brokers of the cluster use TLS among each other. */
+    private final @Nullable BrokerKey brokerKey;
+
+    private final Map<String, InetSocketAddress> addresses = Collections.synchronizedMap(new LinkedHashMap<>());
+    private volatile Supplier<ClusterImage> image = () -> ClusterImage.EMPTY;
+
+    /** @throws IOException if this broker needs the cluster key and does not have it */
+    BrokerListeners(BrokerConfig config) throws IOException {
+        this.config = config;
+        this.tls = config.listeners().stream().anyMatch(ListenerConfig::isTls) ? new TlsSetup(config) : null;
+        this.brokerKey = config.hasTlsBetweenBrokers()
+                ? null
+                : BrokerKey.open(
+                        config.metadataDirectory(),
+                        config.joinKey().map(ClusterSecrets::key),
+                        UpgradableMetadataLog.isCluster(config.metadataDirectory()));
+    }
+
+    /** Reads the users for authentication from this log. Needed before clients are served. */
+    void readUsersFrom(MetadataLog metadata) {
+        image = metadata::image;
+    }
+
+    /** Opens the listeners that are not open yet. */
+    void open(NetworkServer network) throws IOException {
+        for (ListenerConfig listener : config.listeners()) {
+            if (!addresses.containsKey(listener.name())) {
+                TlsListener encrypted = tls != null && listener.isTls() ? tls.listener(listener) : null;
+                SaslListener authenticated =
+                        listener.isSasl() ? SaslSetup.listener(config, listener, tls, () -> image.get()) : null;
+                addresses.put(
+                        listener.name(), network.listen(listener.name(), listener.address(), encrypted, authenticated));
+            }
+        }
+    }
+
+    /** Addresses of the open listeners, by name. */
+    Map<String, InetSocketAddress> addresses() {
+        return addresses;
+    }
+
+    /** Address of the first listener, which other brokers use; empty before it is open. */
+    Optional<InetSocketAddress> firstAddress() {
+        return Optional.ofNullable(addresses.get(config.listeners().getFirst().name()));
+    }
+
+    /** The addresses to advertise, in the order of the configuration. */
+    List<Endpoint> advertised() throws IOException {
+        return AdvertisedEndpoints.of(config, addresses);
+    }
+
+    /** Creates blocking sockets to other brokers. */
+    SocketFactory brokerSockets() {
+        if (brokerKey != null) {
+            return new PlainPeerSockets(brokerKey);
+        }
+        return tls == null ? SocketFactory.getDefault() : tls.brokerSockets();
+    }
+
+    /** Authenticates brokers without TLS. Null if the brokers of the cluster use TLS among each other. */
+    @Nullable
+    BrokerKey brokerKey() {
+        return brokerKey;
+    }
+
+    /** Null if the brokers of the cluster do not use TLS among each other. */
+    @Nullable
+    BrokerTls brokerTls() {
+        return tls != null && config.hasTlsBetweenBrokers() ? tls.brokers() : null;
+    }
+
+    /** See {@link SaslSetup#clientProperties}. */
+    String clientProperties(Endpoint endpoint, String user, String password) throws IOException {
+        return SaslSetup.clientProperties(config, endpoint, tls, user, password);
+    }
+}

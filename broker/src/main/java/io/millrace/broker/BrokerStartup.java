@@ -1,0 +1,443 @@
+package io.millrace.broker;
+
+import io.millrace.broker.access.AccessGuard;
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.LocalRequests;
+import io.millrace.broker.api.RequestDispatcher;
+import io.millrace.broker.api.cluster.ApiVersionsHandler;
+import io.millrace.broker.api.cluster.FeatureGate;
+import io.millrace.broker.api.transactions.ProducerIds;
+import io.millrace.broker.cluster.ClusterNode;
+import io.millrace.broker.cluster.NodeSettings;
+import io.millrace.broker.cluster.join.PeerConnectionRouter;
+import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.broker.console.ConsoleServer;
+import io.millrace.broker.console.ConsoleView;
+import io.millrace.broker.lag.ConsumerLag;
+import io.millrace.broker.lag.CoordinatedGroups;
+import io.millrace.broker.lag.LeaderLogs;
+import io.millrace.broker.metrics.BrokerHealth;
+import io.millrace.broker.metrics.BrokerMetrics;
+import io.millrace.broker.metrics.MetricsServer;
+import io.millrace.broker.network.NetworkServer;
+import io.millrace.broker.network.peer.BrokerConnections;
+import io.millrace.broker.settings.AclSettings;
+import io.millrace.broker.settings.AuthorizerUpdates;
+import io.millrace.broker.settings.ConnectionQuotaUpdates;
+import io.millrace.broker.settings.DynamicBrokerConfig;
+import io.millrace.broker.settings.HandlerSettings;
+import io.millrace.broker.settings.NetworkSettings;
+import io.millrace.broker.settings.ReplicationSettings;
+import io.millrace.broker.settings.ReplicationUpdates;
+import io.millrace.broker.settings.StorageSettings;
+import io.millrace.broker.settings.TopicSettingsResolver;
+import io.millrace.broker.telemetry.PushedMetrics;
+import io.millrace.broker.verification.HangingTransactionAborter;
+import io.millrace.broker.verification.LocalMarkerWriter;
+import io.millrace.broker.verification.TransactionVerifier;
+import io.millrace.metadata.BrokerRegistration.Endpoint;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand.CreateCluster;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.KeysWithoutEffect;
+import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.BrokerTransactionKeys;
+import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.local.LogDirIds;
+import io.millrace.protocol.BrokerRequests;
+import io.millrace.replication.Replicas;
+import io.millrace.replication.Replication;
+import io.millrace.replication.follower.ReplicationEnvironment;
+import io.millrace.storage.LogStore;
+import io.millrace.storage.LogStoreConfig;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts a broker from the disk upwards. Each stage is a record, which the later ones use. Everything that is opened is
+ * added to {@link OpenedResources}, so that it is closed if a later stage fails. Owned by one thread.
+ */
+final class BrokerStartup {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerStartup.class);
+
+    private final BrokerConfig config;
+    private final ConfigValues values;
+    private final OpenedResources opened;
+    private final ExecutorService blocking;
+    private final PushedMetrics pushedMetrics = new PushedMetrics();
+
+    /** The client port. Its listeners are opened when their addresses are needed. */
+    private record Network(NetworkServer server, BrokerListeners listeners, PeerConnectionRouter router) {}
+
+    /** The identity of this broker and the cluster metadata. */
+    private record Metadata(ClusterNode node, MetadataLog log, EffectiveConfig config) {
+        int brokerId() {
+            return node.identity().brokerId();
+        }
+    }
+
+    /** The logs of this broker, and how many connections the limit of open files leaves. */
+    private record Storage(LocalLogDirs logDirs, TopicSettingsResolver topicSettings, int connectionsMax) {}
+
+    /**
+     * Replication from other brokers and requests to all brokers, including this one.
+     *
+     * @param localRequests replaces connections to this broker itself, if it could not authenticate at its own listener
+     */
+    private record Brokers(Replication replication, BrokerRequests requests, Optional<LocalRequests> localRequests) {}
+
+    /**
+     * A broker that serves clients.
+     *
+     * @param failure completes, with the reason, when the broker cannot go on
+     * @param clientProperties a file that this start has written for clients
+     * @param console completes with the address of the web console, if there is one
+     */
+    record Started(
+            ClusterNode node,
+            Map<String, InetSocketAddress> addresses,
+            CompletableFuture<String> failure,
+            Optional<InetSocketAddress> metricsAddress,
+            Optional<Path> clientProperties,
+            CompletableFuture<Optional<InetSocketAddress>> console) {}
+
+    private BrokerStartup(BrokerConfig config, OpenedResources opened) {
+        this.config = config;
+        this.values = config.values();
+        this.opened = opened;
+        this.blocking = Executors.newThreadPerTaskExecutor(
+                Thread.ofVirtual().name("request").factory());
+        opened.add(blocking::shutdown);
+    }
+
+    /** @throws IOException if the data cannot be read or is in use, or an address cannot be bound */
+    static Started start(BrokerConfig config, OpenedResources opened) throws IOException {
+        return new BrokerStartup(config, opened).start();
+    }
+
+    private Started start() throws IOException {
+        LogDirIds.requireNoLogsWithoutMetadata(config.metadataDirectory(), config.directories());
+        Network network = openNetwork();
+        Metadata metadata = openMetadata(network);
+        Storage storage = openStorage(metadata);
+        Brokers brokers = openBrokers(network, metadata, storage);
+        CompletableFuture<String> failure = watch(metadata, storage);
+        KeysWithoutEffect.warning(config.properties().withoutEffect()).ifPresent(LOG::warn);
+        foundClusterIfNew(metadata);
+        CoordinatorSetup coordinators = openCoordinators(metadata, storage);
+        ShareGroups shares = coordinators.shares(metadata.brokerId(), brokers.requests(), blocking);
+        BrokerServices services = openServices(metadata, storage, brokers, coordinators, shares);
+        opened.add(network.server()); // once more: clients must be disconnected before the services are closed
+        Optional<Path> clientProperties = register(network, metadata, storage);
+        follow(network, metadata, storage, coordinators, services);
+        metadata.log().subscribe(shares.elections(metadata.brokerId()));
+        serve(network, metadata, storage, brokers, services, shares);
+        Optional<InetSocketAddress> metricsAddress =
+                startBackgroundTasks(network, metadata, storage, brokers, services, shares, failure);
+        return new Started(
+                metadata.node(),
+                network.listeners().addresses(),
+                failure,
+                metricsAddress,
+                clientProperties,
+                startConsole(network, metadata, storage, brokers));
+    }
+
+    private Network openNetwork() throws IOException {
+        BrokerListeners listeners = new BrokerListeners(config);
+        PeerConnectionRouter router = new PeerConnectionRouter(listeners.brokerSockets(), listeners.brokerKey());
+        NetworkServer server = opened.add(
+                new NetworkServer(NetworkSettings.network(values, !config.hasTlsBetweenBrokers()), router, blocking));
+        return new Network(server, listeners, router);
+    }
+
+    private Metadata openMetadata(Network network) throws IOException {
+        ClusterNode node = openNode(network);
+        MetadataLog log = opened.add(node.metadata());
+        opened.add(node);
+        network.listeners().readUsersFrom(log);
+        int brokerId = node.identity().brokerId();
+        return new Metadata(
+                node,
+                log,
+                new EffectiveConfig(
+                        brokerId, config.properties().with(BrokerConfigs.NODE_ID, Integer.toString(brokerId))));
+    }
+
+    private ClusterNode openNode(Network network) throws IOException {
+        NodeSettings settings = config.node();
+        if (!settings.isMember()) {
+            return ClusterNode.openStandalone(settings, network.router());
+        }
+        requireUsableByBrokers();
+        network.listeners().open(network.server());
+        return ClusterNode.openMember(
+                settings,
+                network.router(),
+                ClusterNode.address(network.listeners().advertised().getFirst()));
+    }
+
+    /**
+     * Repeats a check of the configuration, which does not know whether this broker has joined a cluster in an earlier
+     * run.
+     */
+    private void requireUsableByBrokers() throws IOException {
+        try {
+            ListenerConfigParser.requireUsableByBrokers(config.listeners().getFirst());
+        } catch (InvalidConfigurationException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private Storage openStorage(Metadata metadata) throws IOException {
+        FileDescriptors descriptors =
+                FileDescriptors.ofProcess(config.directories().size(), LogStoreConfig.MAX_OPEN_FILES);
+        TopicSettingsResolver settings = new TopicSettingsResolver(metadata.brokerId(), metadata.config());
+        LocalLogDirs logDirs = LocalLogDirs.open(
+                config, metadata.node().identity(), metadata.log(), settings, descriptors.openLogFiles());
+        opened.add(logDirs.logs());
+        return new Storage(logDirs, settings, descriptors.connections());
+    }
+
+    private Brokers openBrokers(Network network, Metadata metadata, Storage storage) {
+        BrokerConnections connections = opened.add(new BrokerConnections(
+                new BrokerAddresses(metadata.brokerId(), metadata.log()::image, network.listeners()::firstAddress),
+                network.listeners().brokerTls(),
+                network.listeners().brokerKey(),
+                ReplicationSettings.responseMsMax(values)));
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().name("replication-timer").daemon().factory());
+        timer.setRemoveOnCancelPolicy(true);
+        opened.add(timer::shutdownNow);
+        Replication replication = opened.add(new Replication(
+                storage.logDirs().replicas(),
+                new ReplicationEnvironment(connections, timer, System::nanoTime, metadata.log()),
+                ReplicationSettings.replication(values)));
+        if (config.listeners().getFirst().isSasl() && !config.hasTlsBetweenBrokers()) {
+            LocalRequests local = new LocalRequests(blocking);
+            return new Brokers(replication, local, Optional.of(local));
+        }
+        return new Brokers(replication, connections, Optional.empty());
+    }
+
+    private static CompletableFuture<String> watch(Metadata metadata, Storage storage) {
+        CompletableFuture<String> failure = new CompletableFuture<>();
+        storage.logDirs().watch(failure::complete);
+        var _ = metadata.node().mustStop().thenAccept(failure::complete);
+        var _ = metadata.log()
+                .failure()
+                .thenAccept(cause -> failure.complete("the cluster metadata cannot be written: " + cause));
+        return failure;
+    }
+
+    private static void foundClusterIfNew(Metadata metadata) throws IOException {
+        if (metadata.log().image().clusterId().equals(Uuid.ZERO_UUID)) {
+            StartupWait.apply(
+                    metadata.log(), new CreateCluster(metadata.node().identity().clusterId(), FeatureLevel.LATEST));
+        }
+    }
+
+    private CoordinatorSetup openCoordinators(Metadata metadata, Storage storage) {
+        return new CoordinatorSetup(
+                values,
+                metadata.config().brokerValues(metadata.log().image()),
+                metadata.log(),
+                storage.logDirs().replicas(),
+                storage.topicSettings(),
+                opened);
+    }
+
+    private BrokerServices openServices(
+            Metadata metadata, Storage storage, Brokers brokers, CoordinatorSetup coordinators, ShareGroups shares) {
+        ProducerIds producerIds = new ProducerIds(metadata.brokerId(), metadata.log());
+        BrokerServices services = new BrokerServices(
+                new AdminApis.Components(
+                        metadata.brokerId(),
+                        metadata.log(),
+                        metadata.config(),
+                        storage.logDirs().logs(),
+                        storage.logDirs().replicas(),
+                        coordinators.groups(shares.states())),
+                brokers.replication(),
+                coordinators.transactions(producerIds, brokers.requests()),
+                producerIds,
+                new TransactionVerifier(brokers.requests(), metadata.log()::image));
+        opened.add(services.components().groups());
+        opened.add(services.transactions());
+        return services;
+    }
+
+    /** Registers the broker. Returns the file with client properties, if one has been written for the first user. */
+    private Optional<Path> register(Network network, Metadata metadata, Storage storage) throws IOException {
+        if (config.listeners().stream().anyMatch(listener -> listener.port() == 0)) {
+            network.listeners().open(network.server());
+        }
+        List<Endpoint> endpoints = network.listeners().advertised();
+        metadata.node().register(endpoints, storage.logDirs());
+        storage.logDirs().reconcile(metadata.node().isMember());
+        AdminUserBootstrap.Commands commands = command -> StartupWait.apply(metadata.log(), command);
+        if (!config.listeners().stream().allMatch(ListenerConfig::isSasl)) {
+            if (FirstSuperUser.isAnonymous(config.listeners())
+                    && AclSettings.of(values).superUsers().isEmpty()) {
+                FirstSuperUser.createInNewCluster(metadata.log().image(), KafkaPrincipal.ANONYMOUS, commands);
+            }
+            return Optional.empty();
+        }
+        if (SaslSetup.passwordMechanism(config, config.listeners().getFirst().name())
+                .isEmpty()) {
+            return Optional.empty();
+        }
+        return new AdminUserBootstrap(
+                        metadata.log()::image, commands, config.directories().getFirst())
+                .createIfMissing(
+                        config.adminPassword(),
+                        !metadata.node().isMember(),
+                        (user, password) -> network.listeners().clientProperties(endpoints.getFirst(), user, password));
+    }
+
+    /**
+     * Follows the cluster metadata from now on: first the configuration, which says where new logs are created, then
+     * topics.
+     */
+    private void follow(
+            Network network,
+            Metadata metadata,
+            Storage storage,
+            CoordinatorSetup coordinators,
+            BrokerServices services) {
+        LogStore logs = storage.logDirs().logs();
+        List<String> listeners =
+                config.listeners().stream().map(ListenerConfig::name).toList();
+        metadata.log()
+                .subscribe(new AuthorizerUpdates(
+                        network.server().authorizer(),
+                        AclSettings.of(values),
+                        metadata.brokerId(),
+                        !config.hasTlsBetweenBrokers(),
+                        blocking));
+        AccessNotice.of(config.listeners(), network.server().authorizer()).forEach(LOG::warn);
+        metadata.log()
+                .subscribe(new DynamicBrokerConfig(
+                        metadata.config(),
+                        List.of(
+                                new ReplicationUpdates(services.replication(), logs.moves()),
+                                changed -> {
+                                    logs.reconfigure(StorageSettings.cleaner(changed));
+                                    logs.expireProducersAfter(
+                                            changed.longValue(BrokerConfigs.PRODUCER_ID_EXPIRATION_MS));
+                                },
+                                coordinators::update,
+                                new ConnectionQuotaUpdates(
+                                        listeners, network.server(), storage.connectionsMax(), blocking))));
+        metadata.log().subscribe(network.server().clientQuotas());
+        services.follow();
+    }
+
+    private void serve(
+            Network network,
+            Metadata metadata,
+            Storage storage,
+            Brokers brokers,
+            BrokerServices services,
+            ShareGroups shares)
+            throws IOException {
+        HandlerSettings settings = HandlerSettings.of(values);
+        List<ApiHandler<?>> handlers = new ArrayList<>(services.handlers(settings));
+        handlers.addAll(AdminApis.acls(metadata.log(), network.server().authorizer()));
+        handlers.addAll(DelegationTokenSetup.requests(values, metadata.log()).handlers());
+        handlers.addAll(shares.handlers(services.components().groups()));
+        handlers.addAll(
+                AdminApis.telemetry(metadata.log(), values.intValue(BrokerConfigs.TELEMETRY_MAX_BYTES), pushedMetrics));
+        handlers.addAll(AdminApis.quorum(metadata.log(), metadata.node()::quorum));
+        handlers.add(new ApiVersionsHandler(metadata.brokerId(), List.copyOf(handlers), metadata.log()::image));
+        RequestDispatcher dispatcher = new RequestDispatcher(AccessGuard.before(
+                FeatureGate.before(handlers, metadata.log()::image),
+                metadata.log()::image,
+                settings.autoCreateTopics()));
+        brokers.localRequests().ifPresent(local -> local.serve(dispatcher));
+        network.server().serve(dispatcher);
+        network.listeners().open(network.server());
+        metadata.node().serve(storage.logDirs(), network.server()::refuseClients);
+    }
+
+    private CompletableFuture<Optional<InetSocketAddress>> startConsole(
+            Network network, Metadata metadata, Storage storage, Brokers brokers) throws IOException {
+        if (config.console().isEmpty()) {
+            if (!BrokerConfigParser.isConsoleOff(config.properties())) {
+                LOG.info(
+                        "The web console is off: it has neither TLS nor a login, but clients of this broker need them");
+            }
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        ListenerConfig address = config.console().get();
+        Replicas replicas = storage.logDirs().replicas();
+        ConsoleView view = new ConsoleView(
+                metadata.log(),
+                storage.logDirs().logs(),
+                replicas,
+                network.server(),
+                brokers.requests(),
+                new LeaderLogs(metadata.log()::image, replicas, brokers.requests()),
+                metadata.node()::controllerId);
+        ConsoleServer console = opened.add(new ConsoleServer(address.address(), address.host(), view));
+        console.start();
+        return console.address();
+    }
+
+    /** Returns the address of the metrics endpoint, if there is one. */
+    private Optional<InetSocketAddress> startBackgroundTasks(
+            Network network,
+            Metadata metadata,
+            Storage storage,
+            Brokers brokers,
+            BrokerServices services,
+            ShareGroups shares,
+            CompletableFuture<String> failure)
+            throws IOException {
+        LocalLogDirs logDirs = storage.logDirs();
+        HangingTransactionAborter aborter = opened.add(new HangingTransactionAborter(
+                logDirs.replicas(),
+                metadata.log()::image,
+                brokers.requests(),
+                new LocalMarkerWriter(services.components().groups()),
+                values.intValue(BrokerTransactionKeys.MAX_TIMEOUT_MS)));
+        aborter.start();
+        Optional<InetSocketAddress> metricsAddress = Optional.empty();
+        if (config.metrics().isPresent()) {
+            LeaderLogs leaders = new LeaderLogs(metadata.log()::image, logDirs.replicas(), brokers.requests());
+            BrokerMetrics metrics = new BrokerMetrics(
+                    metadata.log(),
+                    logDirs.logs(),
+                    logDirs.replicas(),
+                    network.server(),
+                    aborter::abortedCount,
+                    new BrokerMetrics.Clients(
+                            new CoordinatedGroups(services.components().groups()),
+                            new ConsumerLag(leaders),
+                            shares.requests().partitions(),
+                            pushedMetrics),
+                    metadata.node()::controllerId);
+            BrokerHealth health = new BrokerHealth(metadata.log(), logDirs.replicas(), failure);
+            metricsAddress = Optional.of(
+                    opened.add(MetricsServer.start(config.metrics().get().address(), metrics, health))
+                            .address());
+        }
+        Thread.ofVirtual().name("delete-strays").start(logDirs::deleteStrays);
+        return metricsAddress;
+    }
+}

@@ -1,0 +1,77 @@
+package io.millrace.broker;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Divides the file descriptors that the process may open ({@code ulimit -n}) between logs and connections, so that
+ * connections cannot use up those that logs need.
+ *
+ * @param openLogFiles for {@code LogStoreConfig.maxOpenFiles}
+ * @param connections how many connections may be open
+ */
+record FileDescriptors(int openLogFiles, int connections) {
+    private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);
+    private static final Path LIMITS = Path.of("/proc/self/limits");
+    private static final Path OPEN = Path.of("/proc/self/fd");
+    private static final String LIMIT = "Max open files";
+    /** Assumed where the operating system does not tell: a JVM usually has at least this many. */
+    private static final long DEFAULT_LIMIT = 10_240;
+
+    /** For event loops, other brokers, metadata, metrics, and files that are open for a moment. */
+    private static final int RESERVED = 64;
+
+    private static final int LOG_FILES_MIN = 4;
+    private static final int CONNECTIONS_MIN = 8;
+
+    /**
+     * @param limit how many descriptors the process may have
+     * @param used how many it has already
+     * @param logFilesMax how many log files are kept open if there are enough descriptors
+     */
+    static FileDescriptors divide(long limit, long used, int directories, int logFilesMax) {
+        long free = Math.max(0, limit - used - RESERVED);
+        int perLogFile = 1 + 2 * directories; // one for readers, and two in each directory for appends
+        int logFiles = Math.clamp(free / 3 / perLogFile, LOG_FILES_MIN, logFilesMax);
+        // An eighth remains for log files that are in use beyond those kept open.
+        long connections = (free - (long) logFiles * perLogFile) / 8 * 7;
+        return new FileDescriptors(logFiles, Math.clamp(connections, CONNECTIONS_MIN, Integer.MAX_VALUE));
+    }
+
+    /** Divides the descriptors of this process. */
+    static FileDescriptors ofProcess(int directories, int logFilesMax) {
+        return divide(limit(), used(), directories, logFilesMax);
+    }
+
+    private static long limit() {
+        if (!Files.exists(LIMITS)) {
+            return DEFAULT_LIMIT;
+        }
+        try (Stream<String> lines = Files.lines(LIMITS)) {
+            return lines.filter(line -> line.startsWith(LIMIT))
+                    .map(line -> line.substring(LIMIT.length()).strip().split(" ", 2)[0])
+                    .mapToLong(soft -> soft.equals("unlimited") ? Integer.MAX_VALUE : Long.parseLong(soft))
+                    .findFirst()
+                    .orElse(DEFAULT_LIMIT);
+        } catch (IOException e) {
+            LOG.warn("Cannot read the limit of open files from {}. Assuming {}", LIMITS, DEFAULT_LIMIT, e);
+            return DEFAULT_LIMIT;
+        }
+    }
+
+    private static long used() {
+        if (!Files.exists(OPEN)) {
+            return RESERVED;
+        }
+        try (Stream<Path> open = Files.list(OPEN)) {
+            return open.count();
+        } catch (IOException e) {
+            LOG.warn("Cannot count the open files in {}. Assuming {}", OPEN, RESERVED, e);
+            return RESERVED;
+        }
+    }
+}

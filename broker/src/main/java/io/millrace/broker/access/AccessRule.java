@@ -1,0 +1,30 @@
+package io.millrace.broker.access;
+
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * Restricts the requests of one API key to what the client may do. Pure.
+ *
+ * @param <Q> message class of the request
+ * @param <R> message class of the response
+ */
+@FunctionalInterface
+interface AccessRule<Q extends ApiMessage, R extends ApiMessage> {
+    /**
+     * Removes refused parts from the request.
+     *
+     * @return what the response has to say about them
+     * @throws org.apache.kafka.common.errors.AuthorizationException if the whole request is refused
+     */
+    Restriction<R> restrict(Caller caller, Q request);
+
+    /** The same rule for messages whose classes the caller does not know. */
+    static <Q extends ApiMessage, R extends ApiMessage> AccessRule<ApiMessage, ApiMessage> of(
+            Class<Q> requestType, Class<R> responseType, AccessRule<Q, R> rule) {
+        return (caller, request) -> {
+            Restriction<R> restriction = rule.restrict(caller, requestType.cast(request));
+            return new Restriction<>(
+                    restriction.answer(), response -> restriction.completion().accept(responseType.cast(response)));
+        };
+    }
+}

@@ -1,0 +1,95 @@
+package io.millrace.broker.api;
+
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.LeaveGroupResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells whether a response reports an error, for the requests that clients send in normal operation. Responses of other
+ * types count as successful: the fields with their errors differ, and their senders see the errors themselves.
+ */
+final class ResponseErrors {
+    private ResponseErrors() {}
+
+    static boolean hasError(@Nullable ApiMessage response) {
+        return switch (response) {
+            case null -> false;
+            case ProduceResponseData produce -> hasError(produce);
+            case FetchResponseData fetch -> fetch.errorCode() != 0 || hasPartitionError(fetch);
+            case ListOffsetsResponseData offsets ->
+                offsets.topics().stream()
+                        .anyMatch(
+                                topic -> topic.partitions().stream().anyMatch(partition -> partition.errorCode() != 0));
+            case OffsetCommitResponseData commit ->
+                commit.topics().stream()
+                        .anyMatch(
+                                topic -> topic.partitions().stream().anyMatch(partition -> partition.errorCode() != 0));
+            case OffsetFetchResponseData fetch ->
+                fetch.errorCode() != 0 || fetch.groups().stream().anyMatch(group -> group.errorCode() != 0);
+            case MetadataResponseData metadata -> metadata.topics().stream().anyMatch(topic -> topic.errorCode() != 0);
+            case FindCoordinatorResponseData found ->
+                found.errorCode() != 0
+                        || found.coordinators().stream().anyMatch(coordinator -> coordinator.errorCode() != 0);
+            case CreateTopicsResponseData created ->
+                created.topics().stream().anyMatch(topic -> topic.errorCode() != 0);
+            case DeleteTopicsResponseData deleted ->
+                deleted.responses().stream().anyMatch(topic -> topic.errorCode() != 0);
+            default -> singleError(response) != 0;
+        };
+    }
+
+    /** The error code of responses that have only one. */
+    private static short singleError(ApiMessage response) {
+        return switch (response) {
+            case JoinGroupResponseData join -> join.errorCode();
+            case SyncGroupResponseData sync -> sync.errorCode();
+            case HeartbeatResponseData heartbeat -> heartbeat.errorCode();
+            case ConsumerGroupHeartbeatResponseData heartbeat -> heartbeat.errorCode();
+            case LeaveGroupResponseData leave -> leave.errorCode();
+            case InitProducerIdResponseData init -> init.errorCode();
+            case AddPartitionsToTxnResponseData added -> added.errorCode();
+            case EndTxnResponseData end -> end.errorCode();
+            case SaslAuthenticateResponseData login -> login.errorCode();
+            default -> 0;
+        };
+    }
+
+    private static boolean hasError(ProduceResponseData produce) {
+        for (ProduceResponseData.TopicProduceResponse topic : produce.responses()) {
+            for (ProduceResponseData.PartitionProduceResponse partition : topic.partitionResponses()) {
+                if (partition.errorCode() != 0) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasPartitionError(FetchResponseData fetch) {
+        for (FetchResponseData.FetchableTopicResponse topic : fetch.responses()) {
+            for (FetchResponseData.PartitionData partition : topic.partitions()) {
+                if (partition.errorCode() != 0) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,47 @@
+package io.millrace.broker.api.cluster;
+
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.CommandResults;
+import io.millrace.broker.api.RequestContext;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.controller.QuorumState;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
+import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * RemoveRaftVoter, version 0 (KIP-853). The broker remains an observer of the quorum and is not chosen as a voter until
+ * AddRaftVoter. If there is another eligible broker, it becomes a voter instead.
+ */
+public final class RemoveRaftVoterHandler implements ApiHandler<RemoveRaftVoterRequestData> {
+    private final VoterChanges changes;
+
+    public RemoveRaftVoterHandler(MetadataLog metadata, Supplier<CompletableFuture<QuorumState>> quorum) {
+        changes = new VoterChanges(metadata, quorum);
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.REMOVE_RAFT_VOTER;
+    }
+
+    @Override
+    public Class<RemoveRaftVoterRequestData> requestType() {
+        return RemoveRaftVoterRequestData.class;
+    }
+
+    @Override
+    public CompletionStage<RemoveRaftVoterResponseData> handle(
+            RequestContext context, RemoveRaftVoterRequestData request) {
+        VoterChanges.Voter voter = new VoterChanges.Voter(request.voterId(), request.voterDirectoryId());
+        return changes.clusterIdError(request.clusterId())
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> changes.setEligible(voter, false))
+                .thenApply(error -> new RemoveRaftVoterResponseData()
+                        .setErrorCode(error.error().code())
+                        .setErrorMessage(CommandResults.errorMessage(error)));
+    }
+}

@@ -1,0 +1,124 @@
+package io.millrace.broker.api.configs;
+
+import io.millrace.broker.api.CommandResults;
+import io.millrace.broker.api.Futures;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.config.KeysWithoutEffect;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the changes of one AlterConfigs or IncrementalAlterConfigs request. Each resource succeeds or fails
+ * independently.
+ */
+public final class ConfigChanges {
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigChanges.class);
+
+    /** These requests have no timeout of their own. */
+    private static final long TIMEOUT_MS = 30_000;
+
+    private final MetadataLog metadata;
+    private final boolean validateOnly;
+
+    ConfigChanges(MetadataLog metadata, boolean validateOnly) {
+        this.metadata = metadata;
+        this.validateOnly = validateOnly;
+    }
+
+    /** A resource as requests name it. */
+    record ResourceId(byte type, String name) {
+        private ConfigResource toResource() {
+            ConfigResource.Type knownType = ConfigResource.Type.forId(type);
+            if (knownType == ConfigResource.Type.UNKNOWN) {
+                throw new InvalidRequestException("Unknown resource type " + type + ".");
+            }
+            return new ConfigResource(knownType, name);
+        }
+    }
+
+    /** Turns what a request says about one resource into a change. */
+    interface Planner {
+        /** @throws ApiException if the change is invalid */
+        ConfigChange plan(ClusterImage image, ConfigResource resource);
+    }
+
+    /** The part of a request that concerns one resource. */
+    record ResourceChange(ResourceId id, Planner planner) {}
+
+    /** The error, or success, of one resource. */
+    record ResourceResult(ResourceId id, ApiError error) {}
+
+    /** Returns the results in the order of the changes. */
+    CompletableFuture<List<ResourceResult>> apply(List<ResourceChange> changes) {
+        Set<ResourceId> duplicates = duplicates(changes);
+        return Futures.collect(changes.stream()
+                .map(change -> (duplicates.contains(change.id()) ? duplicateError() : apply(change))
+                        .thenApply(error -> new ResourceResult(change.id(), error)))
+                .toList());
+    }
+
+    private static Set<ResourceId> duplicates(List<ResourceChange> changes) {
+        Set<ResourceId> seen = new HashSet<>();
+        Set<ResourceId> duplicates = new HashSet<>();
+        for (ResourceChange change : changes) {
+            if (!seen.add(change.id())) {
+                duplicates.add(change.id());
+            }
+        }
+        return duplicates;
+    }
+
+    private static CompletableFuture<ApiError> duplicateError() {
+        return CompletableFuture.completedFuture(
+                new ApiError(Errors.INVALID_REQUEST, "The request contains this resource more than once."));
+    }
+
+    private CompletableFuture<ApiError> apply(ResourceChange change) {
+        try {
+            return submit(plan(change, metadata.image()));
+        } catch (ApiException _) {
+            // The client may have just created the topic through another broker, so only the latest image decides.
+            return CommandResults.latestImage(metadata).thenCompose(image -> apply(change, image));
+        }
+    }
+
+    private CompletableFuture<ApiError> apply(ResourceChange change, ClusterImage image) {
+        try {
+            return submit(plan(change, image));
+        } catch (ApiException e) {
+            return CompletableFuture.completedFuture(
+                    new ApiError(Errors.forException(e), String.valueOf(e.getMessage())));
+        }
+    }
+
+    private static ConfigChange plan(ResourceChange change, ClusterImage image) {
+        return change.planner().plan(image, change.id().toResource());
+    }
+
+    private CompletableFuture<ApiError> submit(ConfigChange change) {
+        boolean isEmpty = change.set().isEmpty() && change.remove().isEmpty();
+        if (validateOnly || isEmpty) {
+            return CompletableFuture.completedFuture(ApiError.NONE);
+        }
+        warnOfKeysWithoutEffect(change.resource(), change.set().keySet());
+        return CommandResults.submit(metadata, new ChangeConfigs(List.of(change)), TIMEOUT_MS);
+    }
+
+    /** @param keys that a client sets */
+    public static void warnOfKeysWithoutEffect(ConfigResource resource, Set<String> keys) {
+        KeysWithoutEffect.warning(KeysWithoutEffect.among(resource.type(), keys))
+                .ifPresent(warning -> LOG.warn("Configuration of {}: {}", resource, warning));
+    }
+}

@@ -1,0 +1,33 @@
+package io.millrace.broker.api.groups;
+
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.RequestContext;
+import io.millrace.coordinator.group.GroupCoordinator;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** Heartbeat, versions 0 to 4: keeps a member of a classic group alive (KIP-345). */
+public final class HeartbeatHandler implements ApiHandler<HeartbeatRequestData> {
+    private final GroupCoordinator groups;
+
+    public HeartbeatHandler(GroupCoordinator groups) {
+        this.groups = groups;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.HEARTBEAT;
+    }
+
+    @Override
+    public Class<HeartbeatRequestData> requestType() {
+        return HeartbeatRequestData.class;
+    }
+
+    @Override
+    public CompletionStage<HeartbeatResponseData> handle(RequestContext context, HeartbeatRequestData request) {
+        return groups.heartbeat(ClientInfo.of(context), request);
+    }
+}

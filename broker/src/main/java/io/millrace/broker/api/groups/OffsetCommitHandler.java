@@ -1,0 +1,47 @@
+package io.millrace.broker.api.groups;
+
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.RequestContext;
+import io.millrace.coordinator.group.GroupCoordinator;
+import io.millrace.metadata.MetadataLog;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * OffsetCommit, versions 2 to 10 (KIP-211, 320, 345, 848). This handler rejects offsets of topics and partitions that
+ * do not exist. The group coordinator commits the others; it gets both the name and the id of each topic.
+ */
+public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequestData> {
+    private static final short FIRST_VERSION_WITH_TOPIC_IDS = 10;
+
+    private final MetadataLog metadata;
+    private final GroupCoordinator groups;
+
+    public OffsetCommitHandler(MetadataLog metadata, GroupCoordinator groups) {
+        this.metadata = metadata;
+        this.groups = groups;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.OFFSET_COMMIT;
+    }
+
+    @Override
+    public Class<OffsetCommitRequestData> requestType() {
+        return OffsetCommitRequestData.class;
+    }
+
+    @Override
+    public CompletionStage<OffsetCommitResponseData> handle(RequestContext context, OffsetCommitRequestData request) {
+        boolean byId = context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS;
+        ResolvedOffsetCommit commit = new ResolvedOffsetCommit(metadata.image(), request, byId);
+        if (commit.isEmpty()) {
+            return CompletableFuture.completedFuture(commit.response());
+        }
+        return groups.commitOffsets(ClientInfo.of(context), request).thenApply(commit::merge);
+    }
+}

@@ -1,0 +1,122 @@
+package io.millrace.broker.api.groups;
+
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.Futures;
+import io.millrace.broker.api.RequestContext;
+import io.millrace.coordinator.group.GroupCoordinator;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * OffsetFetch, versions 1 to 10: committed offsets of one group, from version 8 on of several groups (KIP-447, 709,
+ * 848). From version 10 on requests and responses contain topic ids; the group coordinator uses names.
+ */
+public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestData> {
+    private static final short FIRST_VERSION_WITH_GROUPS = 8;
+    private static final short FIRST_VERSION_WITH_TOPIC_IDS = 10;
+
+    private final MetadataLog metadata;
+    private final GroupCoordinator groups;
+
+    public OffsetFetchHandler(MetadataLog metadata, GroupCoordinator groups) {
+        this.metadata = metadata;
+        this.groups = groups;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.OFFSET_FETCH;
+    }
+
+    @Override
+    public Class<OffsetFetchRequestData> requestType() {
+        return OffsetFetchRequestData.class;
+    }
+
+    @Override
+    public CompletionStage<OffsetFetchResponseData> handle(RequestContext context, OffsetFetchRequestData request) {
+        if (context.apiVersion() < FIRST_VERSION_WITH_GROUPS) {
+            LegacyOffsetFetch single = new LegacyOffsetFetch(context.apiVersion(), request);
+            return fetch(context, single.group(), request).thenApply(single::response);
+        }
+        List<CompletableFuture<OffsetFetchResponseGroup>> results = request.groups().stream()
+                .map(group -> fetch(context, group, request))
+                .toList();
+        return Futures.collect(results).thenApply(new OffsetFetchResponseData()::setGroups);
+    }
+
+    private CompletableFuture<OffsetFetchResponseGroup> fetch(
+            RequestContext context, OffsetFetchRequestGroup group, OffsetFetchRequestData request) {
+        if (context.apiVersion() < FIRST_VERSION_WITH_TOPIC_IDS) {
+            return groups.fetchOffsets(ClientInfo.of(context), group, request.requireStable());
+        }
+        ClusterImage image = metadata.image();
+        List<OffsetFetchResponseTopics> unknown = new ArrayList<>();
+        if (group.topics() != null) {
+            group.setTopics(resolveNames(image, group.topics(), unknown));
+        }
+        return groups.fetchOffsets(ClientInfo.of(context), group, request.requireStable())
+                .thenApply(fetched -> withIds(image, fetched, unknown));
+    }
+
+    private static List<OffsetFetchRequestTopics> resolveNames(
+            ClusterImage image, List<OffsetFetchRequestTopics> topics, List<OffsetFetchResponseTopics> unknown) {
+        List<OffsetFetchRequestTopics> known = new ArrayList<>();
+        for (OffsetFetchRequestTopics topic : topics) {
+            Optional<TopicImage> found = image.topic(topic.topicId());
+            if (found.isPresent()) {
+                known.add(topic.setName(found.get().name()));
+            } else {
+                unknown.add(unknownTopic(topic));
+            }
+        }
+        return known;
+    }
+
+    private static OffsetFetchResponseTopics unknownTopic(OffsetFetchRequestTopics topic) {
+        return new OffsetFetchResponseTopics()
+                .setTopicId(topic.topicId())
+                .setPartitions(topic.partitionIndexes().stream()
+                        .map(index -> new OffsetFetchResponsePartitions()
+                                .setPartitionIndex(index)
+                                .setCommittedOffset(LegacyOffsetFetch.NO_OFFSET)
+                                .setMetadata("")
+                                .setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()))
+                        .toList());
+    }
+
+    /**
+     * Adds topic ids to the response. Offsets of topics that have been deleted are left out, since these have no id.
+     */
+    private static OffsetFetchResponseGroup withIds(
+            ClusterImage image, OffsetFetchResponseGroup fetched, List<OffsetFetchResponseTopics> unknown) {
+        if (fetched.errorCode() != Errors.NONE.code()) {
+            return fetched;
+        }
+        List<OffsetFetchResponseTopics> topics = new ArrayList<>();
+        for (OffsetFetchResponseTopics topic : fetched.topics()) {
+            Uuid id = image.topic(topic.name()).map(TopicImage::id).orElse(Uuid.ZERO_UUID);
+            if (!id.equals(Uuid.ZERO_UUID)) {
+                topics.add(topic.setTopicId(id));
+            }
+        }
+        topics.addAll(unknown);
+        return fetched.setTopics(topics);
+    }
+}

@@ -1,0 +1,133 @@
+package io.millrace.broker.api.records;
+
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.Futures;
+import io.millrace.broker.api.RequestContext;
+import io.millrace.protocol.ErrorMapping;
+import io.millrace.replication.Replicas;
+import io.millrace.replication.partition.Partition;
+import io.millrace.storage.LogConfig.Cleanup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * DeleteRecords, versions 0 to 2 (KIP-107): advances the log start offset of partitions. The response is sent when no
+ * replica can bring the records back.
+ */
+public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsRequestData> {
+    private static final long TO_HIGH_WATERMARK = -1;
+    private static final long UNKNOWN = -1;
+
+    private final Replicas replicas;
+
+    public DeleteRecordsHandler(Replicas replicas) {
+        this.replicas = replicas;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.DELETE_RECORDS;
+    }
+
+    @Override
+    public Class<DeleteRecordsRequestData> requestType() {
+        return DeleteRecordsRequestData.class;
+    }
+
+    @Override
+    public CompletionStage<DeleteRecordsResponseData> handle(RequestContext context, DeleteRecordsRequestData request) {
+        DeleteRecordsResponseData response = new DeleteRecordsResponseData();
+        List<CompletableFuture<?>> deletions = new ArrayList<>();
+        for (DeleteRecordsTopic topic : request.topics()) {
+            DeleteRecordsTopicResult results = new DeleteRecordsTopicResult().setName(topic.name());
+            response.topics().add(results);
+            for (DeleteRecordsPartition requested : topic.partitions()) {
+                DeleteRecordsPartitionResult result = new DeleteRecordsPartitionResult()
+                        .setPartitionIndex(requested.partitionIndex())
+                        .setLowWatermark(UNKNOWN);
+                results.partitions().add(result);
+                deletions.add(withTimeout(context, request.timeoutMs(), delete(topic.name(), requested))
+                        .handle((logStartOffset, failure) -> setOutcome(result, logStartOffset, failure)));
+            }
+        }
+        return Futures.allOf(deletions).thenApply(_ -> response);
+    }
+
+    private static DeleteRecordsPartitionResult setOutcome(
+            DeleteRecordsPartitionResult result, @Nullable Long logStartOffset, @Nullable Throwable failure) {
+        return failure == null && logStartOffset != null
+                ? result.setLowWatermark(logStartOffset)
+                : result.setErrorCode(
+                        failure == null
+                                ? Errors.NONE.code()
+                                : ErrorMapping.error(failure).code());
+    }
+
+    private static CompletableFuture<Long> withTimeout(
+            RequestContext context, int timeoutMs, CompletableFuture<Long> deletion) {
+        if (deletion.isDone()) {
+            return deletion;
+        }
+        Future<?> timer = context.eventLoop()
+                .schedule(
+                        () -> deletion.completeExceptionally(new TimeoutException(
+                                "Records were not deleted on all replicas within " + timeoutMs + " ms")),
+                        Math.max(0, timeoutMs),
+                        TimeUnit.MILLISECONDS);
+        return deletion.whenComplete((_, _) -> timer.cancel(false));
+    }
+
+    private CompletableFuture<Long> delete(String topic, DeleteRecordsPartition requested) {
+        var topicReplicas = replicas.topic(topic);
+        if (topicReplicas == null) {
+            return failed(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        }
+        if (Topic.isInternal(topic)) {
+            return failed(Errors.INVALID_TOPIC_EXCEPTION);
+        }
+        Partition partition = topicReplicas.partition(requested.partitionIndex());
+        if (partition == null) {
+            return failed(topicReplicas.missing(requested.partitionIndex()));
+        }
+        Errors error = partition.check(-1);
+        if (error != Errors.NONE) {
+            return failed(error);
+        }
+        Cleanup cleanup = partition.settings().log().cleanup();
+        if (cleanup.compacts() && !cleanup.deletes()) {
+            return failed(Errors.POLICY_VIOLATION);
+        }
+        CompletableFuture<Long> deletion = new CompletableFuture<>();
+        var _ = partition.log().whenComplete((_, failure) -> {
+            long highWatermark = partition.highWatermark().offset();
+            long offset = requested.offset() == TO_HIGH_WATERMARK ? highWatermark : requested.offset();
+            if (failure != null) {
+                deletion.completeExceptionally(failure);
+            } else if (offset < 0 || offset > highWatermark) {
+                deletion.completeExceptionally(Errors.OFFSET_OUT_OF_RANGE.exception());
+            } else {
+                partition.deleteBefore(offset, deletion);
+            }
+        });
+        return deletion;
+    }
+
+    private static CompletableFuture<Long> failed(Errors error) {
+        return CompletableFuture.failedFuture(error.exception());
+    }
+}

@@ -1,0 +1,120 @@
+package io.millrace.broker.api.records;
+
+import io.millrace.replication.follower.DurableOffsetField;
+import io.millrace.replication.partition.FollowerPosition;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * One partition of a fetch: the latest request for it and, in a session, the values that were last sent to the client.
+ * Owned by the connection's event loop, or guarded by the lock of its session.
+ */
+final class FetchedPartition {
+    /** Identifies a partition in a request: by topic name or, from version 13 on, by topic id. */
+    record Key(String topic, Uuid topicId, int partition) {}
+
+    private static final long NOT_SENT = -1;
+
+    private final Key key;
+    private int currentLeaderEpoch;
+    private long fetchOffset;
+    private int lastFetchedEpoch;
+    private int maxBytes;
+    private long durableOffset;
+    private long logStartOffset;
+    private long sentHighWatermark = NOT_SENT;
+    private long sentLogStartOffset = NOT_SENT;
+
+    FetchedPartition(FetchTopic topic, FetchPartition requested) {
+        this.key = new Key(topic.topic(), topic.topicId(), requested.partition());
+        update(requested);
+    }
+
+    /** If the request names a partition more than once, the last entry counts. */
+    static List<FetchedPartition> allOf(FetchRequestData request) {
+        Map<Key, FetchedPartition> partitions = new LinkedHashMap<>();
+        for (FetchTopic topic : request.topics()) {
+            for (FetchPartition requested : topic.partitions()) {
+                FetchedPartition partition = new FetchedPartition(topic, requested);
+                partitions.put(partition.key(), partition);
+            }
+        }
+        return List.copyOf(partitions.values());
+    }
+
+    void update(FetchPartition requested) {
+        currentLeaderEpoch = requested.currentLeaderEpoch();
+        fetchOffset = requested.fetchOffset();
+        lastFetchedEpoch = requested.lastFetchedEpoch();
+        maxBytes = requested.partitionMaxBytes();
+        durableOffset = DurableOffsetField.read(requested);
+        logStartOffset = requested.logStartOffset();
+    }
+
+    Key key() {
+        return key;
+    }
+
+    String topic() {
+        return key.topic();
+    }
+
+    Uuid topicId() {
+        return key.topicId();
+    }
+
+    int partition() {
+        return key.partition();
+    }
+
+    int currentLeaderEpoch() {
+        return currentLeaderEpoch;
+    }
+
+    long fetchOffset() {
+        return fetchOffset;
+    }
+
+    /** Leader epoch of the last record that the client has, or -1 if the request has none (KIP-595, version 12). */
+    int lastFetchedEpoch() {
+        return lastFetchedEpoch;
+    }
+
+    /** Position of the follower that sent this request. */
+    FollowerPosition position() {
+        return new FollowerPosition(currentLeaderEpoch, logStartOffset, fetchOffset, durableOffset);
+    }
+
+    int maxBytes() {
+        return maxBytes;
+    }
+
+    /** Returns whether the result contains anything that the client does not know yet, and records it as sent. */
+    boolean recordSent(PartitionData result) {
+        boolean changed = result.records() != null && result.records().sizeInBytes() > 0;
+        changed |= result.divergingEpoch().epoch() >= 0 || result.preferredReadReplica() >= 0;
+        if (result.highWatermark() != sentHighWatermark) {
+            sentHighWatermark = result.highWatermark();
+            changed = true;
+        }
+        if (result.logStartOffset() != sentLogStartOffset) {
+            sentLogStartOffset = result.logStartOffset();
+            changed = true;
+        }
+        // A follower may not have applied the new log start offset yet, and DeleteRecords waits for it.
+        changed |= durableOffset >= 0 && logStartOffset < result.logStartOffset();
+        if (result.errorCode() != Errors.NONE.code()) {
+            // The next result is sent in any case.
+            sentHighWatermark = NOT_SENT;
+            changed = true;
+        }
+        return changed;
+    }
+}

@@ -1,0 +1,274 @@
+package io.millrace.broker.api.records;
+
+import io.millrace.broker.api.ConnectionClosedException;
+import io.millrace.broker.api.RequestContext;
+import io.millrace.broker.verification.TransactionVerifier;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.PartitionAppend;
+import io.millrace.replication.partition.TopicSettings;
+import io.millrace.replication.validation.RecordBatchValidation;
+import io.millrace.replication.validation.RecordConversion;
+import io.millrace.replication.validation.RecordConversion.Converted;
+import io.millrace.replication.validation.RejectedBatch;
+import io.millrace.storage.LogAppend.Origin;
+import io.millrace.storage.PartitionLog;
+import io.millrace.storage.TransactionVerificationState;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
+import org.apache.kafka.common.message.ProduceResponseData.LeaderIdAndEpoch;
+import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A produce request in progress. It completes when its last partition has. The event loop adds the partitions; they
+ * complete on any thread, each with its own part of the response.
+ */
+final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseData> {
+    private final RequestContext context;
+    private final short acks;
+    private final long deadlineNanos;
+    private final Supplier<ClusterImage> image;
+    private final Semaphore conversionPermits;
+    private final @Nullable String transactionalId;
+    private final TransactionVerifier verifier;
+    private final ProduceResponseData response = new ProduceResponseData();
+    private final AtomicInteger pendingPartitions = new AtomicInteger(1);
+    private TopicProduceResponse topic = new TopicProduceResponse();
+    private volatile boolean anyFailed;
+
+    /** @param conversionPermits limits how many batches are decompressed concurrently */
+    PendingProduce(
+            RequestContext context,
+            ProduceRequestData request,
+            Supplier<ClusterImage> image,
+            Semaphore conversionPermits,
+            TransactionVerifier verifier) {
+        this.transactionalId = request.transactionalId();
+        this.verifier = verifier;
+        this.context = context;
+        this.acks = request.acks();
+        this.deadlineNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
+        this.image = image;
+        this.conversionPermits = conversionPermits;
+    }
+
+    /** Starts the response of the next topic. The partitions that follow belong to it. */
+    void topic(TopicProduceData next) {
+        topic = new TopicProduceResponse().setName(next.name()).setTopicId(next.topicId());
+        response.responses().add(topic);
+    }
+
+    void reject(String topicName, int index, Errors error) {
+        PartitionProduceResponse result = addResponse(index);
+        if (error == Errors.NOT_LEADER_OR_FOLLOWER) {
+            addLeader(topicName, index, result);
+        }
+        fail(result, error, null);
+    }
+
+    void append(Partition partition, PartitionProduceData data) {
+        PartitionProduceResponse result = addResponse(data.index());
+        if (!(data.records() instanceof MemoryRecords records)) {
+            fail(result, Errors.INVALID_RECORD, "The partition has no records.");
+            return;
+        }
+        ByteBuffer batch = records.buffer();
+        TopicSettings settings = partition.settings();
+        long nowMs = context.nowMs();
+        RejectedBatch rejected = RecordBatchValidation.check(batch, settings, context.apiVersion(), nowMs);
+        if (rejected != null) {
+            reject(partition, result, rejected);
+            return;
+        }
+        context.retainBody();
+        String transaction = transactionalId;
+        if (transaction != null && TransactionalBatch.isTransactional(batch)) {
+            verifier.verify(new TransactionalBatch(context, partition, transaction, batch) {
+                @Override
+                public void proceed(TransactionVerificationState terms) {
+                    append(new Append(partition, result, batch, terms), batch, nowMs);
+                }
+
+                @Override
+                void rejectWith(Errors error, @Nullable String message) {
+                    context.releaseBody();
+                    fail(result, error, message);
+                }
+            });
+        } else {
+            append(new Append(partition, result, batch, TransactionVerificationState.NONE), batch, nowMs);
+        }
+    }
+
+    private void append(Append append, ByteBuffer batch, long nowMs) {
+        Partition partition = append.partition;
+        TopicSettings settings = partition.settings();
+        boolean convert = RecordBatchValidation.needsDecompression(batch, settings, nowMs);
+        if (convert || partition.conversions().busy()) {
+            partition.conversions().run(context.blocking(), () -> {
+                if (convert) {
+                    convertAndAppend(append, batch, new RecordConversion(settings, nowMs));
+                } else {
+                    partition.append(append);
+                }
+            });
+        } else {
+            partition.append(append);
+        }
+    }
+
+    private void convertAndAppend(Append append, ByteBuffer batch, RecordConversion conversion) {
+        switch (convert(batch, conversion)) {
+            case Converted.Batch converted ->
+                append.partition.append(
+                        new Append(append.partition, append.result, converted.batch(), append.transactionTerms()));
+            case Converted.Rejected rejected -> {
+                context.releaseBody();
+                reject(append.partition, append.result, rejected.reason());
+            }
+        }
+    }
+
+    private Converted convert(ByteBuffer batch, RecordConversion conversion) {
+        conversionPermits.acquireUninterruptibly();
+        try {
+            return conversion.convert(batch);
+        } finally {
+            conversionPermits.release();
+        }
+    }
+
+    private PartitionProduceResponse addResponse(int index) {
+        pendingPartitions.incrementAndGet();
+        PartitionProduceResponse result = new PartitionProduceResponse().setIndex(index);
+        topic.partitionResponses().add(result);
+        return result;
+    }
+
+    private void reject(Partition partition, PartitionProduceResponse result, RejectedBatch rejected) {
+        if (!rejected.recordErrors().isEmpty()) {
+            result.setRecordErrors(rejected.recordErrors().stream()
+                    .map(error -> new BatchIndexAndErrorMessage()
+                            .setBatchIndex(error.batchIndex())
+                            .setBatchIndexErrorMessage(error.message()))
+                    .toList());
+            result.setLogStartOffset(logStartOffset(partition));
+        }
+        fail(result, rejected.error(), rejected.message());
+    }
+
+    private static long logStartOffset(Partition partition) {
+        PartitionLog log = partition.logIfOpen();
+        return log == null ? -1 : log.logStartOffset();
+    }
+
+    private void fail(PartitionProduceResponse result, Errors error, @Nullable String message) {
+        anyFailed = true;
+        result.setErrorCode(error.code()).setErrorMessage(message).setBaseOffset(-1);
+        partitionCompleted();
+    }
+
+    private void addLeader(String topicName, int index, PartitionProduceResponse result) {
+        CurrentLeaders leaders = new CurrentLeaders(image.get(), context.listenerName());
+        CurrentLeaders.Leader leader = leaders.leader(topicName, index);
+        result.setCurrentLeader(new LeaderIdAndEpoch().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch()));
+        synchronized (response) {
+            leaders.nodes().forEach(node -> {
+                if (response.nodeEndpoints().find(node.id()) == null) {
+                    response.nodeEndpoints()
+                            .add(new NodeEndpoint()
+                                    .setNodeId(node.id())
+                                    .setHost(node.host())
+                                    .setPort(node.port())
+                                    .setRack(node.rack()));
+                }
+            });
+        }
+    }
+
+    /** Called after the last partition was added. */
+    void allSubmitted() {
+        partitionCompleted();
+    }
+
+    private void partitionCompleted() {
+        if (pendingPartitions.decrementAndGet() > 0) {
+            return;
+        }
+        if (acks != PartitionAppend.ACKS_NONE) {
+            complete(response);
+        } else if (anyFailed) {
+            completeExceptionally(new ConnectionClosedException("A produce request with acks=0 has failed"));
+        } else {
+            complete(null);
+        }
+    }
+
+    /** The append to one partition. */
+    private final class Append extends PartitionAppend {
+        private final Partition partition;
+        private final PartitionProduceResponse result;
+        private final TransactionVerificationState terms;
+        private final int bytes;
+        private final int records;
+
+        Append(
+                Partition partition,
+                PartitionProduceResponse result,
+                ByteBuffer batch,
+                TransactionVerificationState terms) {
+            super(batch, Origin.CLIENT, acks);
+            this.partition = partition;
+            this.result = result;
+            this.terms = terms;
+            this.bytes = batch.remaining();
+            this.records = RecordBatchFormat.recordCount(batch, batch.position());
+        }
+
+        @Override
+        protected TransactionVerificationState transactionTerms() {
+            return terms;
+        }
+
+        @Override
+        protected boolean isLate(long nowNanos) {
+            return nowNanos - deadlineNanos >= 0;
+        }
+
+        @Override
+        protected void bufferFree() {
+            context.releaseBody();
+        }
+
+        @Override
+        protected void completed(Errors error, @Nullable String message, long baseOffset, long appendTimeMs) {
+            if (error == Errors.NONE) {
+                partition.traffic().received(bytes, records);
+                result.setBaseOffset(baseOffset)
+                        .setLogAppendTimeMs(appendTimeMs)
+                        .setLogStartOffset(logStartOffset(partition));
+                partitionCompleted();
+            } else {
+                if (error == Errors.NOT_LEADER_OR_FOLLOWER) {
+                    addLeader(partition.id().topic(), result.index(), result);
+                }
+                fail(result, error, message);
+            }
+        }
+    }
+}

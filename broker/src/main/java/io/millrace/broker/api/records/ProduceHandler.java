@@ -1,0 +1,132 @@
+package io.millrace.broker.api.records;
+
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.RequestContext;
+import io.millrace.broker.verification.TransactionVerifier;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.replication.Replicas;
+import io.millrace.security.acl.ClientAccess;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Produce, versions 3 to 13: idempotent and transactional producers (KIP-98), record errors (KIP-467), topic ids
+ * (KIP-516, version 13), verification of transactions (KIP-890, versions 11 and 12), current leaders (KIP-951, version
+ * 10).
+ */
+public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
+    private static final short FIRST_VERSION_WITH_TOPIC_IDS = 13;
+    /** Client id of Kafka's tools that may write to internal topics. */
+    private static final String ADMIN_CLIENT_ID = "__admin_client";
+
+    /** Each conversion may need tens of megabytes. */
+    private static final int CONVERSIONS_MAX = 2;
+
+    private final Semaphore conversionPermits = new Semaphore(CONVERSIONS_MAX);
+    private final Replicas replicas;
+    private final Supplier<ClusterImage> image;
+    private final TransactionVerifier verifier;
+
+    public ProduceHandler(Replicas replicas, Supplier<ClusterImage> image, TransactionVerifier verifier) {
+        this.replicas = replicas;
+        this.image = image;
+        this.verifier = verifier;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.PRODUCE;
+    }
+
+    @Override
+    public Class<ProduceRequestData> requestType() {
+        return ProduceRequestData.class;
+    }
+
+    @Override
+    public CompletionStage<@Nullable ProduceResponseData> handle(RequestContext context, ProduceRequestData request) {
+        PendingProduce pending = new PendingProduce(context, request, image, conversionPermits, verifier);
+        Errors error = requestError(context.access(), request);
+        for (TopicProduceData topic : request.topicData()) {
+            pending.topic(topic);
+            if (error == Errors.NONE) {
+                append(context, pending, topic);
+            } else {
+                topic.partitionData().forEach(data -> pending.reject(topic.name(), data.index(), error));
+            }
+        }
+        pending.allSubmitted();
+        return pending;
+    }
+
+    /** Returns the error that applies to all partitions, if there is one. */
+    private static Errors requestError(ClientAccess access, ProduceRequestData request) {
+        if (request.acks() < -1 || request.acks() > 1) {
+            return Errors.INVALID_REQUIRED_ACKS;
+        }
+        return transactionError(access, request);
+    }
+
+    /** A transactional request must have a transactional id and a single producer. */
+    private static Errors transactionError(ClientAccess access, ProduceRequestData request) {
+        long producerId = RecordBatch.NO_PRODUCER_ID;
+        for (TopicProduceData topic : request.topicData()) {
+            for (PartitionProduceData data : topic.partitionData()) {
+                if (data.records() instanceof MemoryRecords records
+                        && TransactionalBatch.isTransactional(records.buffer())) {
+                    long id = RecordBatchFormat.producerId(records.buffer(), 0);
+                    if (request.transactionalId() == null
+                            || !access.permits(
+                                    AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId())) {
+                        return Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+                    } else if (producerId != RecordBatch.NO_PRODUCER_ID && producerId != id) {
+                        return Errors.INVALID_PRODUCER_ID_MAPPING;
+                    }
+                    producerId = id;
+                }
+            }
+        }
+        return Errors.NONE;
+    }
+
+    private void append(RequestContext context, PendingProduce pending, TopicProduceData topic) {
+        boolean byId = context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS;
+        var topicReplicas = byId ? replicas.topic(topic.topicId()) : replicas.topic(topic.name());
+        String name = topicReplicas == null ? topic.name() : topicReplicas.name();
+        Errors error = Errors.NONE;
+        if ((topicReplicas != null || !byId)
+                && !context.access().permits(AclOperation.WRITE, ResourceType.TOPIC, name)) {
+            error = Errors.TOPIC_AUTHORIZATION_FAILED;
+        } else if (topicReplicas == null) {
+            error = byId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        } else if (Topic.isInternal(topicReplicas.name()) && !context.clientId().equals(ADMIN_CLIENT_ID)) {
+            error = Errors.INVALID_TOPIC_EXCEPTION;
+        }
+        for (PartitionProduceData data : topic.partitionData()) {
+            if (topicReplicas == null || error != Errors.NONE) {
+                pending.reject(topic.name(), data.index(), error);
+                continue;
+            }
+            var partition = topicReplicas.partition(data.index());
+            if (partition == null) {
+                pending.reject(topicReplicas.name(), data.index(), topicReplicas.missing(data.index()));
+            } else {
+                pending.append(partition, data);
+            }
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.millrace.broker.api.records;
+
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.verification.TransactionVerifier;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.replication.Replicas;
+import io.millrace.replication.Replication;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Creates the handlers that write, read and delete records. */
+public final class RecordApis {
+    private RecordApis() {}
+
+    /**
+     * @param verifier verifies transactional batches
+     * @param responseBytesMax fetch.max.bytes
+     * @param sessionSlots max.incremental.fetch.session.cache.slots
+     */
+    public static List<ApiHandler<?>> handlers(
+            MetadataLog metadata,
+            Replication replication,
+            TransactionVerifier verifier,
+            int responseBytesMax,
+            int sessionSlots) {
+        Supplier<ClusterImage> image = metadata::image;
+        Replicas replicas = replication.replicas();
+        return List.of(
+                new ProduceHandler(replicas, image, verifier),
+                new FetchHandler(replication, new FetchSessions(sessionSlots), image, responseBytesMax),
+                new ListOffsetsHandler(replicas),
+                new OffsetForLeaderEpochHandler(replicas),
+                new DeleteRecordsHandler(replicas),
+                new DescribeProducersHandler(replicas));
+    }
+}

@@ -1,0 +1,71 @@
+package io.millrace.broker.api.share;
+
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.RequestContext;
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.ShareStateResult;
+import io.millrace.coordinator.share.ShareStateStore;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData.PartitionData;
+import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
+import org.apache.kafka.common.message.InitializeShareGroupStateResponseData.InitializeStateResult;
+import org.apache.kafka.common.message.InitializeShareGroupStateResponseData.PartitionResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** InitializeShareGroupState, version 0: sets where a share group starts in partitions (KIP-932). For brokers only. */
+public final class InitializeShareGroupStateHandler implements ApiHandler<InitializeShareGroupStateRequestData> {
+    private final ShareStateStore states;
+
+    /** @param states the share coordinator on this broker */
+    public InitializeShareGroupStateHandler(ShareStateStore states) {
+        this.states = states;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.INITIALIZE_SHARE_GROUP_STATE;
+    }
+
+    @Override
+    public Class<InitializeShareGroupStateRequestData> requestType() {
+        return InitializeShareGroupStateRequestData.class;
+    }
+
+    @Override
+    public void authorize(RequestContext context, InitializeShareGroupStateRequestData request) {
+        ShareStateRequests.requireBroker(context);
+    }
+
+    @Override
+    public CompletionStage<InitializeShareGroupStateResponseData> handle(
+            RequestContext context, InitializeShareGroupStateRequestData request) {
+        return ShareStateRequests.submit(
+                        states,
+                        request.topics(),
+                        topic -> topic.partitions().stream()
+                                .map(partition -> request(
+                                        new SharePartitionKey(
+                                                request.groupId(), topic.topicId(), partition.partition()),
+                                        partition))
+                                .toList(),
+                        (topic, results) -> new InitializeStateResult()
+                                .setTopicId(topic.topicId())
+                                .setPartitions(results.stream()
+                                        .map(result -> response(result.partition(), result.result()))
+                                        .toList()))
+                .thenApply(new InitializeShareGroupStateResponseData()::setResults);
+    }
+
+    private static ShareStateRequest request(SharePartitionKey key, PartitionData partition) {
+        return new ShareStateRequest.Initialize(key, partition.stateEpoch(), partition.startOffset());
+    }
+
+    private static PartitionResult response(int partition, ShareStateResult result) {
+        return new PartitionResult()
+                .setPartition(partition)
+                .setErrorCode(result.error().code())
+                .setErrorMessage(result.message());
+    }
+}

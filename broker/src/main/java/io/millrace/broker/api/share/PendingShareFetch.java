@@ -1,0 +1,190 @@
+package io.millrace.broker.api.share;
+
+import io.millrace.broker.api.RequestContext;
+import io.millrace.broker.share.AcquiredRecords;
+import io.millrace.broker.share.ShareFetchWaiter;
+import io.millrace.broker.share.SharePartition;
+import io.millrace.broker.share.ShareSession;
+import io.millrace.broker.share.ShareSessions;
+import io.millrace.broker.share.ShareSessions.Member;
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.delivery.Acknowledgement;
+import io.millrace.replication.partition.Partition;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A ShareFetch request in progress: applies its acknowledgements, locks records, and waits if there are none. Its steps
+ * run one after the other on virtual threads.
+ */
+final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> implements ShareFetchWaiter {
+    /** How much is read from one partition at a time. */
+    private static final int PARTITION_BYTES_MAX = 1 << 20;
+
+    private static final byte RECORD_LIMIT_MODE = 1;
+
+    private final RequestContext context;
+    private final ShareFetchRequestData request;
+    private final ShareRequests shares;
+    private final Member member;
+    private final ShareSession session;
+    private final int bytesMax;
+    private final long deadlineNanos;
+    private final ShareFetchResponse response;
+    private final AtomicBoolean waiting = new AtomicBoolean();
+    private List<SharePartition> waitingFor = List.of();
+    private @Nullable Future<?> timer;
+
+    PendingShareFetch(
+            RequestContext context,
+            ShareFetchRequestData request,
+            ShareRequests shares,
+            Member member,
+            ShareSession session,
+            int bytesMax) {
+        this.context = context;
+        this.request = request;
+        this.shares = shares;
+        this.member = member;
+        this.session = session;
+        this.bytesMax = bytesMax;
+        this.deadlineNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.maxWaitMs());
+        this.response = new ShareFetchResponse(shares.image().get(), context.listenerName());
+    }
+
+    void start() {
+        run(() -> {
+            var _ = shares.acknowledge(context.access(), member.memberId(), acknowledgements())
+                    .whenComplete((results, failure) -> {
+                        if (results == null) {
+                            completeExceptionally(failure);
+                        } else {
+                            run(() -> acknowledged(results));
+                        }
+                    });
+        });
+    }
+
+    /** Runs a step of the request on a virtual thread. */
+    private void run(Runnable step) {
+        try {
+            context.blocking().execute(() -> {
+                try {
+                    step.run();
+                } catch (RuntimeException e) {
+                    completeExceptionally(e);
+                }
+            });
+        } catch (RejectedExecutionException shutdown) {
+            completeExceptionally(shutdown);
+        }
+    }
+
+    private Map<SharePartitionKey, List<Acknowledgement>> acknowledgements() {
+        Map<SharePartitionKey, List<Acknowledgement>> all = new LinkedHashMap<>();
+        request.topics()
+                .forEach(topic -> topic.partitions().stream()
+                        .filter(partition -> !partition.acknowledgementBatches().isEmpty())
+                        .forEach(partition -> all.put(
+                                new SharePartitionKey(member.groupId(), topic.topicId(), partition.partitionIndex()),
+                                partition.acknowledgementBatches().stream()
+                                        .map(batch -> new Acknowledgement(
+                                                batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes()))
+                                        .toList())));
+        return all;
+    }
+
+    private void acknowledged(Map<SharePartitionKey, Errors> results) {
+        results.forEach(response::acknowledged);
+        if (ShareSessions.isFinal(request.shareSessionEpoch())) {
+            shares.sessions().close(member, session);
+            respond();
+        } else if (request.isRenewAck() || request.maxRecords() <= 0 || bytesMax <= 0) {
+            respond();
+        } else {
+            acquireOrWait();
+        }
+    }
+
+    private void acquireOrWait() {
+        List<SharePartition> partitions = new ArrayList<>();
+        boolean hasRecords = context.connected() && acquire(partitions);
+        boolean isLate = context.nanoTime() - deadlineNanos >= 0;
+        if (hasRecords || response.isUrgent() || isLate || !context.connected()) {
+            respond();
+        } else {
+            await(partitions);
+        }
+    }
+
+    /** @param partitions gets the partitions that this broker leads */
+    private boolean acquire(List<SharePartition> partitions) {
+        long recordsLeft = request.maxRecords();
+        int bytesLeft = bytesMax;
+        for (SharePartitionKey key : session.partitions()) {
+            ShareRequests.Led led = shares.led(context.access(), key);
+            Partition partition = led.partition();
+            if (partition == null) {
+                response.failed(key, led.error());
+                continue;
+            }
+            SharePartition sharePartition = shares.partitions().open(key, partition);
+            partitions.add(sharePartition);
+            if (recordsLeft <= 0 || bytesLeft <= 0) {
+                continue;
+            }
+            AcquiredRecords acquired = sharePartition.acquire(
+                    member.memberId(),
+                    Math.min(bytesLeft, PARTITION_BYTES_MAX),
+                    (int) recordsLeft,
+                    request.shareAcquireMode() == RECORD_LIMIT_MODE);
+            if (!acquired.isEmpty()) {
+                response.acquired(key, acquired);
+                recordsLeft -= acquired.count();
+                bytesLeft -= acquired.records().sizeInBytes();
+            }
+        }
+        return recordsLeft < request.maxRecords();
+    }
+
+    private void await(List<SharePartition> partitions) {
+        long delayNanos = Math.max(0, deadlineNanos - context.nanoTime());
+        waitingFor = partitions;
+        waiting.set(true);
+        timer = context.eventLoop().schedule(this::wake, delayNanos, TimeUnit.NANOSECONDS);
+        partitions.forEach(partition -> partition.await(this));
+        if (isDone()) {
+            partitions.forEach(partition -> partition.cancel(this));
+        }
+    }
+
+    @Override
+    public boolean wake() {
+        if (!waiting.compareAndSet(true, false)) {
+            return false;
+        }
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        run(this::acquireOrWait);
+        return true;
+    }
+
+    private void respond() {
+        List<SharePartition> partitions = waitingFor;
+        complete(response.build(
+                shares.partitions().settings(member.groupId()).limits().lockMs()));
+        partitions.forEach(partition -> partition.cancel(this));
+    }
+}

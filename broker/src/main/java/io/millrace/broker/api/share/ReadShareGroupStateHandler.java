@@ -1,0 +1,82 @@
+package io.millrace.broker.api.share;
+
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.RequestContext;
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.ShareStateResult;
+import io.millrace.coordinator.share.ShareStateStore;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData.PartitionData;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData.PartitionResult;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData.ReadStateResult;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData.StateBatch;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** ReadShareGroupState, version 0: returns the state of share-partitions to the leader of the partitions (KIP-932). For brokers only. */
+public final class ReadShareGroupStateHandler implements ApiHandler<ReadShareGroupStateRequestData> {
+    private final ShareStateStore states;
+
+    /** @param states the share coordinator on this broker */
+    public ReadShareGroupStateHandler(ShareStateStore states) {
+        this.states = states;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.READ_SHARE_GROUP_STATE;
+    }
+
+    @Override
+    public Class<ReadShareGroupStateRequestData> requestType() {
+        return ReadShareGroupStateRequestData.class;
+    }
+
+    @Override
+    public void authorize(RequestContext context, ReadShareGroupStateRequestData request) {
+        ShareStateRequests.requireBroker(context);
+    }
+
+    @Override
+    public CompletionStage<ReadShareGroupStateResponseData> handle(
+            RequestContext context, ReadShareGroupStateRequestData request) {
+        return ShareStateRequests.submit(
+                        states,
+                        request.topics(),
+                        topic -> topic.partitions().stream()
+                                .map(partition -> request(
+                                        new SharePartitionKey(
+                                                request.groupId(), topic.topicId(), partition.partition()),
+                                        partition))
+                                .toList(),
+                        (topic, results) -> new ReadStateResult()
+                                .setTopicId(topic.topicId())
+                                .setPartitions(results.stream()
+                                        .map(result -> response(result.partition(), result.result()))
+                                        .toList()))
+                .thenApply(new ReadShareGroupStateResponseData()::setResults);
+    }
+
+    private static ShareStateRequest request(SharePartitionKey key, PartitionData partition) {
+        return new ShareStateRequest.Read(key, partition.leaderEpoch());
+    }
+
+    private static PartitionResult response(int partition, ShareStateResult result) {
+        return new PartitionResult()
+                .setPartition(partition)
+                .setErrorCode(result.error().code())
+                .setErrorMessage(result.message())
+                .setStateEpoch(result.state().stateEpoch())
+                .setStartOffset(result.error() == Errors.NONE ? result.state().startOffset() : 0)
+                .setStateBatches(result.state().batches().stream()
+                        .map(batch -> new StateBatch()
+                                .setFirstOffset(batch.firstOffset())
+                                .setLastOffset(batch.lastOffset())
+                                .setDeliveryState(batch.deliveryState())
+                                .setDeliveryCount(batch.deliveryCount()))
+                        .toList());
+    }
+}

@@ -1,0 +1,96 @@
+package io.millrace.broker.api.share;
+
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.RequestContext;
+import io.millrace.broker.share.ShareSession;
+import io.millrace.broker.share.ShareSessions;
+import io.millrace.broker.share.ShareSessions.Member;
+import io.millrace.coordinator.share.SharePartitionKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * ShareFetch, versions 1 and 2: locks records for a member of a share group and returns them (KIP-932), in whole batches
+ * or with an exact limit (KIP-1206). The request can acknowledge earlier records, and renew their locks (KIP-1222).
+ */
+public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData> {
+    private final ShareRequests shares;
+    private final int responseBytesMax;
+
+    /** @param responseBytesMax {@code fetch.max.bytes} of the broker */
+    public ShareFetchHandler(ShareRequests shares, int responseBytesMax) {
+        this.shares = shares;
+        this.responseBytesMax = responseBytesMax;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.SHARE_FETCH;
+    }
+
+    @Override
+    public Class<ShareFetchRequestData> requestType() {
+        return ShareFetchRequestData.class;
+    }
+
+    @Override
+    public CompletionStage<ShareFetchResponseData> handle(RequestContext context, ShareFetchRequestData request) {
+        String groupId = request.groupId();
+        if (groupId == null || request.memberId() == null) {
+            throw new InvalidRequestException("The request has no group ID or no member ID.");
+        }
+        int epoch = request.shareSessionEpoch();
+        if (ShareSessions.isInitial(epoch) && hasAcknowledgements(request)) {
+            return error(Errors.INVALID_REQUEST);
+        }
+        Member member = new Member(groupId, request.memberId());
+        ShareSessions.Result result = shares.sessions().next(member, epoch, context);
+        ShareSession session = result.session();
+        if (session == null) {
+            return error(result.error());
+        }
+        Errors error = shares.sessions().update(member, session, added(groupId, request), removed(groupId, request));
+        if (error != Errors.NONE) {
+            return error(error);
+        }
+        PendingShareFetch fetch = new PendingShareFetch(
+                context, request, shares, member, session, Math.min(responseBytesMax, request.maxBytes()));
+        fetch.start();
+        return fetch;
+    }
+
+    private static CompletableFuture<ShareFetchResponseData> error(Errors error) {
+        return CompletableFuture.completedFuture(
+                new ShareFetchResponseData().setErrorCode(error.code()).setErrorMessage(error.message()));
+    }
+
+    private static boolean hasAcknowledgements(ShareFetchRequestData request) {
+        return request.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(partition -> !partition.acknowledgementBatches().isEmpty());
+    }
+
+    private static List<SharePartitionKey> added(String groupId, ShareFetchRequestData request) {
+        List<SharePartitionKey> added = new ArrayList<>();
+        request.topics()
+                .forEach(topic -> topic.partitions()
+                        .forEach(partition -> added.add(
+                                new SharePartitionKey(groupId, topic.topicId(), partition.partitionIndex()))));
+        return added;
+    }
+
+    private static List<SharePartitionKey> removed(String groupId, ShareFetchRequestData request) {
+        List<SharePartitionKey> removed = new ArrayList<>();
+        request.forgottenTopicsData()
+                .forEach(topic -> topic.partitions()
+                        .forEach(index -> removed.add(new SharePartitionKey(groupId, topic.topicId(), index))));
+        return removed;
+    }
+}

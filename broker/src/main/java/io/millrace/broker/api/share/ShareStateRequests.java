@@ -1,0 +1,49 @@
+package io.millrace.broker.api.share;
+
+import io.millrace.broker.api.Futures;
+import io.millrace.broker.api.RequestContext;
+import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.ShareStateResult;
+import io.millrace.coordinator.share.ShareStateStore;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+
+/** What the requests of brokers to the share coordinator have in common. */
+final class ShareStateRequests {
+    private ShareStateRequests() {}
+
+    /** The result for one partition of a topic. */
+    record Result(int partition, ShareStateResult result) {}
+
+    /** A client that writes the state could let records be lost or repeated. */
+    static void requireBroker(RequestContext context) {
+        if (!context.mayBeBroker()) {
+            throw new ClusterAuthorizationException(
+                    "Only brokers of this cluster may access the state of share groups.");
+        }
+    }
+
+    /**
+     * Submits one request for each partition. Completes with one result for each topic.
+     *
+     * @param requests the requests of a topic
+     * @param result combines the results of its partitions
+     */
+    static <T, R> CompletableFuture<List<R>> submit(
+            ShareStateStore states,
+            List<T> topics,
+            Function<T, List<ShareStateRequest>> requests,
+            BiFunction<T, List<Result>, R> result) {
+        return Futures.collect(topics.stream()
+                .map(topic -> Futures.collect(requests.apply(topic).stream()
+                                .map(request -> states.submit(request)
+                                        .thenApply(done ->
+                                                new Result(request.partition().partition(), done)))
+                                .toList())
+                        .thenApply(results -> result.apply(topic, results)))
+                .toList());
+    }
+}

@@ -1,0 +1,81 @@
+package io.millrace.broker.api.share;
+
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.RequestContext;
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.ShareStateResult;
+import io.millrace.coordinator.share.ShareStateStore;
+import io.millrace.coordinator.share.StateBatch;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData.PartitionData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData.PartitionResult;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData.WriteStateResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** WriteShareGroupState, versions 0 and 1: stores changes of share-partitions for the leader of the partitions (KIP-932). For brokers only. */
+public final class WriteShareGroupStateHandler implements ApiHandler<WriteShareGroupStateRequestData> {
+    private final ShareStateStore states;
+
+    /** @param states the share coordinator on this broker */
+    public WriteShareGroupStateHandler(ShareStateStore states) {
+        this.states = states;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.WRITE_SHARE_GROUP_STATE;
+    }
+
+    @Override
+    public Class<WriteShareGroupStateRequestData> requestType() {
+        return WriteShareGroupStateRequestData.class;
+    }
+
+    @Override
+    public void authorize(RequestContext context, WriteShareGroupStateRequestData request) {
+        ShareStateRequests.requireBroker(context);
+    }
+
+    @Override
+    public CompletionStage<WriteShareGroupStateResponseData> handle(
+            RequestContext context, WriteShareGroupStateRequestData request) {
+        return ShareStateRequests.submit(
+                        states,
+                        request.topics(),
+                        topic -> topic.partitions().stream()
+                                .map(partition -> request(
+                                        new SharePartitionKey(
+                                                request.groupId(), topic.topicId(), partition.partition()),
+                                        partition))
+                                .toList(),
+                        (topic, results) -> new WriteStateResult()
+                                .setTopicId(topic.topicId())
+                                .setPartitions(results.stream()
+                                        .map(result -> response(result.partition(), result.result()))
+                                        .toList()))
+                .thenApply(new WriteShareGroupStateResponseData()::setResults);
+    }
+
+    private static ShareStateRequest request(SharePartitionKey key, PartitionData partition) {
+        return new ShareStateRequest.Write(
+                key,
+                partition.stateEpoch(),
+                partition.leaderEpoch(),
+                partition.startOffset(),
+                partition.deliveryCompleteCount(),
+                partition.stateBatches().stream()
+                        .map(batch -> new StateBatch(
+                                batch.firstOffset(), batch.lastOffset(), batch.deliveryState(), batch.deliveryCount()))
+                        .toList());
+    }
+
+    private static PartitionResult response(int partition, ShareStateResult result) {
+        return new PartitionResult()
+                .setPartition(partition)
+                .setErrorCode(result.error().code())
+                .setErrorMessage(result.message());
+    }
+}

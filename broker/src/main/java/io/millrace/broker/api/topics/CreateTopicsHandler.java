@@ -1,0 +1,196 @@
+package io.millrace.broker.api.topics;
+
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.CommandResults;
+import io.millrace.broker.api.Futures;
+import io.millrace.broker.api.RequestContext;
+import io.millrace.broker.api.configs.ConfigChanges;
+import io.millrace.broker.topics.TopicDefaults;
+import io.millrace.broker.topics.TopicPlan;
+import io.millrace.broker.topics.TopicPlan.Planned;
+import io.millrace.broker.topics.TopicPlan.Refused;
+import io.millrace.broker.topics.TopicPlanner;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataCommand.CreateTopic;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.config.ConfigChangePlanner;
+import io.millrace.metadata.config.DescribedConfig;
+import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.controller.ReplicaPlacement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+
+/**
+ * CreateTopics, versions 2 to 7 (KIP-4, 195, 361, 464, 525, 599). Each topic succeeds or fails independently. The
+ * response is sent when all accepted topics are durable and can be used.
+ */
+public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequestData> {
+    private static final int FIRST_VERSION_WITH_QUOTA_ERROR = 6;
+
+    private final MetadataLog metadata;
+    private final TopicDefaults defaults;
+    private final EffectiveConfig effective;
+    private final ConfigChangePlanner configPlanner;
+
+    public CreateTopicsHandler(
+            MetadataLog metadata,
+            TopicDefaults defaults,
+            EffectiveConfig effective,
+            ConfigChangePlanner configPlanner) {
+        this.metadata = metadata;
+        this.defaults = defaults;
+        this.effective = effective;
+        this.configPlanner = configPlanner;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.CREATE_TOPICS;
+    }
+
+    @Override
+    public Class<CreateTopicsRequestData> requestType() {
+        return CreateTopicsRequestData.class;
+    }
+
+    @Override
+    public CompletionStage<CreateTopicsResponseData> handle(RequestContext context, CreateTopicsRequestData request) {
+        Plans plans = plans(metadata.image(), request);
+        return plans.anyRefused()
+                ? CommandResults.latestImage(metadata)
+                        .thenCompose(image -> execute(context, plans(image, request), request))
+                : execute(context, plans, request);
+    }
+
+    /**
+     * The plans for all topics of a request.
+     *
+     * @param image cluster image that includes the accepted topics
+     */
+    private record Plans(Map<String, TopicPlan> byTopic, ClusterImage image) {
+        /** The latest cluster image may accept a topic that an older one refuses. */
+        boolean anyRefused() {
+            return byTopic.values().stream().anyMatch(Refused.class::isInstance);
+        }
+    }
+
+    private Plans plans(ClusterImage image, CreateTopicsRequestData request) {
+        TopicPlanner planner = new TopicPlanner(image, defaults, configs -> configError(image, configs));
+        Map<String, Integer> occurrences = new HashMap<>();
+        request.topics().forEach(topic -> occurrences.merge(topic.name(), 1, Integer::sum));
+        Optional<String> limitError = PartitionLimits.check(
+                image, request.topics().stream().mapToLong(planner::partitions).sum());
+        Map<String, TopicPlan> plans = new LinkedHashMap<>();
+        for (CreatableTopic topic : request.topics()) {
+            Integer count = occurrences.remove(topic.name());
+            if (count != null) {
+                plans.put(topic.name(), plan(planner, topic, count, limitError));
+            }
+        }
+        return new Plans(plans, planner.image());
+    }
+
+    private CompletableFuture<CreateTopicsResponseData> execute(
+            RequestContext context, Plans plans, CreateTopicsRequestData request) {
+        PartitionChangeQuota quota = new PartitionChangeQuota(context, FIRST_VERSION_WITH_QUOTA_ERROR);
+        List<CompletableFuture<CreatableTopicResult>> results = new ArrayList<>();
+        plans.byTopic()
+                .forEach((name, plan) -> results.add(
+                        execute(request.validateOnly() ? plan : quota.apply(plan), name, plans.image(), request)));
+        return Futures.collect(results).thenApply(CreateTopicsHandler::response);
+    }
+
+    private Optional<String> configError(ClusterImage image, Map<String, String> configs) {
+        try {
+            configPlanner.newTopic(image, configs);
+            return Optional.empty();
+        } catch (ApiException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static TopicPlan plan(
+            TopicPlanner planner, CreatableTopic topic, int occurrences, Optional<String> limitError) {
+        if (occurrences > 1) {
+            return new Refused(Errors.INVALID_REQUEST, "Duplicate topic name.");
+        }
+        if (topic.name().equals(Topic.CLUSTER_METADATA_TOPIC_NAME)) {
+            return new Refused(
+                    Errors.INVALID_REQUEST, "Creation of internal topic " + topic.name() + " is prohibited.");
+        }
+        return limitError
+                .<TopicPlan>map(message -> new Refused(Errors.POLICY_VIOLATION, message))
+                .orElseGet(() -> planner.create(
+                        topic, Uuid.randomUuid(), ThreadLocalRandom.current().nextInt(ReplicaPlacement.RANDOM_BOUND)));
+    }
+
+    /** @param image includes the topic unless it was refused */
+    private CompletableFuture<CreatableTopicResult> execute(
+            TopicPlan plan, String name, ClusterImage image, CreateTopicsRequestData request) {
+        return switch (plan) {
+            case Refused refused ->
+                CompletableFuture.completedFuture(result(name, new ApiError(refused.error(), refused.message())));
+            case Planned(CreateTopic command)
+            when request.validateOnly() -> CompletableFuture.completedFuture(createdResult(command, image));
+            case Planned(CreateTopic command) -> {
+                ConfigChanges.warnOfKeysWithoutEffect(
+                        new ConfigResource(ConfigResource.Type.TOPIC, name),
+                        command.configs().keySet());
+                yield CommandResults.submit(metadata, command, request.timeoutMs())
+                        .thenApply(error -> error.isSuccess() ? createdResult(command, image) : result(name, error));
+            }
+            case Planned other -> throw new IllegalStateException("Not a command that creates a topic: " + other);
+        };
+    }
+
+    private CreatableTopicResult createdResult(CreateTopic command, ClusterImage image) {
+        return result(command.name(), ApiError.NONE)
+                .setTopicId(command.id())
+                .setNumPartitions(command.assignment().size())
+                .setReplicationFactor((short) command.assignment().getFirst().size())
+                .setConfigs(effective.describeTopic(image, command.name()).stream()
+                        .map(CreateTopicsHandler::configEntry)
+                        .toList());
+    }
+
+    private static CreatableTopicConfigs configEntry(DescribedConfig config) {
+        return new CreatableTopicConfigs()
+                .setName(config.key().name())
+                .setValue(config.value())
+                .setReadOnly(config.readOnly())
+                .setConfigSource(config.source().id())
+                .setIsSensitive(config.key().sensitive());
+    }
+
+    private static CreatableTopicResult result(String name, ApiError error) {
+        return new CreatableTopicResult()
+                .setName(name)
+                .setErrorCode(error.error().code())
+                .setErrorMessage(CommandResults.errorMessage(error));
+    }
+
+    private static CreateTopicsResponseData response(List<CreatableTopicResult> results) {
+        CreateTopicsResponseData response = new CreateTopicsResponseData();
+        results.forEach(response.topics()::add);
+        return response;
+    }
+}

@@ -1,0 +1,23 @@
+package io.millrace.broker.api.transactions;
+
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.coordinator.group.GroupCoordinator;
+import io.millrace.coordinator.transaction.TransactionCoordinator;
+import io.millrace.metadata.MetadataLog;
+import java.util.List;
+
+/** Creates the handlers for producer ids and the transaction coordinator. */
+public final class TransactionApis {
+    private TransactionApis() {}
+
+    public static List<ApiHandler<?>> handlers(
+            MetadataLog metadata, ProducerIds ids, TransactionCoordinator transactions, GroupCoordinator groups) {
+        return List.of(
+                new InitProducerIdHandler(ids, transactions::initProducerId),
+                new AddPartitionsToTxnHandler(metadata, transactions),
+                new AddOffsetsToTxnHandler(groups, transactions),
+                new EndTxnHandler(transactions),
+                new DescribeTransactionsHandler(transactions),
+                new ListTransactionsHandler(transactions));
+    }
+}

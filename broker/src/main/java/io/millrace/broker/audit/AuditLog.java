@@ -1,0 +1,152 @@
+package io.millrace.broker.audit;
+
+import io.millrace.security.acl.AclDecision;
+import io.millrace.security.acl.ClientAccess;
+import java.net.InetAddress;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes one line of JSON for each event to a logger of its own. Safe for any thread. */
+public final class AuditLog {
+    public static final String LOGGER = "millrace.audit";
+
+    private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
+    private static final int FAILURES_PER_SECOND = 20;
+    private static final int USES_PER_SECOND = 200;
+    private static final RepeatedEvents REPEATED = new RepeatedEvents(FAILURES_PER_SECOND);
+    private static final RepeatedEvents USES = new RepeatedEvents(USES_PER_SECOND);
+
+    private record Use(KafkaPrincipal principal, String host, String clientId, AclOperation operation, String topic) {}
+
+    private AuditLog() {}
+
+    /** An operation that ACLs do not allow. */
+    static void denied(
+            ClientAccess client, AclOperation operation, ResourceType type, String name, AclDecision decision) {
+        if (LOG.isInfoEnabled()) {
+            AclBinding rule = decision.rule();
+            writeOnce(event("denied", client)
+                    .with("operation", word(operation))
+                    .with("resource", word(type) + " " + name)
+                    .with("result", "denied")
+                    .with("rule", rule == null ? "no ACL allows it" : text(rule)));
+        }
+    }
+
+    private static AuditEvent event(String name, ClientAccess client) {
+        return new AuditEvent(name, client.principal().toString(), client.host()).with("clientId", client.clientId());
+    }
+
+    /** Whether the use of topics is written. This is the logger's level DEBUG. */
+    static boolean hasDataAccess() {
+        return LOG.isDebugEnabled();
+    }
+
+    /** A client that reads or writes records. The same use has one line a minute. */
+    static void usedTopic(ClientAccess client, AclOperation operation, String topic) {
+        Use use = new Use(client.principal(), client.host(), client.clientId(), operation, topic);
+        int suppressed = USES.add(use, nowMs());
+        if (suppressed != RepeatedEvents.SUPPRESS) {
+            write(
+                    event("access", client)
+                            .with("operation", word(operation))
+                            .with("resource", "topic " + topic)
+                            .with("result", "ok"),
+                    0);
+        }
+    }
+
+    /** A connection whose TLS handshake has failed, or whose other end has not proved that it is a broker. */
+    public static void handshakeFailed(InetAddress address, String reason) {
+        if (LOG.isInfoEnabled()) {
+            writeOnce(new AuditEvent("handshake", "", address.getHostAddress())
+                    .with("result", "failed")
+                    .with("reason", reason));
+        }
+    }
+
+    /** A client that could not log in. Its user is not known for sure. */
+    public static void loginFailed(InetAddress address, String reason) {
+        if (LOG.isInfoEnabled()) {
+            writeOnce(new AuditEvent("login", "", address.getHostAddress())
+                    .with("result", "failed")
+                    .with("reason", reason));
+        }
+    }
+
+    /**
+     * A change by an administrator.
+     *
+     * @param request API key of the request
+     * @param error NONE for success
+     */
+    static void changed(
+            KafkaPrincipal principal,
+            InetAddress address,
+            String clientId,
+            String request,
+            String resource,
+            Errors error) {
+        AuditEvent event = new AuditEvent("change", principal.toString(), address.getHostAddress())
+                .with("clientId", clientId)
+                .with("operation", request)
+                .with("resource", resource);
+        if (error == Errors.NONE) {
+            write(event.with("result", "ok"), 0);
+        } else {
+            writeOnce(event.with("result", "failed").with("reason", error.name()));
+        }
+    }
+
+    /** An ACL in a few words: {@code User:ann allow read topic orders*}. */
+    static String text(AclBinding acl) {
+        AccessControlEntry entry = acl.entry();
+        ResourcePattern pattern = acl.pattern();
+        return entry.principal()
+                + ' '
+                + word(entry.permissionType())
+                + ' '
+                + word(entry.operation())
+                + ' '
+                + word(pattern.resourceType())
+                + ' '
+                + pattern.name()
+                + (pattern.patternType() == PatternType.PREFIXED ? "*" : "")
+                + (entry.host().equals("*") ? "" : " from " + entry.host());
+    }
+
+    static boolean isEnabled() {
+        return LOG.isInfoEnabled();
+    }
+
+    private static String word(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Clients repeat what fails, so equal events are counted and not written. */
+    private static void writeOnce(AuditEvent event) {
+        int suppressed = REPEATED.add(event.text(), nowMs());
+        if (suppressed != RepeatedEvents.SUPPRESS) {
+            write(event, suppressed);
+        }
+    }
+
+    private static long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    private static void write(AuditEvent event, int suppressed) {
+        LOG.info("{}", event.line(Instant.now(), suppressed));
+    }
+}

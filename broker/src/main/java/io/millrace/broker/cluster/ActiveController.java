@@ -1,0 +1,102 @@
+package io.millrace.broker.cluster;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ClusterMember;
+import io.millrace.metadata.controller.ControllerTasks;
+import io.millrace.metadata.controller.QuorumState;
+import io.millrace.metadata.ratis.QuorumMembership;
+import io.millrace.metadata.ratis.RatisSettings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the tasks of the active controller while this broker leads the metadata quorum: {@link ControllerTasks}, and the
+ * choice of the quorum's voters. A timer calls {@link #tick}, whose thread owns the state.
+ */
+final class ActiveController {
+    private static final Logger LOG = LoggerFactory.getLogger(ActiveController.class);
+
+    private final QuorumMembership membership;
+    private final ControllerTasks tasks;
+    private final QuorumVoters voters;
+    /** The term in which this broker is the controller; empty if it is not. */
+    private OptionalLong term = OptionalLong.empty();
+    /** Members that have been admitted but have not registered, with the time at which this broker learned of them. */
+    private volatile Map<ClusterMember, Long> unregisteredSince = Map.of();
+
+    ActiveController(QuorumMembership membership, ControllerTasks tasks) {
+        this.membership = membership;
+        this.tasks = tasks;
+        this.voters = new QuorumVoters(membership);
+    }
+
+    void tick(ClusterImage image, long nowNanos) throws IOException {
+        OptionalLong currentTerm = membership.leaderTerm();
+        boolean termChanged = !currentTerm.equals(term);
+        if (termChanged) {
+            term = currentTerm;
+            if (currentTerm.isPresent()) {
+                LOG.info("This broker is now the active controller");
+                tasks.activate(currentTerm.getAsLong());
+            } else {
+                LOG.info("This broker is no longer the active controller");
+                tasks.deactivate();
+            }
+        }
+        if (currentTerm.isPresent()) {
+            tasks.setRefusedSince(unreachableSince(image));
+        }
+        tasks.tick();
+        updateUnregistered(image, nowNanos);
+        // The image may be older than the new term, and lack brokers that have joined since.
+        voters.tick(image, nowNanos, currentTerm.isPresent() && !termChanged);
+    }
+
+    /** Brokers whose addresses refuse connections, with the time since when they do. */
+    private Map<Integer, Long> unreachableSince(ClusterImage image) {
+        Map<Integer, Long> since = new HashMap<>();
+        image.members()
+                .values()
+                .forEach(broker -> membership
+                        .refusedSince(RatisSettings.peerId(broker.id(), broker.directory()))
+                        .ifPresent(nanos -> since.put(broker.id(), nanos)));
+        return since;
+    }
+
+    private void updateUnregistered(ClusterImage image, long nowNanos) {
+        Map<ClusterMember, Long> before = unregisteredSince;
+        unregisteredSince = image.members().values().stream()
+                .filter(broker -> !image.brokers().containsKey(broker.id()))
+                .collect(Collectors.toUnmodifiableMap(
+                        Function.identity(), broker -> before.getOrDefault(broker, nowNanos)));
+    }
+
+    /**
+     * The state of the quorum, with the members that have not registered yet. Only while this broker is the controller.
+     * Safe for any thread.
+     */
+    QuorumState quorum() throws IOException {
+        QuorumState state = membership.quorum();
+        List<QuorumState.Member> members = new ArrayList<>(state.members());
+        Set<Uuid> inQuorum = members.stream().map(QuorumState.Member::directory).collect(Collectors.toSet());
+        long now = System.nanoTime();
+        unregisteredSince.forEach((broker, since) -> {
+            if (!inQuorum.contains(broker.directory())) {
+                long silentMs = TimeUnit.NANOSECONDS.toMillis(now - since);
+                members.add(new QuorumState.Member(broker.id(), broker.directory(), false, -1, silentMs));
+            }
+        });
+        return new QuorumState(state.leaderId(), state.term(), state.committed(), members);
+    }
+}

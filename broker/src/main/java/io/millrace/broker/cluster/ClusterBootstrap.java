@@ -1,0 +1,221 @@
+package io.millrace.broker.cluster;
+
+import io.millrace.broker.cluster.join.BrokerRemovedException;
+import io.millrace.broker.cluster.join.JoinClient;
+import io.millrace.broker.cluster.join.JoinRequest;
+import io.millrace.broker.cluster.join.JoinResponse;
+import io.millrace.broker.cluster.join.JoinResponse.Admitted;
+import io.millrace.broker.cluster.join.JoinResponse.Retry;
+import io.millrace.broker.cluster.join.JoinResponse.WithoutCluster;
+import io.millrace.broker.cluster.join.PeerConnectionRouter;
+import io.millrace.broker.cluster.join.ReachabilityCheck;
+import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.metadata.ClusterMember;
+import io.millrace.metadata.MetadataCommand.AdmitBroker;
+import io.millrace.metadata.local.CleanShutdownFile;
+import io.millrace.metadata.local.NodeIdentity;
+import io.millrace.metadata.ratis.RatisMetadataLog;
+import io.millrace.metadata.ratis.RatisSettings;
+import io.millrace.metadata.ratis.UpgradableMetadataLog;
+import io.millrace.metadata.ratis.state.QuorumMember;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Startup of a cluster member: joins a cluster, or returns to it. Owned by one thread, which blocks without a time
+ * limit.
+ */
+final class ClusterBootstrap {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
+
+    private final NodeSettings settings;
+    private final PeerConnectionRouter router;
+    private final String address;
+
+    /** @param address HOST:PORT where other brokers reach this one */
+    ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, String address) {
+        this.settings = settings;
+        this.router = router;
+        this.address = address;
+    }
+
+    String address() {
+        return address;
+    }
+
+    /**
+     * Joins the cluster of the configured brokers and returns the identity that it assigns. The result is empty if this
+     * broker is the cluster's first one: it is the first in the list of brokers and none of them has a cluster, or it
+     * has run alone before and is in the list.
+     *
+     * @throws IOException if this broker cannot join
+     */
+    Optional<NodeIdentity> join() throws IOException {
+        Path metaDirectory = settings.metaDirectory();
+        requireReachable(settings.join());
+        NodeIdentity identity = NodeIdentity.readOrCreateUnassigned(metaDirectory);
+        List<String> others =
+                settings.join().stream().filter(other -> !isSelf(other)).toList();
+        boolean isListed = others.size() < settings.join().size();
+        if (isListed && identity.isMember()) {
+            return Optional.empty();
+        }
+        UpgradableMetadataLog.requireNoTopicsOrConfigs(metaDirectory);
+        router.onJoinRequest(request -> new WithoutCluster());
+        JoinClient client = new JoinClient(router.clientSockets(), others, request(identity), 0);
+        boolean mayFoundCluster = isSelf(settings.join().getFirst()) && !wasAdmitted(identity);
+        Optional<Admitted> admitted =
+                mayFoundCluster ? client.awaitAdmissionOrNoCluster() : Optional.of(client.awaitAdmission());
+        if (admitted.isEmpty()) {
+            LOG.info("None of {} belongs to a cluster: this broker founds one", settings.join());
+            identity.assign(metaDirectory, settings.nodeId().orElse(NodeIdentity.FIRST_BROKER_ID), Uuid.randomUuid());
+            return Optional.empty();
+        }
+        if (identity.removedBrokerId().isEmpty()) {
+            // The file can exist if this broker started to become a cluster's first member. With its new id it has no
+            // data.
+            CleanShutdownFile.delete(metaDirectory);
+        }
+        UpgradableMetadataLog.prepareToJoin(metaDirectory, admitted.get().cluster());
+        return Optional.of(identity.assign(
+                metaDirectory, admitted.get().brokerId(), admitted.get().cluster()));
+    }
+
+    /**
+     * A broker that has been removed returns with its id and to its own cluster only: its replicas may be the last ones
+     * of their partitions.
+     */
+    private JoinRequest request(NodeIdentity identity) throws IOException {
+        OptionalInt formerId = identity.removedBrokerId();
+        OptionalInt configuredId = settings.nodeId();
+        if (formerId.isPresent() && configuredId.isPresent() && !configuredId.equals(formerId)) {
+            throw new IOException(
+                    "node.id=" + configuredId.getAsInt() + " differs from the id of " + settings.metaDirectory()
+                            + ", which belongs to broker " + formerId.getAsInt()
+                            + ". Remove the setting, or use another data directory");
+        }
+        int id = formerId.orElse(configuredId.orElse(AdmitBroker.ANY_ID));
+        return new JoinRequest(
+                formerId.isPresent() ? identity.clusterId() : Uuid.ZERO_UUID,
+                true,
+                settings.admission(id, identity.directoryId(), address));
+    }
+
+    /** Whether a cluster has admitted this broker before, even if it has been removed since. */
+    private boolean wasAdmitted(NodeIdentity identity) {
+        return identity.removedBrokerId().isPresent() || UpgradableMetadataLog.isCluster(settings.metaDirectory());
+    }
+
+    private void requireReachable(Collection<String> others) throws IOException {
+        Path metaDirectory = settings.metaDirectory();
+        @Nullable Path dataDirectory = metaDirectory.getParent();
+        ReachabilityCheck.requireReachable(address, others, dataDirectory == null ? metaDirectory : dataDirectory);
+    }
+
+    /** Whether an address is that of this broker, perhaps with another name of its host. */
+    private boolean isSelf(String other) {
+        return other.equals(address) || JoinClient.resolve(other).equals(JoinClient.resolve(address));
+    }
+
+    /**
+     * Returns when this broker's metadata is up to date, which needs a majority of the voters.
+     *
+     * @throws BrokerRemovedException if the cluster has removed this broker
+     */
+    void catchUp(NodeIdentity identity, RatisMetadataLog quorum) throws IOException {
+        List<String> addresses = otherAddresses(quorum);
+        requireReachable(addresses);
+        JoinClient others = new JoinClient(
+                router.clientSockets(),
+                addresses,
+                new JoinRequest(
+                        identity.clusterId(),
+                        false,
+                        settings.admission(identity.brokerId(), identity.directoryId(), address)),
+                quorum.image().version());
+        router.onJoinRequest(request -> answerWhileStarting(request, identity, quorum));
+        try {
+            if (!isCaughtUp(quorum)) {
+                logWait(quorum.membership().members());
+                CompletableFuture<Void> reported =
+                        addresses.isEmpty() ? new CompletableFuture<>() : reportAddress(others);
+                while (!isCaughtUp(quorum)) {
+                    if (reported.isCompletedExceptionally()) {
+                        var _ = StartupWait.await(reported);
+                    }
+                }
+            }
+        } catch (IOException e) {
+            throw !(e instanceof BrokerRemovedException) && others.isRemoved() ? new BrokerRemovedException() : e;
+        }
+    }
+
+    /** Takes the new address of a member that starts at the same time: the quorum may need both for a majority. */
+    private static JoinResponse answerWhileStarting(
+            JoinRequest request, NodeIdentity identity, RatisMetadataLog quorum) {
+        if (!request.cluster().equals(identity.clusterId())) {
+            return new Retry("it is still starting");
+        }
+        AdmitBroker broker = request.broker();
+        quorum.membership().updateAddress(RatisSettings.peerId(broker.id(), broker.directory()), broker.address());
+        return new Retry("it waits for a majority of the voters itself");
+    }
+
+    private void logWait(List<QuorumMember> members) {
+        if (members.size() > 1) {
+            LOG.info(
+                    "Waiting for an active controller, which needs a majority of the voters {}",
+                    members.stream()
+                            .filter(QuorumMember::isVoter)
+                            .map(QuorumMember::address)
+                            .toList());
+        } else {
+            LOG.info("Waiting for the active controller to connect to this broker at {}", address);
+        }
+    }
+
+    private static boolean isCaughtUp(RatisMetadataLog quorum) throws IOException {
+        try {
+            return StartupWait.await(quorum.latest(), StartupWait.USUAL).isPresent();
+        } catch (IOException e) {
+            if (e.getCause() instanceof TimeoutException) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** Tells the other brokers this one's address, which may have changed. Fails if they have removed this broker. */
+    private static CompletableFuture<Void> reportAddress(JoinClient others) {
+        CompletableFuture<Void> reported = new CompletableFuture<>();
+        Thread.ofVirtual().name("report-address").start(() -> {
+            try {
+                others.awaitAdmission();
+                reported.complete(null);
+            } catch (IOException | RuntimeException e) {
+                reported.completeExceptionally(e);
+            }
+        });
+        return reported;
+    }
+
+    private List<String> otherAddresses(RatisMetadataLog quorum) throws IOException {
+        Set<String> others = new LinkedHashSet<>(settings.join());
+        quorum.membership().members().stream().map(QuorumMember::address).forEach(others::add);
+        quorum.image().members().values().stream().map(ClusterMember::address).forEach(others::add);
+        others.removeIf(this::isSelf);
+        return List.copyOf(others);
+    }
+}

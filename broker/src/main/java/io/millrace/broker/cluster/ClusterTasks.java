@@ -1,0 +1,107 @@
+package io.millrace.broker.cluster;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ClusterMember;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.codec.ControllerRequestCodec;
+import io.millrace.metadata.controller.ControllerTasks;
+import io.millrace.metadata.ratis.RatisMetadataLog;
+import io.millrace.metadata.ratis.RatisSettings;
+import java.io.IOException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the periodic tasks of a cluster member on one thread of its own, which they do not block. */
+final class ClusterTasks implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterTasks.class);
+    private static final long TICK_MS = 50;
+
+    private final MetadataLog metadata;
+    private final RatisMetadataLog quorum;
+    private final ActiveController controller;
+    private final BrokerHeartbeats heartbeats;
+    private final ControllerTransfer transfer;
+    private final ScheduledThreadPoolExecutor timer;
+    /** Null until this broker serves. */
+    private volatile @Nullable LogDirWatch logDirs;
+    /** The members whose addresses the quorum knows. */
+    private PMap<Integer, ClusterMember> members = HashTreePMap.empty();
+
+    /** What reacts to log directories that fail or stall. */
+    private record LogDirWatch(FailedLogDirs failed, DiskProbe probe, StalledDiskHandler stalled) {}
+
+    ClusterTasks(int brokerId, MetadataLog metadata, RatisMetadataLog quorum, NodeSettings settings) {
+        this.metadata = metadata;
+        this.quorum = quorum;
+        ControllerTasks tasks = new ControllerTasks(metadata, settings.controller(), System::nanoTime);
+        controller = new ActiveController(quorum.membership(), tasks);
+        quorum.setControllerRequestHandler(
+                request -> ControllerRequestCodec.handle(tasks, controller::quorum, request));
+        transfer = ControllerTransfer.of(brokerId, quorum.membership());
+        heartbeats = new BrokerHeartbeats(
+                brokerId,
+                metadata,
+                quorum::sendToController,
+                TimeUnit.MILLISECONDS.toNanos(settings.heartbeatMs()),
+                settings.controller().sessionNanos());
+        timer = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().name("cluster").daemon().factory());
+        var _ = timer.scheduleWithFixedDelay(this::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    BrokerHeartbeats heartbeats() {
+        return heartbeats;
+    }
+
+    /** @param refuseClients called with true while clients must use other brokers */
+    void watchLogDirs(FailedLogDirs failed, DiskProbe probe, Consumer<Boolean> refuseClients) {
+        stopWatching();
+        logDirs = new LogDirWatch(
+                failed, probe, new StalledDiskHandler(probe::isStalled, heartbeats, transfer, metadata, refuseClients));
+    }
+
+    private void stopWatching() {
+        @Nullable LogDirWatch present = logDirs;
+        if (present != null) {
+            present.probe.close();
+        }
+    }
+
+    private void tick() {
+        try {
+            long now = System.nanoTime();
+            ClusterImage image = metadata.image();
+            @Nullable LogDirWatch watch = logDirs;
+            if (watch != null) {
+                watch.stalled.tick();
+            }
+            if (!members.equals(image.members())) {
+                members = image.members();
+                members.values().forEach(this::updateAddress);
+            }
+            controller.tick(image, now);
+            heartbeats.tick(now, quorum.membership().leader());
+            if (watch != null) {
+                watch.failed.tick(metadata.image());
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("A periodic cluster task has failed and will be repeated", e);
+        }
+    }
+
+    private void updateAddress(ClusterMember member) {
+        quorum.membership().updateAddress(RatisSettings.peerId(member.id(), member.directory()), member.address());
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        stopWatching();
+    }
+}

@@ -1,0 +1,108 @@
+package io.millrace.broker.cluster;
+
+import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.ratis.QuorumMembership;
+import io.millrace.metadata.ratis.state.QuorumMember;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Controlled shutdown of a cluster member: other brokers take over its partitions and, if it is the controller, that
+ * role. Each step has a time limit. If nobody can take over, the broker stops all the same.
+ */
+final class ControlledShutdown {
+    private static final Logger LOG = LoggerFactory.getLogger(ControlledShutdown.class);
+    /** Well below the time after which supervisors usually kill a process. */
+    private static final Duration PARTITIONS_MAX = Duration.ofSeconds(15);
+    /** Without any response of the controller. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
+
+    private static final Duration CONTROLLER_MAX = Duration.ofSeconds(5);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
+
+    private final int brokerId;
+    private final MetadataLog metadata;
+    private final QuorumMembership membership;
+    private final BrokerHeartbeats heartbeats;
+
+    ControlledShutdown(int brokerId, MetadataLog metadata, QuorumMembership membership, BrokerHeartbeats heartbeats) {
+        this.brokerId = brokerId;
+        this.metadata = metadata;
+        this.membership = membership;
+        this.heartbeats = heartbeats;
+    }
+
+    void run() {
+        try {
+            transferPartitions();
+            transferController();
+            awaitSingleVoter();
+        } catch (IOException e) {
+            LOG.info("This broker stops before others have taken over everything that it leads: {}", e.getMessage());
+        }
+    }
+
+    private void transferPartitions() throws IOException {
+        long startNanos = System.nanoTime();
+        CompletableFuture<Void> allowed = heartbeats.requestShutdown();
+        while (StartupWait.await(allowed.thenApply(nothing -> true), CHECK_INTERVAL)
+                .isEmpty()) {
+            long now = System.nanoTime();
+            if (now - startNanos > PARTITIONS_MAX.toNanos()
+                    || now - Math.max(startNanos, heartbeats.lastResponseNanos()) > SILENCE_MAX.toNanos()) {
+                LOG.warn("Other brokers have not taken over the partitions that this broker leads in time. It stops"
+                        + " anyway");
+                return;
+            }
+        }
+    }
+
+    private void transferController() throws IOException {
+        if (!membership.isLeader()) {
+            return;
+        }
+        Optional<String> successor = successors().stream().findFirst();
+        if (successor.isPresent()) {
+            boolean transferred = StartupWait.await(
+                            membership.transferLeadership(successor.get()).thenApply(nothing -> true), CONTROLLER_MAX)
+                    .isPresent();
+            LOG.info("Broker {} is {} the active controller", successor.get(), transferred ? "now" : "not yet");
+        }
+    }
+
+    /** Of two voters, the other one makes itself the only one, and needs this broker's vote until that is committed. */
+    private void awaitSingleVoter() throws IOException {
+        long startNanos = System.nanoTime();
+        while ((isOneOfTwoVoters() || membership.isChanging())
+                && !successors().isEmpty()
+                && System.nanoTime() - startNanos < CONTROLLER_MAX.toNanos()) {
+            StartupWait.sleep(CHECK_INTERVAL.toMillis());
+        }
+    }
+
+    private boolean isOneOfTwoVoters() throws IOException {
+        List<String> voters = voters();
+        return voters.size() == 2 && voters.stream().anyMatch(this::isSelf);
+    }
+
+    private List<String> voters() throws IOException {
+        return membership.members().stream()
+                .filter(member -> member.role() == QuorumMember.Role.VOTER)
+                .map(QuorumMember::peer)
+                .toList();
+    }
+
+    private boolean isSelf(String peer) {
+        return peer.startsWith(brokerId + ".");
+    }
+
+    private List<String> successors() throws IOException {
+        return ControllerTransfer.of(brokerId, membership).successors(metadata.image());
+    }
+}

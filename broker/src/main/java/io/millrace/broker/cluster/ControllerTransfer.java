@@ -1,0 +1,59 @@
+package io.millrace.broker.cluster;
+
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ClusterMember;
+import io.millrace.metadata.ratis.QuorumMembership;
+import io.millrace.metadata.ratis.RatisSettings;
+import io.millrace.metadata.ratis.state.QuorumMember;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Transfers the role of the active controller to another broker. */
+interface ControllerTransfer {
+    /** Whether this broker is the active controller. */
+    boolean isController();
+
+    /** Peer ids of the other voters that are unfenced, as far as this broker knows. */
+    List<String> successors(ClusterImage image) throws IOException;
+
+    /** Completes when the successor is the controller. */
+    CompletableFuture<Void> transferTo(String successor);
+
+    static ControllerTransfer of(int brokerId, QuorumMembership membership) {
+        return new ControllerTransfer() {
+            @Override
+            public boolean isController() {
+                return membership.isLeader();
+            }
+
+            @Override
+            public List<String> successors(ClusterImage image) throws IOException {
+                return membership.members().stream()
+                        .filter(member -> member.role() == QuorumMember.Role.VOTER)
+                        .map(QuorumMember::peer)
+                        .filter(peer -> image.members().values().stream()
+                                .anyMatch(broker -> broker.id() != brokerId
+                                        && isPeer(broker, peer)
+                                        && isUnfenced(image, broker.id())))
+                        .toList();
+            }
+
+            @Override
+            public CompletableFuture<Void> transferTo(String successor) {
+                return membership.transferLeadership(successor);
+            }
+        };
+    }
+
+    private static boolean isPeer(ClusterMember broker, String peer) {
+        return RatisSettings.peerId(broker.id(), broker.directory()).equals(peer);
+    }
+
+    private static boolean isUnfenced(ClusterImage image, int brokerId) {
+        @Nullable BrokerRegistration broker = image.brokers().get(brokerId);
+        return broker != null && broker.active();
+    }
+}

@@ -1,0 +1,37 @@
+package io.millrace.broker.cluster;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+
+/** The state of this broker's log directories. Safe for any thread. */
+public interface LogDirStatus {
+    /** All configured directories, including failed ones. */
+    List<Path> directories();
+
+    /** The directories that have failed. */
+    Set<Path> failed();
+
+    /** Whether this broker's replica of a partition is in a failed directory. */
+    boolean isOffline(String topic, int partition);
+
+    /** The partitions that have a log in any directory. Reads the directories. */
+    Set<TopicIdPartition> stored();
+
+    /** The id of a directory (KIP-858). */
+    Uuid id(Path directory);
+
+    /**
+     * The id of a directory that was used before ids were stored in directories: derived from its path and the broker's
+     * id, so it stays the same.
+     */
+    static Uuid derivedId(Uuid broker, Path directory) {
+        UUID id = UUID.nameUUIDFromBytes(
+                (broker + ":" + directory.toAbsolutePath().normalize()).getBytes(StandardCharsets.UTF_8));
+        return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
+    }
+}

@@ -1,0 +1,100 @@
+package io.millrace.broker.cluster;
+
+import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.BrokerState;
+import io.millrace.metadata.codec.ControllerRequestCodec;
+import io.millrace.metadata.controller.QuorumState;
+import io.millrace.metadata.local.NodeIdentity;
+import io.millrace.metadata.ratis.RatisMetadataLog;
+import io.millrace.metadata.ratis.UpgradableMetadataLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
+
+/** One broker of a cluster of several. It serves clients when the active controller has unfenced it. */
+final class MemberMode implements ClusterMode {
+    private final NodeSettings settings;
+    private final NodeIdentity identity;
+    private final UpgradableMetadataLog metadata;
+    private final RatisMetadataLog quorum;
+    private final ClusterTasks tasks;
+
+    /** @param metadata has joined the metadata quorum */
+    MemberMode(NodeSettings settings, NodeIdentity identity, UpgradableMetadataLog metadata) {
+        this.settings = settings;
+        this.identity = identity;
+        this.metadata = metadata;
+        this.quorum = metadata.group().orElseThrow();
+        this.tasks = new ClusterTasks(identity.brokerId(), metadata, quorum, settings);
+    }
+
+    RatisMetadataLog metadataQuorum() {
+        return quorum;
+    }
+
+    @Override
+    public BrokerState stateAtRegistration() {
+        return BrokerState.FENCED;
+    }
+
+    @Override
+    public void register(BrokerRegistration registration, LogDirStatus logDirs) throws IOException {
+        new BrokerRegistrar(settings.metaDirectory(), metadata, quorum)
+                .register(registration, settings.durable(), logDirs::stored);
+    }
+
+    /**
+     * Reports to the controller that this broker can serve clients. Returns when the controller has unfenced it.
+     *
+     * @param incarnation of the registration
+     * @param refuseClients called with true while clients must use other brokers
+     */
+    void serve(Uuid incarnation, LogDirStatus logDirs, Consumer<Boolean> refuseClients) throws IOException {
+        tasks.watchLogDirs(
+                new FailedLogDirs(identity.brokerId(), metadata, logDirs, tasks.heartbeats()::logDirsFailed),
+                new DiskProbe(
+                        logDirs,
+                        DiskProbe.writer(settings.durable()),
+                        settings.controller().sessionNanos()),
+                refuseClients);
+        StartupWait.await(
+                tasks.heartbeats().serve(incarnation),
+                "Waiting for the controller to unfence this broker, which must have all cluster metadata first");
+    }
+
+    /** Completes when another process has registered with this broker's id. */
+    CompletableFuture<Void> replaced() {
+        return tasks.heartbeats().replaced();
+    }
+
+    @Override
+    public CompletableFuture<QuorumState> quorum() {
+        return quorum.sendToController(ControllerRequestCodec.quorum())
+                .thenApply(ControllerRequestCodec::quorumResponse)
+                .exceptionally(noController -> localView());
+    }
+
+    /** What this broker knows of the quorum without the controller. */
+    private QuorumState localView() {
+        try {
+            return quorum.membership().quorum();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Moves leadership of partitions and of the metadata quorum to other brokers. Takes a limited time. */
+    void shutDownControlled() {
+        if (settings.controlledShutdown()) {
+            quorum.prepareShutdown();
+            new ControlledShutdown(identity.brokerId(), metadata, quorum.membership(), tasks.heartbeats()).run();
+        }
+    }
+
+    void close() {
+        tasks.close();
+    }
+}

@@ -1,0 +1,97 @@
+package io.millrace.broker.cluster;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataLog;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves work away from this broker while one of its disks stalls, because everything that uses the disk waits. Other
+ * brokers take over the controller role and the partitions. Then clients are refused, since this broker cannot tell
+ * them the new leaders: its metadata log stalls, too. They are accepted again when the metadata is up to date. A timer
+ * calls {@link #tick}.
+ */
+final class StalledDiskHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(StalledDiskHandler.class);
+
+    private final BooleanSupplier isStalled;
+    private final BrokerHeartbeats heartbeats;
+    private final ControllerTransfer controller;
+    private final MetadataLog metadata;
+    private final Consumer<Boolean> refuseClients;
+    private int transferAttempts;
+    private volatile boolean transferring;
+    private volatile boolean catchingUp;
+    private volatile boolean refusingClients;
+
+    /**
+     * @param isStalled whether any disk stalls
+     * @param refuseClients called with true when clients must use other brokers, and with false when they may return
+     */
+    StalledDiskHandler(
+            BooleanSupplier isStalled,
+            BrokerHeartbeats heartbeats,
+            ControllerTransfer controller,
+            MetadataLog metadata,
+            Consumer<Boolean> refuseClients) {
+        this.isStalled = isStalled;
+        this.heartbeats = heartbeats;
+        this.controller = controller;
+        this.metadata = metadata;
+        this.refuseClients = refuseClients;
+    }
+
+    void tick() throws IOException {
+        boolean stalled = isStalled.getAsBoolean();
+        boolean stalledController = stalled && controller.isController();
+        if (stalledController && !transferring) {
+            transferController(metadata.image());
+        }
+        heartbeats.requestFence(stalled && !stalledController);
+        if (heartbeats.isFencedAsRequested() && !refusingClients) {
+            refusingClients = true;
+            refuseClients.accept(true);
+        } else if (refusingClients && !stalled && !catchingUp) {
+            acceptClientsWhenCaughtUp();
+        }
+    }
+
+    /**
+     * Tries the next successor at each attempt: the image does not change while the disk stalls, so a broker that is
+     * unfenced in it may have stopped.
+     */
+    private void transferController(ClusterImage image) throws IOException {
+        List<String> successors = controller.successors(image);
+        if (successors.isEmpty()) {
+            return;
+        }
+        String successor = successors.get(transferAttempts++ % successors.size());
+        transferring = true;
+        LOG.warn("A disk of this broker stalls. Transferring the controller role to {}", successor);
+        var _ = controller.transferTo(successor).whenComplete((done, failure) -> {
+            transferring = false;
+            if (failure != null) {
+                LOG.info("Cannot transfer the controller role to {} yet: {}", successor, failure.toString());
+            }
+        });
+    }
+
+    /**
+     * With old metadata, this broker would still consider itself the leader of its former partitions. Records that it
+     * acknowledged alone would be truncated.
+     */
+    private void acceptClientsWhenCaughtUp() {
+        catchingUp = true;
+        var _ = metadata.latest().whenComplete((image, failure) -> {
+            if (failure == null) {
+                refusingClients = false;
+                refuseClients.accept(false);
+            }
+            catchingUp = false;
+        });
+    }
+}

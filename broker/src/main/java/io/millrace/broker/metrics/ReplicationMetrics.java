@@ -1,0 +1,56 @@
+package io.millrace.broker.metrics;
+
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.TopicImage;
+import io.millrace.replication.Replicas;
+import io.millrace.replication.partition.Partition;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.IntSupplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * Traffic of topics, and the state of the cluster's partitions.
+ *
+ * @param controller finds the broker id of the active controller; it may wait
+ */
+record ReplicationMetrics(MetadataLog metadata, Replicas replicas, IntSupplier controller) implements MetricsSource {
+    @Override
+    public void addTo(MetricsText text) {
+        PartitionStates states = PartitionStates.of(metadata.image(), replicas);
+        text.gauge(
+                        "millrace_partitions_under_replicated",
+                        "Partitions led by this broker with a replica that is not in sync.")
+                .sample(states.underReplicated());
+        text.gauge(
+                        "millrace_partitions_under_min_isr",
+                        "Partitions led by this broker with fewer in-sync replicas than min.insync.replicas.")
+                .sample(states.underMinInSync());
+        text.gauge("millrace_partitions_without_leader", "Partitions of the cluster that have no leader.")
+                .sample(states.withoutLeader());
+        text.gauge("millrace_active_controller", "1 if this broker is the active controller.")
+                .sample(controller.getAsInt() == replicas.brokerId() ? 1 : 0);
+        text.counter("millrace_topic_received_bytes_total", "Bytes of records from producers.");
+        TopTopics.add(text, sums(partition -> partition.traffic().receivedBytes()));
+        text.counter("millrace_topic_received_records_total", "Records from producers.");
+        TopTopics.add(text, sums(partition -> partition.traffic().receivedRecords()));
+        text.counter("millrace_topic_sent_bytes_total", "Bytes of records sent to consumers.");
+        TopTopics.add(text, sums(partition -> partition.traffic().sentBytes()));
+    }
+
+    /** Adds up a value of the partitions on this broker by topic. */
+    private Map<String, Long> sums(ToLongFunction<Partition> value) {
+        Map<String, Long> sums = new HashMap<>();
+        for (TopicImage topic : metadata.image().topics().values()) {
+            long sum = 0;
+            for (int index = 0; index < topic.partitions().size(); index++) {
+                Partition partition = replicas.partition(topic.name(), index);
+                sum += partition == null ? 0 : value.applyAsLong(partition);
+            }
+            if (sum > 0) {
+                sums.put(topic.name(), sum);
+            }
+        }
+        return sums;
+    }
+}

@@ -1,0 +1,145 @@
+package io.millrace.broker.network;
+
+import io.millrace.broker.api.ConnectionClosedException;
+import io.millrace.broker.api.RequestDispatcher;
+import io.millrace.broker.network.frame.SaslTokenDecoder;
+import io.millrace.security.sasl.SaslExchange;
+import io.millrace.security.sasl.SaslServers;
+import io.netty.channel.Channel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the connections of one SASL listener share. Until a client has authenticated it may send only the requests that
+ * authentication needs, in small frames and for a few seconds. One thread checks all passwords, so that guessing does
+ * not slow down authenticated clients.
+ */
+public final class SaslListener {
+    static final RateLimitedLogger REFUSALS = new RateLimitedLogger(LoggerFactory.getLogger(SaslListener.class));
+
+    /** From the start of the connection to the end of authentication. */
+    private static final long AUTHENTICATION_MS_MAX = 15_000;
+    /**
+     * Delay of every failure response ({@code connection.failed.authentication.delay.ms}), which also hides what was
+     * wrong.
+     */
+    static final long FAILURE_DELAY_MS = 100;
+    /** Largest request before authentication. A user and a password take some hundred bytes. */
+    static final int REQUEST_BYTES_MAX = 16 << 10;
+
+    /** Tokens that wait for the checking thread. A quarter of them may come from one network. */
+    private static final int QUEUED_TOKENS_MAX = 1024;
+
+    /**
+     * Limits the connections that have not authenticated. Checking their passwords takes some milliseconds each, hence
+     * about {@link UnauthenticatedConnections#AGE_NANOS_MIN} for all of them: normal clients finish before they can be
+     * replaced.
+     */
+    static final int UNAUTHENTICATED_MAX = 256;
+
+    private static final Set<ApiKeys> AUTHENTICATION_APIS =
+            Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
+
+    private final List<String> mechanisms;
+    private final long sessionMsMax;
+    private final long authenticationMsMax;
+    private final SaslServers servers;
+    private final PerNetworkLimit queuedTokens = new PerNetworkLimit(QUEUED_TOKENS_MAX, QUEUED_TOKENS_MAX / 4);
+    private final UnauthenticatedConnections unauthenticated =
+            new UnauthenticatedConnections(UNAUTHENTICATED_MAX, System::nanoTime);
+    private final ThreadPoolExecutor checks = new ThreadPoolExecutor(
+            1,
+            1,
+            AUTHENTICATION_MS_MAX,
+            TimeUnit.MILLISECONDS,
+            new LinkedBlockingQueue<>(),
+            new DefaultThreadFactory("login", true));
+    private @Nullable Restricted restricted;
+
+    /** @param authentication serves the authentication requests of {@code all} */
+    private record Restricted(RequestService all, RequestService authentication) {}
+
+    /**
+     * @param mechanisms {@code sasl.enabled.mechanisms}
+     * @param sessionMsMax {@code connections.max.reauth.ms}; 0 for sessions without end
+     */
+    public SaslListener(List<String> mechanisms, long sessionMsMax, SaslServers servers) {
+        this(mechanisms, sessionMsMax, servers, AUTHENTICATION_MS_MAX);
+    }
+
+    SaslListener(List<String> mechanisms, long sessionMsMax, SaslServers servers, long authenticationMsMax) {
+        this.mechanisms = List.copyOf(mechanisms);
+        this.sessionMsMax = sessionMsMax;
+        this.authenticationMsMax = authenticationMsMax;
+        this.servers = servers;
+        checks.allowCoreThreadTimeOut(true);
+    }
+
+    List<String> mechanisms() {
+        return mechanisms;
+    }
+
+    long sessionMsMax() {
+        return sessionMsMax;
+    }
+
+    long authenticationMsMax() {
+        return authenticationMsMax;
+    }
+
+    SaslServers servers() {
+        return servers;
+    }
+
+    /** Counts a new connection until it has authenticated, or closes it if there are too many. */
+    void accepted(Channel channel, InetAddress address) {
+        if (!unauthenticated.tryAdd(channel, address)) {
+            REFUSALS.info(
+                    "Refused a connection from {}: {}", address, "too many connections have not authenticated yet");
+            var _ = channel.close();
+        }
+    }
+
+    void authenticated(Channel channel) {
+        unauthenticated.remove(channel);
+    }
+
+    /** The part of a service that clients may use before they have authenticated. */
+    synchronized RequestService authenticationOnly(RequestService all) {
+        Restricted present = restricted;
+        if (present == null || !present.all.equals(all)) {
+            present = new Restricted(all, new RequestService(all.dispatcher().only(AUTHENTICATION_APIS)));
+            restricted = present;
+        }
+        return present.authentication;
+    }
+
+    /** As {@link #authenticationOnly}, for clients that send SASL tokens without a request header. */
+    RequestService tokensOnly(RequestService all) {
+        RequestDispatcher dispatcher = authenticationOnly(all).dispatcher();
+        return new RequestService(new SaslTokenDecoder(dispatcher.registry()), dispatcher);
+    }
+
+    /**
+     * Evaluates a client's token on the checking thread. If too many tokens are waiting the connection is closed:
+     * clients then try again, which they would not do after an authentication error.
+     */
+    CompletableFuture<byte[]> evaluate(InetAddress client, SaslExchange exchange, byte[] token) {
+        Object network = UnauthenticatedConnections.network(client);
+        if (!queuedTokens.tryAdd(network)) {
+            return CompletableFuture.failedFuture(
+                    new ConnectionClosedException("too many clients authenticate at the same time"));
+        }
+        return CompletableFuture.supplyAsync(() -> exchange.evaluate(token), checks)
+                .whenComplete((_, _) -> queuedTokens.remove(network));
+    }
+}

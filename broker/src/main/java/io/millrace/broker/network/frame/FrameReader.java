@@ -1,0 +1,197 @@
+package io.millrace.broker.network.frame;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Splits the bytes of one connection into frames with as few copies as possible. It supplies the buffer for each read
+ * from the socket. Small frames are slices of a chunk that they share. A frame that does not fit into the rest of the
+ * chunk gets its own buffer, which the socket then fills exactly to the end of the frame.
+ *
+ * <p>A frame is {@code size (4 bytes) bytes...} and is returned without its size field. Owned by the connection's event
+ * loop.
+ */
+public final class FrameReader {
+    /** Size of a shared chunk, and the most that one read from the socket can return. */
+    static final int CHUNK_BYTES = 64 << 10;
+    /** Least free space to read into. */
+    private static final int READ_BYTES_MIN = 4 << 10;
+    /** Buffer for a read after {@link #release}, when the bytes are no longer split into frames here. */
+    private static final int RELEASED_READ_BYTES = 16 << 10;
+    /**
+     * Up to this size a frame's buffer is allocated at once. Above it the buffer doubles as bytes arrive: a size field
+     * alone allocates little.
+     */
+    static final int INITIAL_FRAME_BYTES_MAX = 2 << 20;
+    /** Up to this many buffered bytes are moved to a small buffer, which frees their chunk. */
+    private static final int TRIMMED_BYTES_MAX = 1 << 10;
+
+    private static final int SIZE_FIELD_BYTES = 4;
+
+    private int frameBytesMax;
+    private final int initialFrameBytesMax;
+    private @Nullable ByteBuf chunk;
+    /** The frame being received, if it has its own buffer. */
+    private @Nullable ByteBuf largeFrame;
+
+    private int largeFrameBytes;
+    private boolean released;
+
+    public FrameReader(int frameBytesMax) {
+        this(frameBytesMax, INITIAL_FRAME_BYTES_MAX);
+    }
+
+    private FrameReader(int frameBytesMax, int initialFrameBytesMax) {
+        this.frameBytesMax = frameBytesMax;
+        this.initialFrameBytesMax = initialFrameBytesMax;
+    }
+
+    /** A reader for responses of other brokers: accepts frames of any size and allocates each at once. */
+    public static FrameReader unlimited() {
+        return new FrameReader(Integer.MAX_VALUE, Integer.MAX_VALUE);
+    }
+
+    /** Changes the largest frame accepted from now on. */
+    public void limitFrames(int bytesMax) {
+        frameBytesMax = bytesMax;
+    }
+
+    /** The buffer for the next read, retained for the caller, who passes it back to {@link #received}. */
+    public ByteBuf readBuffer(ByteBufAllocator allocator) {
+        if (released) {
+            return allocator.directBuffer(RELEASED_READ_BYTES);
+        }
+        if (largeFrame != null) {
+            growIfFull(largeFrame);
+            return largeFrame.retain();
+        }
+        if (chunk == null) {
+            chunk = allocator.directBuffer(CHUNK_BYTES, CHUNK_BYTES);
+        } else if (chunk.writableBytes() < READ_BYTES_MIN && chunk.readableBytes() < SIZE_FIELD_BYTES) {
+            // With a whole size field, the rest of the frame is known to fit into the chunk.
+            ByteBuf full = chunk;
+            chunk = allocator.directBuffer(CHUNK_BYTES, CHUNK_BYTES).writeBytes(full);
+            full.release();
+        }
+        return chunk.retain();
+    }
+
+    private void growIfFull(ByteBuf frame) {
+        if (!frame.isWritable()) {
+            frame.capacity((int) Math.min(largeFrameBytes, frame.capacity() * 2L));
+        }
+    }
+
+    /** Takes back a {@link #readBuffer} after a read. */
+    public void received(ByteBuf readBuffer) {
+        readBuffer.release();
+    }
+
+    /** The received bytes that are not part of a returned frame. The reader keeps ownership. */
+    public ByteBuf buffered() {
+        return chunk == null ? Unpooled.EMPTY_BUFFER : chunk;
+    }
+
+    /** Whether a frame with its own buffer is being received. */
+    public boolean isReceivingLargeFrame() {
+        return largeFrame != null;
+    }
+
+    /**
+     * Size of the next frame, which may be incomplete; -1 if its size field is not complete.
+     *
+     * @throws InvalidRequestException if the size is negative or above the limit
+     */
+    public int nextSize() {
+        if (largeFrame != null) {
+            return largeFrameBytes;
+        }
+        if (chunk == null || chunk.readableBytes() < SIZE_FIELD_BYTES) {
+            return -1;
+        }
+        int size = chunk.getInt(chunk.readerIndex());
+        if (size < 0 || size > frameBytesMax) {
+            throw new InvalidRequestException(
+                    "invalid request size " + size + " (0 to " + frameBytesMax + " bytes are allowed)");
+        }
+        return size;
+    }
+
+    /**
+     * The next frame without its size field, or null if it is incomplete. Prepares a buffer of its own for an
+     * incomplete frame that does not fit into the chunk.
+     *
+     * @param size the result of {@link #nextSize}
+     */
+    public @Nullable ByteBuf next(int size, ByteBufAllocator allocator) {
+        if (largeFrame != null) {
+            return largeFrame.writerIndex() < largeFrameBytes ? null : takeLargeFrame(largeFrame);
+        }
+        ByteBuf from = chunk;
+        if (from == null) {
+            return null;
+        }
+        if (from.readableBytes() - SIZE_FIELD_BYTES >= size) {
+            from.skipBytes(SIZE_FIELD_BYTES);
+            return from.readRetainedSlice(size);
+        }
+        if (from.writableBytes() < SIZE_FIELD_BYTES + size - from.readableBytes()) {
+            beginLargeFrame(from, size, allocator);
+        }
+        return null;
+    }
+
+    private ByteBuf takeLargeFrame(ByteBuf frame) {
+        largeFrame = null;
+        return frame;
+    }
+
+    private void beginLargeFrame(ByteBuf from, int size, ByteBufAllocator allocator) {
+        from.skipBytes(SIZE_FIELD_BYTES);
+        int capacity = Math.min(size, Math.max(initialFrameBytesMax, from.readableBytes()));
+        largeFrame = allocator.directBuffer(capacity, size).writeBytes(from);
+        largeFrameBytes = size;
+        from.release();
+        chunk = null;
+    }
+
+    /**
+     * Frees memory when there is nothing to read for now: releases a chunk that is empty, and moves a few remaining
+     * bytes to a small buffer. Where only small frames are allowed, as before authentication, any remaining bytes move
+     * to a buffer of their frame's size.
+     */
+    public void trim(ByteBufAllocator allocator) {
+        ByteBuf present = chunk;
+        if (present == null || (present.readableBytes() > TRIMMED_BYTES_MAX && frameBytesMax >= CHUNK_BYTES)) {
+            return;
+        }
+        int needed = present.isReadable() ? trimmedBytes(present) : 0;
+        if (needed < present.capacity()) {
+            chunk = needed == 0 ? null : allocator.directBuffer(needed, needed).writeBytes(present);
+            present.release();
+        }
+    }
+
+    /** Space for the remaining bytes and the rest of their first frame, whose size field has not been validated yet. */
+    private int trimmedBytes(ByteBuf present) {
+        int size = present.readableBytes() < SIZE_FIELD_BYTES ? 0 : present.getInt(present.readerIndex());
+        long frameBytes = SIZE_FIELD_BYTES + (long) Math.max(TRIMMED_BYTES_MAX, Math.min(size, frameBytesMax));
+        return (int) Math.min(CHUNK_BYTES, Math.max(present.readableBytes(), frameBytes));
+    }
+
+    /** Releases all buffers. Bytes that are read afterwards are discarded. */
+    public void release() {
+        released = true;
+        if (chunk != null) {
+            chunk.release();
+            chunk = null;
+        }
+        if (largeFrame != null) {
+            largeFrame.release();
+            largeFrame = null;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.millrace.broker.share;
+
+import io.millrace.coordinator.ShardRuntime;
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.BrokerRequests;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Asks the coordinator of a share group whether a member has a partition. Only then the partition gets delivery state,
+ * so that clients cannot create state that no group will ever delete.
+ */
+record AssignmentCheck(BrokerRequests brokers, ClusterImage image) {
+    /** NONE; INVALID_REQUEST if no member has the partition; or an error of the coordinator. */
+    CompletableFuture<Errors> check(SharePartitionKey key) {
+        TopicImage offsets = image.topics().get(Topic.GROUP_METADATA_TOPIC_NAME);
+        int coordinator = offsets == null
+                ? PartitionImage.NO_LEADER
+                : offsets.partitions()
+                        .get(ShardRuntime.shardOf(
+                                key.groupId(), offsets.partitions().size()))
+                        .leader();
+        if (coordinator == PartitionImage.NO_LEADER) {
+            return CompletableFuture.completedFuture(Errors.COORDINATOR_NOT_AVAILABLE);
+        }
+        return brokers.send(
+                        coordinator,
+                        ApiKeys.SHARE_GROUP_DESCRIBE,
+                        ApiKeys.SHARE_GROUP_DESCRIBE.latestVersion(),
+                        new ShareGroupDescribeRequestData().setGroupIds(List.of(key.groupId())),
+                        new ShareGroupDescribeResponseData())
+                .thenApply(response -> result(response.groups().getFirst(), key));
+    }
+
+    private static Errors result(DescribedGroup group, SharePartitionKey key) {
+        Errors error = Errors.forCode(group.errorCode());
+        if (error != Errors.NONE) {
+            return error == Errors.GROUP_ID_NOT_FOUND ? Errors.INVALID_REQUEST : error;
+        }
+        boolean isAssigned = group.members().stream()
+                .flatMap(member -> member.assignment().topicPartitions().stream())
+                .anyMatch(topic -> topic.topicId().equals(key.topicId())
+                        && topic.partitions().contains(key.partition()));
+        return isAssigned ? Errors.NONE : Errors.INVALID_REQUEST;
+    }
+}

@@ -1,0 +1,43 @@
+package io.millrace.broker.share;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
+import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.config.keys.GroupConfigs;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * Where the records of a share group go that it has given up (KIP-1191).
+ *
+ * @param topic empty without a dead-letter topic
+ * @param copiesRecords whether key, value and headers are written, too
+ * @param prefix how the name of the topic must start
+ * @param createsTopic whether a missing topic is created
+ */
+public record DeadLetterSettings(String topic, boolean copiesRecords, String prefix, boolean createsTopic) {
+    private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
+
+    /** The settings of the broker, which can change for all brokers of the cluster while they run. */
+    public record Defaults(String prefix, boolean createsTopic) {
+        static Defaults of(ConfigValues values) {
+            return new Defaults(
+                    values.string(BrokerShareGroupKeys.DEAD_LETTER_PREFIX),
+                    values.bool(BrokerShareGroupKeys.DEAD_LETTER_AUTO_CREATE));
+        }
+
+        DeadLetterSettings of(ClusterImage image, Map<String, String> group) {
+            Map<String, String> cluster = image.configs(ALL_BROKERS);
+            String creates = cluster.get(BrokerShareGroupKeys.DEAD_LETTER_AUTO_CREATE);
+            return new DeadLetterSettings(
+                    group.getOrDefault(GroupConfigs.DEAD_LETTER_TOPIC, ""),
+                    Boolean.parseBoolean(group.get(GroupConfigs.DEAD_LETTER_COPY)),
+                    cluster.getOrDefault(BrokerShareGroupKeys.DEAD_LETTER_PREFIX, prefix),
+                    creates == null ? createsTopic : Boolean.parseBoolean(creates));
+        }
+    }
+
+    boolean isEnabled() {
+        return !topic.isEmpty();
+    }
+}

@@ -1,0 +1,95 @@
+package io.millrace.broker.share;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.BrokerRequests;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+
+/** Asks the leaders of partitions for their high watermarks. Safe for any thread. */
+public final class LatestOffsets {
+    private final Supplier<ClusterImage> image;
+    private final BrokerRequests brokers;
+
+    public LatestOffsets(Supplier<ClusterImage> image, BrokerRequests brokers) {
+        this.image = image;
+        this.brokers = brokers;
+    }
+
+    /** The high watermark of a partition, or the error of its leader. */
+    public record Latest(Errors error, long offset) {
+        private static final long UNKNOWN = -1;
+
+        static Latest failed(Errors error) {
+            return new Latest(error, UNKNOWN);
+        }
+    }
+
+    /** Completes with a result for each partition. */
+    public CompletableFuture<Map<TopicPartition, Latest>> of(List<TopicPartition> partitions) {
+        ClusterImage current = image.get();
+        Map<Integer, List<TopicPartition>> byLeader = new HashMap<>();
+        partitions.forEach(partition -> byLeader.computeIfAbsent(leader(current, partition), _ -> new ArrayList<>())
+                .add(partition));
+        CompletableFuture<Map<TopicPartition, Latest>> all = CompletableFuture.completedFuture(new HashMap<>());
+        for (Map.Entry<Integer, List<TopicPartition>> entry : byLeader.entrySet()) {
+            all = all.thenCombine(ask(entry.getKey(), entry.getValue()), (results, more) -> {
+                results.putAll(more);
+                return results;
+            });
+        }
+        return all;
+    }
+
+    private static int leader(ClusterImage image, TopicPartition partition) {
+        TopicImage topic = image.topics().get(partition.topic());
+        return topic == null || partition.partition() >= topic.partitions().size()
+                ? -1
+                : topic.partitions().get(partition.partition()).leader();
+    }
+
+    private CompletableFuture<Map<TopicPartition, Latest>> ask(int leader, List<TopicPartition> partitions) {
+        Map<TopicPartition, Latest> results = new HashMap<>();
+        partitions.forEach(partition -> results.put(partition, Latest.failed(Errors.LEADER_NOT_AVAILABLE)));
+        if (leader < 0) {
+            return CompletableFuture.completedFuture(results);
+        }
+        Map<String, ListOffsetsTopic> topics = new HashMap<>();
+        partitions.forEach(
+                partition -> topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
+                        .partitions()
+                        .add(new ListOffsetsPartition()
+                                .setPartitionIndex(partition.partition())
+                                .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP)));
+        ListOffsetsRequestData request = new ListOffsetsRequestData()
+                .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
+                .setTopics(List.copyOf(topics.values()));
+        return brokers.send(
+                        leader,
+                        ApiKeys.LIST_OFFSETS,
+                        ApiKeys.LIST_OFFSETS.latestVersion(),
+                        request,
+                        new ListOffsetsResponseData())
+                .thenApply(response -> {
+                    response.topics()
+                            .forEach(topic -> topic.partitions()
+                                    .forEach(found -> results.put(
+                                            new TopicPartition(topic.name(), found.partitionIndex()),
+                                            new Latest(Errors.forCode(found.errorCode()), found.offset()))));
+                    return results;
+                })
+                .exceptionally(_ -> results);
+    }
+}

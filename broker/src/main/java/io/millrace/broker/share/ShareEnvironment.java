@@ -1,0 +1,34 @@
+package io.millrace.broker.share;
+
+import io.millrace.coordinator.WakeTimer;
+import io.millrace.coordinator.share.ShareStateStore;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.protocol.BrokerRequests;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * What share-partitions use of this broker.
+ *
+ * @param blocking runs virtual threads
+ * @param createDeadLetterTopic creates a topic in the background
+ */
+public record ShareEnvironment(
+        ShareStateStore states,
+        BrokerRequests brokers,
+        Supplier<ClusterImage> image,
+        ShareGroupSettings.Defaults defaults,
+        WakeTimer timer,
+        Executor blocking,
+        Consumer<String> createDeadLetterTopic) {
+    ShareGroupSettings settings(String groupId) {
+        return defaults.of(image.get(), groupId);
+    }
+
+    /** Time of a steady clock. */
+    long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+}

@@ -1,0 +1,63 @@
+package io.millrace.broker.share;
+
+import io.millrace.coordinator.group.share.ShareGroupConfig.Limited;
+import io.millrace.coordinator.share.delivery.DeliveryLimits;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.config.keys.ConfigValues;
+import java.util.Locale;
+import java.util.Map;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * Settings for the deliveries of one share group.
+ *
+ * @param offsetReset {@code share.auto.offset.reset}, in lower case
+ * @param canRenew {@code share.renew.acknowledge.enable}
+ */
+public record ShareGroupSettings(
+        DeliveryLimits limits,
+        String offsetReset,
+        IsolationLevel isolation,
+        boolean canRenew,
+        DeadLetterSettings deadLetters) {
+    private static final String BROKER_PREFIX = "group.share.";
+
+    /** The settings of the broker, which groups can override within limits. */
+    public record Defaults(
+            Limited deliveryCount, Limited recordLocks, Limited lockMs, DeadLetterSettings.Defaults deadLetters) {
+        public static Defaults of(ConfigValues values) {
+            return new Defaults(
+                    limited(values, "delivery.count.limit"),
+                    limited(values, "partition.max.record.locks"),
+                    limited(values, "record.lock.duration.ms"),
+                    DeadLetterSettings.Defaults.of(values));
+        }
+
+        ShareGroupSettings of(ClusterImage image, String groupId) {
+            Map<String, String> own = image.configs(new ConfigResource(ConfigResource.Type.GROUP, groupId));
+            DeadLetterSettings letters = deadLetters.of(image, own);
+            DeliveryLimits limits = new DeliveryLimits(
+                    deliveryCount.of(image, groupId),
+                    recordLocks.of(image, groupId),
+                    lockMs.of(image, groupId),
+                    letters.isEnabled());
+            return new ShareGroupSettings(
+                    limits,
+                    own.getOrDefault("share.auto.offset.reset", "latest").toLowerCase(Locale.ROOT),
+                    IsolationLevel.valueOf(own.getOrDefault("share.isolation.level", "read_uncommitted")
+                            .toUpperCase(Locale.ROOT)),
+                    Boolean.parseBoolean(own.getOrDefault("share.renew.acknowledge.enable", "true")),
+                    letters);
+        }
+    }
+
+    /** Reads a key of the broker, and the limits for the group key of the same name. */
+    public static Limited limited(ConfigValues values, String key) {
+        return new Limited(
+                "share." + key,
+                values.intValue(BROKER_PREFIX + key),
+                values.intValue(BROKER_PREFIX + "min." + key),
+                values.intValue(BROKER_PREFIX + "max." + key));
+    }
+}

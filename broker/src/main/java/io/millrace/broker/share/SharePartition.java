@@ -1,0 +1,429 @@
+package io.millrace.broker.share;
+
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.ShareState;
+import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.ShareStateResult;
+import io.millrace.coordinator.share.delivery.Acknowledgement;
+import io.millrace.coordinator.share.delivery.AcquiredRange;
+import io.millrace.coordinator.share.delivery.DeadLetters;
+import io.millrace.coordinator.share.delivery.ShareDeliveries;
+import io.millrace.replication.partition.DelayedFetch;
+import io.millrace.replication.partition.FetchIsolation;
+import io.millrace.replication.partition.Partition;
+import io.millrace.storage.AbortedRecords;
+import io.millrace.storage.LogPosition;
+import io.millrace.storage.LogSlice;
+import io.millrace.storage.PartitionLog;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One partition as one share group reads it, while this broker leads it in one leader epoch. Safe for any thread that
+ * may read from disk.
+ *
+ * <p>Fetches that find no records wait in order. New or released records wake one of them at a time, so thousands of
+ * waiting members cost nothing.
+ */
+public final class SharePartition {
+    private static final Logger LOG = LoggerFactory.getLogger(SharePartition.class);
+
+    /** Time between two attempts to load the state. */
+    private static final long RETRY_MS = 500;
+
+    private final SharePartitionKey key;
+    private final Partition partition;
+    private final int leaderEpoch;
+    private final ShareEnvironment environment;
+    /** Guards all fields below. */
+    private final Object lock = new Object();
+
+    private final ShareStateWriter writer;
+    private final Set<ShareFetchWaiter> waiters = new LinkedHashSet<>();
+    /** Null until the state is loaded. */
+    private @Nullable ShareDeliveries deliveries;
+
+    private int stateEpoch;
+    private boolean closed;
+    /** Wakes a waiter when the log grows. */
+    private @Nullable DelayedFetch growth;
+    /** The log has no records from this offset to {@link #emptyBefore}. */
+    private long emptyFrom;
+
+    private long emptyBefore;
+
+    private boolean expiryScheduled;
+    /** Whether records are being written to the dead-letter topic. */
+    private boolean writingDeadLetters;
+    /** To run after this object is closed, once nobody reads the partition any more. Null while somebody does. */
+    private @Nullable Runnable onUnused;
+
+    SharePartition(SharePartitionKey key, Partition partition, ShareEnvironment environment) {
+        this.key = key;
+        this.partition = partition;
+        this.leaderEpoch = partition.leaderEpoch();
+        this.environment = environment;
+        this.writer = new ShareStateWriter(lock, this::writeState, this::writeFailed);
+    }
+
+    /** Whether this object is still valid for the partition. */
+    boolean isCurrent(Partition current) {
+        synchronized (lock) {
+            return !closed && partition == current && leaderEpoch == current.leaderEpoch();
+        }
+    }
+
+    /** Whether this broker no longer leads the partition in the same epoch. */
+    boolean isStale() {
+        return partition.check(leaderEpoch) != Errors.NONE;
+    }
+
+    void load() {
+        var _ = new ShareStateLoader(key, partition, leaderEpoch, environment)
+                .load()
+                .whenComplete((state, failure) -> {
+                    if (failure == null && state != null) {
+                        loaded(state);
+                    } else {
+                        LOG.debug("{}: cannot load the state of the share group: {}", key, String.valueOf(failure));
+                        // Fetches wait until then, and load it again.
+                        var _ = environment
+                                .timer()
+                                .schedule(RETRY_MS, () -> environment.blocking().execute(this::close));
+                    }
+                });
+    }
+
+    private void loaded(ShareState state) {
+        synchronized (lock) {
+            stateEpoch = state.stateEpoch();
+            deliveries = new ShareDeliveries(
+                    state.startOffset(),
+                    state.batches(),
+                    environment.settings(key.groupId()).limits());
+            List.copyOf(waiters).forEach(ShareFetchWaiter::wake);
+            writeDeadLetters();
+        }
+    }
+
+    /**
+     * Locks records for a member. Empty if there are none now, or before the state is loaded.
+     *
+     * @param isExact whether {@code recordsMax} may split a batch, instead of being exceeded
+     */
+    public AcquiredRecords acquire(String memberId, int bytesMax, int recordsMax, boolean isExact) {
+        synchronized (lock) {
+            ShareDeliveries current = deliveries;
+            PartitionLog log = partition.logIfOpen();
+            if (closed || current == null || log == null) {
+                return AcquiredRecords.NONE;
+            }
+            onUnused = null;
+            ShareGroupSettings settings = environment.settings(key.groupId());
+            current.configure(settings.limits());
+            current.logStartsAt(log.logStartOffset());
+            LogPosition limit = partition.limit(settings.isolation());
+            AcquiredRecords acquired = AcquiredRecords.NONE;
+            while (acquired.isEmpty() && isDeliverable(current, limit)) {
+                long next = current.nextOffset();
+                LogSlice slice = partition.read(next, bytesMax, limit, true);
+                SliceBatches batches = readBatches(slice);
+                if (batches.isEmpty()) {
+                    emptyFrom = next;
+                    emptyBefore = limit.offset();
+                } else {
+                    List<AbortedRecords> aborted = settings.isolation() == IsolationLevel.READ_COMMITTED
+                            ? log.abortedTransactions(next, slice.upperOffset())
+                            : List.of();
+                    List<AcquiredRange> ranges = current.acquire(
+                            memberId, next, batches.deliverable(aborted), recordsMax, isExact, environment.nowMs());
+                    acquired =
+                            ranges.isEmpty() ? AcquiredRecords.NONE : new AcquiredRecords(batches.part(ranges), ranges);
+                }
+                if (acquired.isEmpty()) {
+                    slice.release();
+                }
+            }
+            scheduleExpiry();
+            wakeOrWatch();
+            return acquired;
+        }
+    }
+
+    /** Counts the records that are not finished. There are none before the state is loaded. */
+    ShareRecordCounts counts() {
+        synchronized (lock) {
+            ShareDeliveries current = deliveries;
+            if (closed || current == null) {
+                return ShareRecordCounts.NONE;
+            }
+            LogPosition limit =
+                    partition.limit(environment.settings(key.groupId()).isolation());
+            return new ShareRecordCounts(current.lockedCount(), current.waitingCount(limit.offset()));
+        }
+    }
+
+    private static SliceBatches readBatches(LogSlice slice) {
+        try {
+            return SliceBatches.of(slice);
+        } catch (RuntimeException e) {
+            slice.release();
+            throw e;
+        }
+    }
+
+    private boolean isDeliverable(ShareDeliveries current, LogPosition limit) {
+        boolean isEmpty = current.nextOffset() >= emptyFrom && limit.offset() <= emptyBefore;
+        return !isEmpty && current.hasDeliverable(limit.offset());
+    }
+
+    /**
+     * Applies a member's acknowledgements. Completes when the result survives the loss of this broker.
+     *
+     * @return errors as in {@link ShareDeliveries#acknowledge}, or of the write
+     */
+    public CompletableFuture<Errors> acknowledge(String memberId, List<Acknowledgement> acknowledgements) {
+        synchronized (lock) {
+            ShareDeliveries current = deliveries;
+            if (closed || current == null) {
+                return CompletableFuture.completedFuture(Errors.INVALID_RECORD_STATE);
+            }
+            boolean isRenewal = acknowledgements.stream()
+                    .flatMap(acknowledgement -> acknowledgement.types().stream())
+                    .anyMatch(type -> type == Acknowledgement.RENEW);
+            if (isRenewal && !environment.settings(key.groupId()).canRenew()) {
+                return CompletableFuture.completedFuture(Errors.INVALID_REQUEST);
+            }
+            Errors error = current.acknowledge(memberId, acknowledgements, environment.nowMs());
+            if (error != Errors.NONE) {
+                return CompletableFuture.completedFuture(error);
+            }
+            wakeOrWatch();
+            CompletableFuture<Errors> written = writer.write();
+            writeDeadLetters();
+            return written.thenApply(SharePartition::toClient);
+        }
+    }
+
+    private static Errors toClient(Errors writeError) {
+        return switch (writeError) {
+            case FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH -> Errors.NOT_LEADER_OR_FOLLOWER;
+            case NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, NETWORK_EXCEPTION -> Errors.COORDINATOR_NOT_AVAILABLE;
+            case INVALID_REQUEST -> Errors.INVALID_RECORD_STATE;
+            default -> writeError;
+        };
+    }
+
+    /** Releases the records of a member that has left. Completes when that is stored. */
+    CompletableFuture<Errors> release(String memberId) {
+        synchronized (lock) {
+            ShareDeliveries current = deliveries;
+            if (closed || current == null || !current.releaseAll(memberId)) {
+                return CompletableFuture.completedFuture(Errors.NONE);
+            }
+            wakeOrWatch();
+            CompletableFuture<Errors> written = writer.write();
+            writeDeadLetters();
+            return written;
+        }
+    }
+
+    /**
+     * Writes the records that were given up to the dead-letter topic. They are finished only then, so that a new leader
+     * can write them if this one fails.
+     */
+    private void writeDeadLetters() {
+        ShareDeliveries current = deliveries;
+        List<DeadLetters> letters = closed || current == null ? List.of() : current.deadLetters();
+        if (letters.isEmpty() || writingDeadLetters) {
+            return;
+        }
+        writingDeadLetters = true;
+        environment.blocking().execute(() -> {
+            try {
+                new DeadLetterWriter(environment).write(key, partition, letters);
+            } catch (RuntimeException e) {
+                LOG.warn("{}: cannot write to the dead-letter topic", key, e);
+            }
+            synchronized (lock) {
+                writingDeadLetters = false;
+                if (!closed) {
+                    Objects.requireNonNull(deliveries).deadLettersWritten(letters);
+                    var _ = writer.write();
+                    wakeOrWatch();
+                    writeDeadLetters();
+                    closeIfUnused();
+                }
+            }
+        });
+    }
+
+    private CompletableFuture<Errors> writeState() {
+        ShareDeliveries current = deliveries;
+        if (closed || current == null) {
+            return CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER);
+        }
+        return environment
+                .states()
+                .submit(new ShareStateRequest.Write(
+                        key,
+                        stateEpoch,
+                        leaderEpoch,
+                        current.startOffset(),
+                        current.finishedCount(),
+                        current.persistentState()))
+                .thenApply(ShareStateResult::error);
+    }
+
+    /** The stored state is unknown now, so the next fetch loads it again. */
+    private void writeFailed(Errors error) {
+        LOG.info("{}: cannot write the state of the share group: {}", key, error);
+        close();
+    }
+
+    /** Lets the fetch wait until there are records for it. It is woken at once if there are some already. */
+    public void await(ShareFetchWaiter waiter) {
+        synchronized (lock) {
+            waiters.add(waiter);
+            if (closed) {
+                wakeAll();
+            } else {
+                wakeOrWatch();
+            }
+        }
+    }
+
+    /** Ends the wait of a fetch, which may leave records to another one. */
+    public void cancel(ShareFetchWaiter waiter) {
+        synchronized (lock) {
+            if (waiters.remove(waiter) && !closed) {
+                wakeOrWatch();
+            }
+        }
+    }
+
+    private void wakeOrWatch() {
+        ShareDeliveries current = deliveries;
+        if (waiters.isEmpty() || current == null) {
+            return;
+        }
+        IsolationLevel isolation = environment.settings(key.groupId()).isolation();
+        LogPosition limit = partition.limit(isolation);
+        if (isDeliverable(current, limit)) {
+            wakeOne();
+        } else if (growth == null) {
+            DelayedFetch watch =
+                    new DelayedFetch(1, 0, 1, () -> environment.blocking().execute(this::onGrowth));
+            growth = watch;
+            watch.watch(partition, FetchIsolation.of(isolation), limit, Integer.MAX_VALUE);
+        }
+    }
+
+    private void wakeOne() {
+        for (ShareFetchWaiter waiter : new ArrayList<>(waiters)) {
+            waiters.remove(waiter);
+            if (waiter.wake()) {
+                return;
+            }
+        }
+    }
+
+    private void wakeAll() {
+        List<ShareFetchWaiter> all = List.copyOf(waiters);
+        waiters.clear();
+        all.forEach(ShareFetchWaiter::wake);
+    }
+
+    /** The log has grown, or the partition has another leader. */
+    private void onGrowth() {
+        synchronized (lock) {
+            stopWatching();
+            if (partition.check(leaderEpoch) == Errors.NONE) {
+                wakeOrWatch();
+            } else {
+                wakeAll();
+            }
+        }
+    }
+
+    private void stopWatching() {
+        if (growth != null) {
+            growth.close();
+            growth = null;
+        }
+    }
+
+    private void scheduleExpiry() {
+        ShareDeliveries current = deliveries;
+        if (expiryScheduled || closed || current == null) {
+            return;
+        }
+        OptionalLong deadlineMs = current.nextDeadlineMs();
+        if (deadlineMs.isPresent()) {
+            expiryScheduled = true;
+            long delayMs = Math.max(1, deadlineMs.getAsLong() - environment.nowMs());
+            var _ = environment
+                    .timer()
+                    .schedule(delayMs, () -> environment.blocking().execute(this::expire));
+        }
+    }
+
+    private void expire() {
+        synchronized (lock) {
+            expiryScheduled = false;
+            if (!closed && deliveries != null && deliveries.expire(environment.nowMs())) {
+                var _ = writer.write();
+                writeDeadLetters();
+                wakeOrWatch();
+            }
+            scheduleExpiry();
+        }
+    }
+
+    /** Closes this object after everything is written, unless somebody reads the partition again before. */
+    void closeWhenWritten(Runnable afterwards) {
+        synchronized (lock) {
+            onUnused = afterwards;
+            closeIfUnused();
+        }
+    }
+
+    private void closeIfUnused() {
+        if (closed || onUnused == null || writingDeadLetters) {
+            return;
+        }
+        if (writer.isIdle()) {
+            close();
+        } else {
+            var _ = writer.write().thenRun(() -> {
+                synchronized (lock) {
+                    closeIfUnused();
+                }
+            });
+        }
+    }
+
+    /** Ends the use of this object. Waiting fetches try again, and find another one or another leader. */
+    void close() {
+        synchronized (lock) {
+            closed = true;
+            stopWatching();
+            wakeAll();
+            if (onUnused != null) {
+                // Not here, as the map of partitions calls this object while it is locked.
+                environment.blocking().execute(onUnused);
+                onUnused = null;
+            }
+        }
+    }
+}

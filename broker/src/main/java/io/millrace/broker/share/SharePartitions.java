@@ -1,0 +1,97 @@
+package io.millrace.broker.share;
+
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.replication.partition.Partition;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PMap;
+
+/** The partitions that share groups read from this broker. Safe for any thread. */
+public final class SharePartitions {
+    private final ShareEnvironment environment;
+    private final Map<SharePartitionKey, SharePartition> partitions = new ConcurrentHashMap<>();
+
+    public SharePartitions(ShareEnvironment environment) {
+        this.environment = environment;
+    }
+
+    public ShareGroupSettings settings(String groupId) {
+        return environment.settings(groupId);
+    }
+
+    /** Returns the partition for a fetch. If it is new, its state is loaded in the background. */
+    public SharePartition open(SharePartitionKey key, Partition partition) {
+        SharePartition known = partitions.get(key);
+        if (known != null && known.isCurrent(partition)) {
+            return known;
+        }
+        SharePartition created = new SharePartition(key, partition, environment);
+        SharePartition current =
+                partitions.compute(key, (_, other) -> other != null && other.isCurrent(partition) ? other : created);
+        if (current == created) {
+            if (known != null) {
+                known.close();
+            }
+            created.load();
+        }
+        return current;
+    }
+
+    /** Returns the partition for an acknowledgement; null if no member has records of it. */
+    public @Nullable SharePartition find(SharePartitionKey key) {
+        return partitions.get(key);
+    }
+
+    /** A topic as one share group reads it. */
+    public record GroupTopic(String group, String topic) {}
+
+    /** Counts unfinished records by group and topic, for groups with members. May wait for a disk. */
+    public Map<GroupTopic, ShareRecordCounts> counts() {
+        PMap<Uuid, String> topics = environment.image().get().topicNames();
+        Map<GroupTopic, ShareRecordCounts> counts = new HashMap<>();
+        partitions.forEach((key, partition) -> {
+            String topic = topics.get(key.topicId());
+            if (topic != null && !partition.isStale()) {
+                counts.merge(new GroupTopic(key.groupId(), topic), partition.counts(), ShareRecordCounts::plus);
+            }
+        });
+        return counts;
+    }
+
+    /** Releases all records of a member. Completes when that is stored. */
+    CompletableFuture<Void> release(String groupId, String memberId) {
+        return CompletableFuture.allOf(of(groupId).stream()
+                .map(partition -> partition.release(memberId))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /** Forgets a group that nobody reads any more. The next fetch loads its state again. */
+    void close(String groupId) {
+        partitions.forEach((key, partition) -> {
+            if (key.groupId().equals(groupId)) {
+                partition.closeWhenWritten(() -> partitions.remove(key, partition));
+            }
+        });
+    }
+
+    /** Forgets partitions that this broker does not lead any more. */
+    void closeStale() {
+        partitions.forEach((key, partition) -> {
+            if (partition.isStale() && partitions.remove(key, partition)) {
+                partition.close();
+            }
+        });
+    }
+
+    private List<SharePartition> of(String groupId) {
+        return partitions.entrySet().stream()
+                .filter(entry -> entry.getKey().groupId().equals(groupId))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+}

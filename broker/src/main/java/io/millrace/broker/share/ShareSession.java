@@ -1,0 +1,53 @@
+package io.millrace.broker.share;
+
+import io.millrace.broker.api.RequestContext;
+import io.millrace.coordinator.share.SharePartitionKey;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The partitions that one member of a share group fetches from this broker. Guarded by its own lock. */
+public final class ShareSession {
+    private final Set<SharePartitionKey> partitions = new LinkedHashSet<>();
+    private int epoch = 1;
+    private RequestContext latestRequest;
+
+    ShareSession(RequestContext request) {
+        this.latestRequest = request;
+    }
+
+    /** Accepts the next request of the session. False if its epoch is not the expected one. */
+    synchronized boolean accept(int requestEpoch, RequestContext request) {
+        if (requestEpoch != epoch) {
+            return false;
+        }
+        epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
+        latestRequest = request;
+        return true;
+    }
+
+    synchronized int size() {
+        return partitions.size();
+    }
+
+    synchronized void update(Collection<SharePartitionKey> added, Collection<SharePartitionKey> removed) {
+        partitions.addAll(added);
+        removed.forEach(partitions::remove);
+    }
+
+    /** All partitions, starting with another one for each request, so that none is neglected. */
+    public synchronized List<SharePartitionKey> partitions() {
+        List<SharePartitionKey> rotated = new ArrayList<>(partitions);
+        if (!rotated.isEmpty()) {
+            Collections.rotate(rotated, epoch % rotated.size());
+        }
+        return rotated;
+    }
+
+    synchronized boolean isConnected() {
+        return latestRequest.connected();
+    }
+}

@@ -1,0 +1,97 @@
+package io.millrace.broker.share;
+
+import io.millrace.coordinator.ShardRuntime;
+import io.millrace.coordinator.WakeTimer;
+import io.millrace.coordinator.share.ShareCoordinator;
+import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.ShareStateResult;
+import io.millrace.coordinator.share.ShareStateStore;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.BrokerRequests;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Sends requests to the share coordinator, which may be this broker or another one, and repeats them while it is not
+ * available. Safe for any thread.
+ */
+public final class ShareStateClient implements ShareStateStore {
+    private static final long TIMEOUT_MS = 30_000;
+    private static final long RETRY_MS_MIN = 10;
+    private static final long RETRY_MS_MAX = 500;
+
+    private final int brokerId;
+    private final Supplier<ClusterImage> image;
+    private final ShareCoordinator local;
+    private final BrokerRequests brokers;
+    private final WakeTimer timer;
+    private final Runnable createTopic;
+
+    /**
+     * @param local the share coordinator on this broker
+     * @param createTopic creates {@code __share_group_state} in the background
+     */
+    public ShareStateClient(
+            int brokerId,
+            Supplier<ClusterImage> image,
+            ShareCoordinator local,
+            BrokerRequests brokers,
+            WakeTimer timer,
+            Runnable createTopic) {
+        this.brokerId = brokerId;
+        this.image = image;
+        this.local = local;
+        this.brokers = brokers;
+        this.timer = timer;
+        this.createTopic = createTopic;
+    }
+
+    @Override
+    public CompletableFuture<ShareStateResult> submit(ShareStateRequest request) {
+        CompletableFuture<ShareStateResult> result = new CompletableFuture<>();
+        attempt(request, result, 0, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS));
+        return result;
+    }
+
+    private void attempt(
+            ShareStateRequest request, CompletableFuture<ShareStateResult> result, int attempts, long deadlineNanos) {
+        var _ = send(request)
+                .exceptionally(_ -> ShareStateResult.failed(Errors.NETWORK_EXCEPTION))
+                .thenAccept(outcome -> {
+                    if (!isTemporary(outcome.error()) || System.nanoTime() - deadlineNanos >= 0) {
+                        result.complete(outcome);
+                        return;
+                    }
+                    long delayMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN << Math.min(attempts, 10));
+                    var _ = timer.schedule(delayMs, () -> attempt(request, result, attempts + 1, deadlineNanos));
+                });
+    }
+
+    private static boolean isTemporary(Errors error) {
+        return switch (error) {
+            case NETWORK_EXCEPTION, NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS -> true;
+            default -> false;
+        };
+    }
+
+    private CompletableFuture<ShareStateResult> send(ShareStateRequest request) {
+        TopicImage topic = image.get().topics().get(Topic.SHARE_GROUP_STATE_TOPIC_NAME);
+        if (topic == null) {
+            createTopic.run();
+            return CompletableFuture.completedFuture(ShareStateResult.failed(Errors.COORDINATOR_NOT_AVAILABLE));
+        }
+        int shard = ShardRuntime.shardOf(
+                request.partition().coordinatorKey(), topic.partitions().size());
+        int leader = topic.partitions().get(shard).leader();
+        if (leader == brokerId) {
+            return local.submit(request);
+        }
+        return leader < 0
+                ? CompletableFuture.completedFuture(ShareStateResult.failed(Errors.COORDINATOR_NOT_AVAILABLE))
+                : ShareStateMessages.send(brokers, leader, request);
+    }
+}

@@ -1,0 +1,78 @@
+package io.millrace.broker.share;
+
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.ShareState;
+import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.ShareStateResult;
+import io.millrace.replication.partition.Partition;
+import io.millrace.storage.PartitionLog;
+import io.millrace.storage.PartitionLog.TimestampedOffset;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Reads the state of a share-partition for a new leader. If the group has never read the partition, stores where it
+ * starts first, so that a restart does not change that.
+ */
+record ShareStateLoader(SharePartitionKey key, Partition partition, int leaderEpoch, ShareEnvironment environment) {
+    private static final String BY_DURATION = "by_duration:";
+
+    /** Fails with the exception of a Kafka error. */
+    CompletableFuture<ShareState> load() {
+        return partition
+                .log()
+                .thenCompose(log -> read().thenComposeAsync(
+                                result -> isInitialized(result) ? state(result) : initialize(log, result),
+                                environment.blocking()));
+    }
+
+    private CompletableFuture<ShareState> initialize(PartitionLog log, ShareStateResult before) {
+        return new AssignmentCheck(environment.brokers(), environment.image().get())
+                .check(key)
+                .thenComposeAsync(
+                        error -> error == Errors.NONE
+                                ? initializeAssigned(log, before)
+                                : CompletableFuture.failedFuture(error.exception()),
+                        environment.blocking());
+    }
+
+    private CompletableFuture<ShareStateResult> read() {
+        return environment.states().submit(new ShareStateRequest.Read(key, leaderEpoch));
+    }
+
+    private static boolean isInitialized(ShareStateResult result) {
+        boolean isUnknown = result.error() == Errors.INVALID_REQUEST;
+        return !isUnknown && (result.error() != Errors.NONE || result.state().startOffset() != ShareState.NO_OFFSET);
+    }
+
+    private static CompletableFuture<ShareState> state(ShareStateResult result) {
+        return result.error() == Errors.NONE
+                ? CompletableFuture.completedFuture(result.state())
+                : CompletableFuture.failedFuture(result.error().exception(result.message()));
+    }
+
+    private CompletableFuture<ShareState> initializeAssigned(PartitionLog log, ShareStateResult before) {
+        long offset = initialOffset(log, environment.settings(key.groupId()).offsetReset());
+        int stateEpoch = before.state().stateEpoch();
+        return environment
+                .states()
+                .submit(new ShareStateRequest.Initialize(key, stateEpoch, offset))
+                .thenCompose(initialized ->
+                        initialized.error() == Errors.NONE ? read() : CompletableFuture.completedFuture(initialized))
+                .thenCompose(ShareStateLoader::state);
+    }
+
+    /** May read from disk. */
+    private long initialOffset(PartitionLog log, String reset) {
+        long end = partition.highWatermark().offset();
+        if (reset.startsWith(BY_DURATION)) {
+            Duration age = Duration.parse(reset.substring(BY_DURATION.length()));
+            long timestampMs = Math.max(0, System.currentTimeMillis() - age.toMillis());
+            return log.firstAtOrAfter(timestampMs, end)
+                    .map(TimestampedOffset::offset)
+                    .orElse(end);
+        }
+        return reset.equals("earliest") ? log.logStartOffset() : end;
+    }
+}

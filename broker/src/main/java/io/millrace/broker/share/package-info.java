@@ -1,0 +1,18 @@
+/**
+ * Delivers records to share groups (KIP-932), for the partitions that this broker leads.
+ *
+ * <pre>
+ * {@link io.millrace.broker.share.SharePartitions}    finds or loads a partition as a group reads it
+ * {@link io.millrace.broker.share.SharePartition}     reads the log, locks records for members, wakes waiting fetches
+ *   ShareStateWriter   writes what is finished, before acknowledgements are confirmed
+ * {@link io.millrace.broker.share.ShareStateClient}   sends the state to its coordinator, which may be another broker
+ * {@link io.millrace.broker.share.ShareSessions}      the members that fetch from this broker
+ * </pre>
+ *
+ * <p>The decisions are in {@code coordinator.share.delivery}. All work runs on virtual threads, as it may read old
+ * records from disk.
+ */
+@NullMarked
+package io.millrace.broker.share;
+
+import org.jspecify.annotations.NullMarked;

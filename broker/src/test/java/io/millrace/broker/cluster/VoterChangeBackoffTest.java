@@ -1,0 +1,28 @@
+package io.millrace.broker.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.ratis.state.QuorumMember;
+import io.millrace.metadata.ratis.state.QuorumMember.Role;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class VoterChangeBackoffTest {
+    private static final QuorumMember FIRST = new QuorumMember("1", "host-1", Role.VOTER);
+    private static final QuorumMember NEW = new QuorumMember("2", "host-2", Role.LISTENER);
+
+    private final VoterChangeBackoff backoff = new VoterChangeBackoff();
+
+    @Test
+    void pausesFailedMemberForTwiceTheDurationOfItsAttempt() {
+        backoff.failed(List.of(FIRST), List.of(FIRST, NEW), seconds(0), seconds(30));
+        assertThat(backoff.isPaused("1", seconds(31))).isFalse();
+        assertThat(backoff.isPaused("2", seconds(89))).isTrue();
+        assertThat(backoff.isPaused("2", seconds(90))).isFalse();
+    }
+
+    private static long seconds(int count) {
+        return TimeUnit.SECONDS.toNanos(count);
+    }
+}

@@ -1,0 +1,154 @@
+package io.millrace.broker.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.broker.BrokerConfig;
+import io.millrace.broker.BrokerServer;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Uses a broker with Kafka's clients, and reads its metrics and health as Prometheus and a supervisor do. */
+@Timeout(60)
+class BrokerMonitoringTest {
+    private static final int PRODUCED = 10;
+    private static final TopicPartition PARTITION = new TopicPartition("a", 0);
+
+    @TempDir
+    private Path data;
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private BrokerServer broker;
+    private Map<String, Object> client;
+
+    @BeforeEach
+    void start() throws Exception {
+        broker = BrokerServer.start(BrokerConfig.of(
+                Map.of(),
+                Map.of(),
+                Map.of("data.dir", data.toString(), "listen", "127.0.0.1:0", "metrics.listen", "0")));
+        int port = broker.addresses().values().iterator().next().getPort();
+        client = Map.of("bootstrap.servers", "127.0.0.1:" + port, "group.id", "g");
+        try (Admin admin = Admin.create(client)) {
+            admin.createTopics(List.of(new NewTopic("a", 1, (short) 1))).all().get();
+        }
+        try (KafkaProducer<String, String> producer =
+                new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < PRODUCED; i++) {
+                producer.send(new ProducerRecord<>("a", "v")).get();
+            }
+        }
+    }
+
+    @AfterEach
+    void close() {
+        http.close();
+        broker.close();
+    }
+
+    @Test
+    void reportsLockedAndWaitingRecordsOfShareGroups() throws Exception {
+        try (Admin admin = Admin.create(client)) {
+            admin.incrementalAlterConfigs(Map.of(
+                            new ConfigResource(ConfigResource.Type.GROUP, "workers"),
+                            List.of(new AlterConfigOp(
+                                    new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+        }
+        Map<String, Object> config = new HashMap<>(client);
+        config.putAll(Map.of("group.id", "workers", "share.acquire.mode", "record_limit", "max.poll.records", 3));
+        try (KafkaShareConsumer<String, String> member =
+                new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of("a"));
+            await().until(() -> !member.poll(Duration.ofSeconds(1)).isEmpty());
+            assertThat(get("/metrics").lines())
+                    .contains("millrace_share_group_locked_records{group=\"workers\",topic=\"a\"} 3")
+                    .contains("millrace_share_group_waiting_records{group=\"workers\",topic=\"a\"} 7");
+        }
+    }
+
+    @Test
+    void reportsConsumerLagInRecordsAndSeconds() {
+        commit(4);
+        await().untilAsserted(() -> assertThat(get("/metrics").lines())
+                .contains("millrace_consumer_lag_records{group=\"g\",topic=\"a\"} 6")
+                .anyMatch(line ->
+                        line.matches("millrace_consumer_lag_seconds\\{group=\"g\",topic=\"a\"} \\d{1,2}\\.\\d+")));
+        commit(PRODUCED);
+        await().untilAsserted(() -> assertThat(get("/metrics").lines())
+                .contains(
+                        "millrace_consumer_lag_records{group=\"g\",topic=\"a\"} 0",
+                        "millrace_consumer_lag_seconds{group=\"g\",topic=\"a\"} 0.0"));
+    }
+
+    @Test
+    void reportsRequestsTopicTrafficAndReplication() throws Exception {
+        try (KafkaConsumer<String, String> consumer =
+                new KafkaConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(List.of(PARTITION));
+            consumer.seek(PARTITION, 0);
+            await().until(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
+        }
+        assertThat(get("/metrics").lines())
+                .contains(
+                        "millrace_topic_received_records_total{topic=\"a\"} " + PRODUCED,
+                        "millrace_requests_total{api=\"Produce\"} " + PRODUCED,
+                        "millrace_request_errors_total{api=\"Produce\"} 0",
+                        "millrace_request_seconds_bucket{api=\"Produce\",le=\"+Inf\"} " + PRODUCED,
+                        "millrace_partitions_under_replicated 0",
+                        "millrace_partitions_without_leader 0",
+                        "millrace_active_controller 1")
+                .anyMatch(line -> line.matches("millrace_topic_sent_bytes_total\\{topic=\"a\"} [1-9]\\d*"))
+                .anyMatch(line -> line.matches("process_cpu_seconds_total \\d+\\.\\d+"));
+    }
+
+    @Test
+    void isLiveAndReady() throws Exception {
+        assertThat(get("/health/live")).isEqualTo("ok\n");
+        assertThat(get("/health/ready")).isEqualTo("ok\n");
+    }
+
+    private void commit(long offset) {
+        try (KafkaConsumer<String, String> consumer =
+                new KafkaConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(List.of(PARTITION));
+            consumer.commitSync(Map.of(PARTITION, new OffsetAndMetadata(offset)));
+        }
+    }
+
+    private String get(String path) throws IOException, InterruptedException {
+        int port = broker.metricsAddress().orElseThrow().getPort();
+        return http.send(
+                        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+}

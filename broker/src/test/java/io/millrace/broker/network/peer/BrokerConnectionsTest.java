@@ -1,0 +1,97 @@
+package io.millrace.broker.network.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.broker.api.RequestDispatcher;
+import io.millrace.broker.network.NetworkConfig;
+import io.millrace.broker.network.NetworkServer;
+import io.millrace.broker.network.TestHandlers.EchoHandler;
+import io.millrace.broker.network.TestHandlers.ManualProduceHandler;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class BrokerConnectionsTest {
+    private static final int BROKER = 3;
+    private static final short VERSION = 4;
+
+    private final NetworkServer server = new NetworkServer(
+            NetworkConfig.DEFAULTS, (magic, socket) -> {}, Executors.newVirtualThreadPerTaskExecutor());
+    private BrokerConnections connections = new BrokerConnections(broker -> Optional.empty(), null, null, 1);
+
+    @BeforeEach
+    void serve() throws IOException {
+        server.serve(new RequestDispatcher(List.of(new EchoHandler(), new ManualProduceHandler())));
+        InetSocketAddress address =
+                server.listen("PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        connections = new BrokerConnections(
+                broker -> broker == BROKER ? Optional.of(address) : Optional.empty(),
+                null,
+                null,
+                TimeUnit.SECONDS.toMillis(20));
+    }
+
+    @AfterEach
+    void close() {
+        connections.close();
+        server.close();
+    }
+
+    private CompletableFuture<HeartbeatResponseData> heartbeat(int broker, int number) {
+        return connections.send(
+                broker,
+                ApiKeys.HEARTBEAT,
+                VERSION,
+                new HeartbeatRequestData().setGenerationId(number),
+                new HeartbeatResponseData());
+    }
+
+    @Test
+    void assignsResponsesToConcurrentRequests() {
+        List<CompletableFuture<HeartbeatResponseData>> responses = IntStream.range(0, 100)
+                .mapToObj(number -> heartbeat(BROKER, number))
+                .toList();
+
+        assertThat(responses)
+                .extracting(response -> response.get(20, TimeUnit.SECONDS).throttleTimeMs())
+                .containsExactlyElementsOf(IntStream.range(0, 100).boxed().toList());
+    }
+
+    @Test
+    void reusesIdleConnection() throws Exception {
+        for (int number = 0; number < 20; number++) {
+            heartbeat(BROKER, number).get(20, TimeUnit.SECONDS);
+        }
+
+        assertThat(server.connectionCount()).isEqualTo(1);
+    }
+
+    @Test
+    void failsIfAddressIsUnknown() {
+        assertThatThrownBy(() -> heartbeat(BROKER + 1, 0).get(20, TimeUnit.SECONDS))
+                .isInstanceOf(ExecutionException.class)
+                .hasRootCauseMessage("Cannot connect to broker 4: its address is not known");
+    }
+
+    @Test
+    void failsIfBrokerHasStopped() throws Exception {
+        heartbeat(BROKER, 0).get(20, TimeUnit.SECONDS);
+        server.close();
+
+        assertThatThrownBy(() -> heartbeat(BROKER, 1).get(20, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
+    }
+}

@@ -1,0 +1,92 @@
+package io.millrace.cli;
+
+import io.millrace.cli.command.CommandErrors;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.FailureOutput;
+import java.io.PrintWriter;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * Runs all commands except {@code start} with picocli, and prints their errors. No class of Millrace may throw or catch an exception of
+ * picocli: the AOT cache links all classes at startup, and would have to load that exception, which opens every jar.
+ */
+final class CommandRunner {
+    private CommandRunner() {}
+
+    static int run(String[] args, PrintWriter out, PrintWriter err) {
+        return commandLine(out, err).execute(args);
+    }
+
+    /** Prints the help of a command, as its {@code --help} does. Without a name it is the help of {@code millrace} itself. */
+    static int help(List<String> commandNames, PrintWriter out, PrintWriter err) {
+        CommandLine command = commandLine(out, err);
+        for (String name : commandNames) {
+            CommandLine subcommand = command.getSubcommands().get(name);
+            if (subcommand == null) {
+                return FailureOutput.usageError(command, "Unknown command '" + name + "'.");
+            }
+            command = subcommand;
+        }
+        command.usage(out);
+        return ExitCode.DONE;
+    }
+
+    private static CommandLine commandLine(PrintWriter out, PrintWriter err) {
+        return new CommandLine(new MillraceCommand())
+                .setOut(out)
+                .setErr(err)
+                .setHelpSectionKeys(List.of("help"))
+                .setHelpSectionMap(Map.of("help", help -> HelpText.of(help.commandSpec())))
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setExecutionStrategy(CommandRunner::execute)
+                .setParameterExceptionHandler(CommandRunner::handleUsageError)
+                .setExecutionExceptionHandler(CommandRunner::handleFailure);
+    }
+
+    private static int execute(ParseResult arguments) {
+        for (ParseResult part = arguments; part != null; part = part.subcommand()) {
+            part.matchedOptionsSet().forEach(CommandRunner::warnOfRepeatedKeys);
+        }
+        return new CommandLine.RunLast().execute(arguments);
+    }
+
+    /** For options that take KEY=VALUE. */
+    private static void warnOfRepeatedKeys(OptionSpec option) {
+        if (!option.typeInfo().isMap()) {
+            return;
+        }
+        Set<String> keys = new HashSet<>();
+        for (String setting : option.originalStringValues()) {
+            String key = setting.substring(0, Math.max(0, setting.indexOf('=')));
+            if (!keys.add(key)) {
+                option.command()
+                        .commandLine()
+                        .getErr()
+                        .println("millrace: " + option.longestName() + " sets " + key
+                                + " more than once. The last value is used.");
+            }
+        }
+    }
+
+    private static int handleUsageError(ParameterException e, String[] args) {
+        CommandLine command = e.getCommandLine();
+        command.getErr().println("millrace: " + e.getMessage());
+        CommandLine.UnmatchedArgumentException.printSuggestions(e, command.getErr());
+        return FailureOutput.suggestHelp(command);
+    }
+
+    private static int handleFailure(Exception e, CommandLine command, ParseResult arguments) {
+        int exitCode = FailureOutput.print(CommandErrors.explain(e), command);
+        if (command.getCommandSpec().findOption("--verbose") != null && arguments.hasMatchedOption("--verbose")) {
+            e.printStackTrace(command.getErr());
+        }
+        return exitCode;
+    }
+}

@@ -1,0 +1,12 @@
+package io.millrace.cli.acl;
+
+import io.millrace.cli.command.CommandGroup;
+import picocli.CommandLine.Command;
+
+/** Groups the commands about ACLs. */
+@Command(
+        name = "acl",
+        header = "Show and change what users may do.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {AclAddCommand.class, AclListCommand.class, AclRemoveCommand.class, AclCheckCommand.class})
+public final class AclCommand extends CommandGroup {}

@@ -1,0 +1,159 @@
+package io.millrace.cli.acl;
+
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Options that name a user, resources and operations, for all commands about ACLs. */
+final class AclOptions {
+    private static final String ANY = "*";
+
+    @Option(names = "--user", paramLabel = "NAME", description = "The user; '*' stands for all.")
+    @Nullable
+    String user;
+
+    @Option(
+            names = "--principal",
+            paramLabel = "TYPE:NAME",
+            description = "Instead of --user, for example a certificate's name: 'User:CN=app,O=acme'.")
+    @Nullable
+    String principal;
+
+    @Option(names = "--host", paramLabel = "ADDRESS", description = "Only for clients with this address.")
+    @Nullable
+    String host;
+
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            description = "A topic; 'orders*' for all whose names begin with orders. Can be repeated.")
+    List<String> topics = new ArrayList<>();
+
+    @Option(names = "--group", paramLabel = "GROUP", description = "A consumer group, or 'app*' as for topics.")
+    List<String> groups = new ArrayList<>();
+
+    @Option(
+            names = "--transactional-id",
+            paramLabel = "ID",
+            description = "A producer's transactional id, or 'app*' as for topics.")
+    List<String> transactionalIds = new ArrayList<>();
+
+    @Option(names = "--cluster", description = "The cluster: its brokers, users, ACLs and configuration.")
+    boolean cluster;
+
+    @Option(names = "--read", description = "Read records, join groups and commit offsets.")
+    boolean read;
+
+    @Option(names = "--write", description = "Write records, and use a transactional id.")
+    boolean write;
+
+    @Option(names = "--create", description = "Create topics.")
+    boolean create;
+
+    @Option(names = "--delete", description = "Delete topics, records or groups.")
+    boolean delete;
+
+    @Option(names = "--alter", description = "Add partitions; on the cluster: change users, ACLs and replicas.")
+    boolean alter;
+
+    @Option(names = "--describe", description = "See that it exists. --read, --write, --delete and --alter include it.")
+    boolean describe;
+
+    @Option(names = "--alter-configs", description = "Change configurations, and see them.")
+    boolean alterConfigs;
+
+    @Option(names = "--describe-configs", description = "See configurations.")
+    boolean describeConfigs;
+
+    @Option(names = "--cluster-action", description = "Act as a broker, where brokers do not use TLS.")
+    boolean clusterAction;
+
+    @Option(names = "--all", description = "Every operation.")
+    boolean all;
+
+    /** The principal in Kafka's notation; null if none is given. */
+    @Nullable
+    String principalOrNull() {
+        if (user != null && principal != null) {
+            throw new CliException(ExitCode.USAGE, "Give either --user or --principal.");
+        }
+        if (principal != null && principal.indexOf(':') <= 0) {
+            throw new CliException(
+                    ExitCode.USAGE, "'" + principal + "' is not a principal: write TYPE:NAME, such as User:ann.");
+        }
+        return user == null ? principal : "User:" + user;
+    }
+
+    String requirePrincipal() {
+        String given = principalOrNull();
+        if (given == null) {
+            throw new CliException(ExitCode.USAGE, "Whose access? Give --user NAME.");
+        }
+        return given;
+    }
+
+    List<ResourcePattern> resources() {
+        List<ResourcePattern> resources = new ArrayList<>();
+        topics.forEach(name -> resources.add(pattern(ResourceType.TOPIC, name)));
+        groups.forEach(name -> resources.add(pattern(ResourceType.GROUP, name)));
+        transactionalIds.forEach(name -> resources.add(pattern(ResourceType.TRANSACTIONAL_ID, name)));
+        if (cluster) {
+            resources.add(new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL));
+        }
+        return resources;
+    }
+
+    List<ResourcePattern> requireResources() {
+        List<ResourcePattern> resources = resources();
+        if (resources.isEmpty()) {
+            throw new CliException(
+                    ExitCode.USAGE, "Access to what? Give --topic, --group, --transactional-id or --cluster.");
+        }
+        return resources;
+    }
+
+    static ResourcePattern pattern(ResourceType type, String name) {
+        boolean isPrefix = name.endsWith(ANY) && !name.equals(ANY);
+        return new ResourcePattern(
+                type,
+                isPrefix ? name.substring(0, name.length() - 1) : name,
+                isPrefix ? PatternType.PREFIXED : PatternType.LITERAL);
+    }
+
+    List<AclOperation> operations() {
+        List<AclOperation> operations = new ArrayList<>();
+        add(operations, read, AclOperation.READ);
+        add(operations, write, AclOperation.WRITE);
+        add(operations, create, AclOperation.CREATE);
+        add(operations, delete, AclOperation.DELETE);
+        add(operations, alter, AclOperation.ALTER);
+        add(operations, describe, AclOperation.DESCRIBE);
+        add(operations, alterConfigs, AclOperation.ALTER_CONFIGS);
+        add(operations, describeConfigs, AclOperation.DESCRIBE_CONFIGS);
+        add(operations, clusterAction, AclOperation.CLUSTER_ACTION);
+        add(operations, all, AclOperation.ALL);
+        return operations;
+    }
+
+    List<AclOperation> requireOperations() {
+        List<AclOperation> operations = operations();
+        if (operations.isEmpty()) {
+            throw new CliException(ExitCode.USAGE, "Which operations? Give for example --read or --write.");
+        }
+        return operations;
+    }
+
+    private static void add(List<AclOperation> operations, boolean chosen, AclOperation operation) {
+        if (chosen) {
+            operations.add(operation);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.millrace.cli.acl;
+
+import io.millrace.cli.output.JsonText;
+import io.millrace.cli.output.Table;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/** ACLs as users read them. */
+final class AclText {
+    private AclText() {}
+
+    static List<AclBinding> sorted(Collection<AclBinding> acls) {
+        return acls.stream()
+                .sorted(Comparator.comparing((AclBinding acl) -> acl.entry().principal())
+                        .thenComparing(acl -> resource(acl.pattern()))
+                        .thenComparing(acl -> acl.entry().operation())
+                        .thenComparing(acl -> acl.entry().permissionType())
+                        .thenComparing(acl -> acl.entry().host()))
+                .toList();
+    }
+
+    static String table(Collection<AclBinding> acls) {
+        var table = new Table("PRINCIPAL", "ACCESS", "OPERATION", "RESOURCE", "FROM");
+        for (AclBinding acl : sorted(acls)) {
+            table.row(
+                    acl.entry().principal(),
+                    word(acl.entry().permissionType()),
+                    word(acl.entry().operation()),
+                    resource(acl.pattern()),
+                    acl.entry().host());
+        }
+        return table.text();
+    }
+
+    /** One ACL in a sentence: {@code User:ann: allow write on topic orders*}. */
+    static String line(AclBinding acl) {
+        String host =
+                acl.entry().host().equals("*") ? "" : " from " + acl.entry().host();
+        return acl.entry().principal() + ": " + word(acl.entry().permissionType()) + " "
+                + word(acl.entry().operation()) + " on " + resource(acl.pattern()) + host;
+    }
+
+    static String word(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    static String resource(ResourcePattern pattern) {
+        return pattern.resourceType() == ResourceType.CLUSTER
+                ? "cluster"
+                : word(pattern.resourceType()) + " " + pattern.name()
+                        + (pattern.patternType() == PatternType.PREFIXED ? "*" : "");
+    }
+
+    static Map<String, @Nullable Object> json(AclBinding acl) {
+        return JsonText.object(
+                "principal", acl.entry().principal(),
+                "access", word(acl.entry().permissionType()),
+                "operation", word(acl.entry().operation()),
+                "resourceType", word(acl.pattern().resourceType()),
+                "resourceName", acl.pattern().name(),
+                "patternType", word(acl.pattern().patternType()),
+                "host", acl.entry().host());
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * millrace acl: what users may do.
+ */
+@NullMarked
+package io.millrace.cli.acl;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,127 @@
+package io.millrace.cli.bench;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.output.JsonText;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import picocli.CommandLine.Mixin;
+
+/** A command that puts load on one topic and reports what it measured. */
+abstract class Measurement extends AdminCommand {
+    private static final int VALUES = 64;
+
+    @Mixin
+    BenchOptions options = new BenchOptions();
+
+    /** Measures with the topic. */
+    abstract void measure(String topic);
+
+    @Override
+    protected final void run(Admin admin) {
+        options.check();
+        String topic = options.topic;
+        if (topic != null) {
+            await(
+                    admin.describeTopics(List.of(topic)).topicNameValues().get(topic),
+                    UnknownTopicOrPartitionException.class,
+                    new CliException(ExitCode.NOT_FOUND, "There is no topic " + topic + '.'));
+            measure(topic);
+            return;
+        }
+        String created = "millrace-bench-" + UUID.randomUUID();
+        await(admin.createTopics(List.of(new NewTopic(created, Optional.of(options.partitions), Optional.empty())))
+                .all());
+        try {
+            measure(created);
+        } finally {
+            await(admin.deleteTopics(List.of(created)).all());
+        }
+    }
+
+    final KafkaProducer<byte[], byte[]> producer(Map<String, Object> settings) {
+        Map<String, Object> config = client.connect();
+        config.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
+        config.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
+        config.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, Math.max(1 << 20, 2 * options.recordBytes));
+        config.put(ProducerConfig.BUFFER_MEMORY_CONFIG, Math.max(64L << 20, 4L * options.recordBytes));
+        config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, client.timeoutMs());
+        config.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, client.timeoutMs() + 1000);
+        config.putAll(settings);
+        return new KafkaProducer<>(client.withUserProperties(config));
+    }
+
+    /** Returns a consumer of all partitions of the topic. */
+    final KafkaConsumer<byte[], byte[]> consumer(String topic) {
+        Map<String, Object> config = client.connect();
+        config.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
+        config.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
+        config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+        config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+        var consumer = new KafkaConsumer<byte[], byte[]>(client.withUserProperties(config));
+        consumer.assign(consumer.partitionsFor(topic).stream()
+                .map(info -> new TopicPartition(info.topic(), info.partition()))
+                .toList());
+        return consumer;
+    }
+
+    /** Returns random values, which do not compress. The first bytes of each can be replaced by a {@link SentTime}. */
+    final byte[][] values() {
+        Random random = new Random(1);
+        byte[][] values = new byte[VALUES][options.recordBytes];
+        for (byte[] value : values) {
+            random.nextBytes(value);
+        }
+        return values;
+    }
+
+    static void sleepUntil(long nanos) {
+        for (long left = nanos - System.nanoTime(); left > 0; left = nanos - System.nanoTime()) {
+            LockSupport.parkNanos(left);
+        }
+    }
+
+    /** @param latencyOf what the latency is that of, as the start of a line */
+    final void print(LoadSummary summary, String verb, String latencyOf) {
+        if (summary.records() == 0) {
+            throw new CliException(
+                    ExitCode.FAILED, "No record was " + verb.toLowerCase(Locale.ROOT) + " in the measured time.");
+        }
+        if (json) {
+            printJson(JsonText.object(
+                    "records", summary.records(),
+                    "bytes", summary.bytes(),
+                    "seconds", summary.seconds(),
+                    "recordsPerSecond", Math.round(summary.recordsPerSecond()),
+                    "megabytesPerSecond", Math.round(summary.megabytesPerSecond() * 10) / 10.0,
+                    "latencyMs", latencyOf.isEmpty() ? null : summary.latency().json()));
+        } else {
+            print(verb + ' ' + summary.throughput() + '\n');
+            if (!latencyOf.isEmpty()) {
+                print(latencyOf + ": " + summary.latency().text() + '\n');
+            }
+        }
+    }
+
+    /** Time limit for the responses of the last records. */
+    final int timeoutMs() {
+        return client.timeoutMs() + (int) ClientOptions.STOP_TIMEOUT.toMillis();
+    }
+}

@@ -1,0 +1,70 @@
+package io.millrace.cli.cluster;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.output.JsonText;
+import java.util.Collection;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.utils.Utils;
+import picocli.CommandLine.Command;
+
+/** {@code millrace cluster add}. A broker joins when it starts, so this only prints the command that starts it. */
+@Command(name = "add", header = "Print the command that adds a broker to the cluster.", footer = """
+    Examples:
+      millrace cluster add
+      $(millrace cluster add --json | jq -r .command) --data /srv/millrace \\
+        --listen 10.0.0.5:9092\
+    """)
+final class ClusterAddCommand extends AdminCommand {
+    /** Several, so that the command works while one of them is down. */
+    private static final int MAX_ADDRESSES = 3;
+
+    @Override
+    protected void run(Admin admin) {
+        Collection<Node> brokers = await(admin.describeCluster().nodes());
+        SecurityProtocol protocol = client.securityProtocol();
+        String command = startCommand(brokers, isTls(protocol));
+        if (json) {
+            printJson(JsonText.object("command", command));
+        } else {
+            print(instructions(command, brokers, protocol));
+        }
+    }
+
+    /** The command without data directory and address, which depend on the new machine. */
+    static String startCommand(Collection<Node> brokers, boolean tls) {
+        String addresses = brokers.stream()
+                .limit(MAX_ADDRESSES)
+                .map(broker -> Utils.formatAddress(broker.host(), broker.port()))
+                .collect(Collectors.joining(","));
+        String insecure = isOnlyLoopback(brokers) ? "" : " --insecure";
+        return "millrace start --join " + addresses + (tls ? " --join-key-file join.key" : insecure);
+    }
+
+    static String instructions(String command, Collection<Node> brokers, SecurityProtocol protocol) {
+        boolean loopback = isOnlyLoopback(brokers);
+        boolean tls = isTls(protocol);
+        String where = loopback
+                ? "The brokers accept connections from this machine only. Run here, with another data directory and"
+                        + " port:"
+                : "Run on the new machine, with an address that the other brokers can reach:";
+        String address = loopback ? "127.0.0.1:PORT" : "HOST:PORT";
+        return where + "\n\n  " + command + " --data DIR --listen " + (tls ? protocol + "://" : "") + address + "\n\n"
+                + (tls
+                        ? "join.key is a copy of meta/cluster.key in the data directory of another broker.\n"
+                        : "If the cluster has ACLs, add --join-key-file FILE with a copy of meta/broker.key of another broker.\n")
+                + "The broker gets its id from the cluster. 'millrace cluster status' shows when it is running.\n";
+    }
+
+    private static boolean isOnlyLoopback(Collection<Node> brokers) {
+        return brokers.stream()
+                .map(Node::host)
+                .allMatch(host -> host.startsWith("127.") || host.equals("localhost") || host.equals("::1"));
+    }
+
+    private static boolean isTls(SecurityProtocol protocol) {
+        return protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL;
+    }
+}

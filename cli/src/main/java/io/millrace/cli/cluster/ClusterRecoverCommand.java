@@ -1,0 +1,113 @@
+package io.millrace.cli.cluster;
+
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.DataDirectoryCommand;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.output.JsonText;
+import io.millrace.metadata.ratis.QuorumRecovery;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code millrace cluster recover}. */
+@Command(
+        name = "recover",
+        header = "Recover a cluster that has lost most of its brokers for good.",
+        description = """
+            A cluster needs a majority of its voters. Without it no broker serves clients. This
+            command lets one of the remaining brokers continue alone, with the replicas it has.
+
+            Records and topics that only the lost brokers had are lost. Do not use this if
+            the other brokers can come back: there would be two clusters with the same name.
+
+            Steps:
+              1. Stop all brokers.
+              2. Run this command for each broker without --execute, and choose the broker
+                 with the highest metadata version.
+              3. Run the command for that broker with --execute, and start the broker.
+              4. Start the others with --join HOST:PORT. They keep their ids and data.\
+            """,
+        footer = """
+            Examples:
+              millrace cluster recover --data /srv/millrace
+              millrace cluster recover --data /srv/millrace --execute\
+            """)
+final class ClusterRecoverCommand extends DataDirectoryCommand {
+    @Option(names = "--execute", description = "Recover the broker. Without it, nothing is changed.")
+    boolean execute;
+
+    @Override
+    public Integer call() {
+        try {
+            QuorumRecovery recovery = QuorumRecovery.plan(metaDirectory());
+            RecoveryPlan plan = RecoveryPlan.of(recovery.identity().brokerId(), recovery.after());
+            if (execute) {
+                recovery.recover();
+            }
+            if (json) {
+                printJson(toJson(recovery, plan));
+            } else {
+                print(text(recovery, plan));
+            }
+            return ExitCode.DONE;
+        } catch (IOException e) {
+            throw new CliException(
+                    ExitCode.FAILED,
+                    "Cannot recover this broker: " + e.getMessage()
+                            + ". --data must be the data directory of a stopped broker of a cluster.",
+                    e);
+        }
+    }
+
+    private String text(QuorumRecovery recovery, RecoveryPlan plan) {
+        int id = recovery.identity().brokerId();
+        String others = recovery.before().members().values().stream()
+                .filter(broker -> broker.id() != id)
+                .map(broker -> "broker " + broker.id() + " (" + broker.address() + ')')
+                .collect(Collectors.joining(", "));
+        return "Broker " + id + " of cluster " + recovery.identity().clusterId() + ", metadata version "
+                + recovery.before().version() + ", " + (execute ? "is now alone in its cluster" : "would be alone")
+                + (others.isEmpty() ? "" : ", without " + others) + ".\n\n"
+                + "With all committed records: "
+                + PartitionNames.count(plan.complete().size()) + ".\n"
+                + problem(
+                        "May lack the newest records",
+                        plan.incomplete(),
+                        "They get a leader only with unclean.leader.election.enable=true on the topic.")
+                + problem(
+                        "Without a replica here",
+                        plan.missing(),
+                        "Their records are lost, unless another broker with a replica joins.")
+                + '\n'
+                + (execute
+                        ? "Start the broker as usual. The old metadata is kept in " + metaDirectory() + ".\n"
+                        : "Nothing was changed. If the other brokers are lost for good, run this again with"
+                                + " --execute.\n");
+    }
+
+    private static String problem(String problem, List<TopicPartition> partitions, String consequence) {
+        return partitions.isEmpty()
+                ? ""
+                : problem + ": " + PartitionNames.summary(partitions) + ". " + consequence + '\n';
+    }
+
+    private Map<String, @Nullable Object> toJson(QuorumRecovery recovery, RecoveryPlan plan) {
+        return JsonText.object(
+                "clusterId", recovery.identity().clusterId().toString(),
+                "broker", recovery.identity().brokerId(),
+                "version", recovery.before().version(),
+                "executed", execute,
+                "led", names(plan.complete()),
+                "behind", names(plan.incomplete()),
+                "elsewhere", names(plan.missing()));
+    }
+
+    private static List<String> names(List<TopicPartition> partitions) {
+        return partitions.stream().map(TopicPartition::toString).toList();
+    }
+}

@@ -1,0 +1,177 @@
+package io.millrace.cli.cluster;
+
+import io.millrace.cli.acl.SuperUsers;
+import io.millrace.cli.cluster.ClusterDescription.Broker;
+import io.millrace.cli.cluster.ClusterDescription.QuorumRole;
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.output.JsonText;
+import io.millrace.cli.output.Table;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+
+/** {@code millrace cluster status}. */
+@Command(name = "status", header = "Show the brokers, and partitions with problems.", description = """
+    STATE is one of:
+      running   The broker serves clients.
+      cordoned  It serves clients but gets no new replicas, see 'cluster drain'.
+      fenced    It has stopped, or the controller does not receive its heartbeats.
+      pending   It was added, but the other brokers have not reached it yet.
+
+    LEVEL is the newest feature level that the broker's program supports.
+    METADATA is the broker's role in the metadata quorum: leader, voter or observer.
+    The quorum needs a majority of its leader and voters.\
+    """, footer = """
+        Examples:
+          millrace cluster status
+          millrace cluster status --json\
+        """)
+final class ClusterStatusCommand extends AdminCommand {
+    @Override
+    protected void run(Admin admin) {
+        ClusterDescription cluster = ClusterDescription.of(admin);
+        List<Node> nodes = cluster.brokers().stream().map(Broker::node).toList();
+        FeatureLevels levels = FeatureLevels.of(admin, nodes);
+        Set<Integer> cordoned = cordoned(admin, nodes);
+        if (json) {
+            printJson(toJson(cluster, levels, cordoned));
+        } else {
+            print(text(cluster, levels, cordoned) + access(admin));
+        }
+    }
+
+    /** Says so if ACLs restrict nobody yet. A user who may not see the ACLs is restricted. */
+    private static String access(Admin admin) {
+        try {
+            return SuperUsers.areMissing(admin)
+                    ? "Every client that can log in has full access: there are no ACLs yet ('millrace acl add').\n"
+                    : "";
+        } catch (AuthorizationException | UnsupportedVersionException e) {
+            return "";
+        }
+    }
+
+    private static Set<Integer> cordoned(Admin admin, List<Node> nodes) {
+        var directories = ClusterLayout.logDirectories(admin, nodes);
+        return directories.keySet().stream()
+                .filter(id -> ClusterLayout.isCordoned(directories.get(id)))
+                .collect(Collectors.toSet());
+    }
+
+    static String text(ClusterDescription cluster, FeatureLevels levels, Set<Integer> cordoned) {
+        var table = new Table("BROKER", "ADDRESS", "RACK", "STATE", "LEVEL", "LEADERS", "REPLICAS", "METADATA");
+        for (Broker broker : cluster.brokers()) {
+            int id = broker.node().id();
+            table.row(
+                    id,
+                    broker.address(),
+                    broker.node().rack(),
+                    cordoned.contains(id) ? "cordoned" : state(broker),
+                    levels.supported().get(id),
+                    broker.leaders(),
+                    broker.replicas().size(),
+                    broker.role() == QuorumRole.NONE
+                            ? null
+                            : broker.role().name().toLowerCase(Locale.ROOT));
+        }
+        return "Cluster " + cluster.clusterId() + ", feature level " + levels.cluster() + "\n\n" + table.text() + '\n'
+                + partitionHealth(cluster)
+                + (levels.canUpgrade()
+                        ? "All brokers support feature level " + levels.highestCommon()
+                                + ". Enable it with: millrace cluster upgrade --execute\n"
+                        : "");
+    }
+
+    private static String state(Broker broker) {
+        if (!broker.node().isFenced()) {
+            return "running";
+        }
+        String since = since(broker);
+        return (broker.role() == QuorumRole.NONE ? "pending" : "fenced") + (since == null ? "" : " since " + since);
+    }
+
+    /** The last heartbeat of a fenced broker. Null if the broker is running, or the controller does not know it. */
+    private static @Nullable String since(Broker broker) {
+        return broker.node().isFenced() && broker.lastHeartbeatMs() > 0
+                ? Instant.ofEpochMilli(broker.lastHeartbeatMs())
+                        .truncatedTo(ChronoUnit.SECONDS)
+                        .toString()
+                : null;
+    }
+
+    private static String partitionHealth(ClusterDescription cluster) {
+        if (cluster.offline().isEmpty() && cluster.underReplicated().isEmpty()) {
+            return "All partitions have a leader, and all replicas are in sync ("
+                    + PartitionNames.count(cluster.partitions()) + ").\n";
+        }
+        return problem("Without a leader", cluster.offline())
+                + problem("With replicas that are not in sync", cluster.underReplicated());
+    }
+
+    private static String problem(String problem, List<TopicPartition> partitions) {
+        return partitions.isEmpty() ? "" : problem + ": " + PartitionNames.summary(partitions) + ".\n";
+    }
+
+    private static Map<String, @Nullable Object> toJson(
+            ClusterDescription cluster, FeatureLevels levels, Set<Integer> cordoned) {
+        return JsonText.object(
+                "clusterId",
+                cluster.clusterId(),
+                "level",
+                levels.cluster(),
+                "brokers",
+                cluster.brokers().stream()
+                        .map(broker -> toJson(broker, levels, cordoned))
+                        .toList(),
+                "partitions",
+                cluster.partitions(),
+                "withoutLeader",
+                cluster.offline().stream().map(TopicPartition::toString).toList(),
+                "notInSync",
+                cluster.underReplicated().stream().map(TopicPartition::toString).toList());
+    }
+
+    private static Map<String, @Nullable Object> toJson(Broker broker, FeatureLevels levels, Set<Integer> cordoned) {
+        Integer level = levels.supported().get(broker.node().id());
+        return JsonText.object(
+                "id", broker.node().id(),
+                "address", broker.address(),
+                "rack", broker.node().rack(),
+                "state", jsonState(broker),
+                "cordoned", cordoned.contains(broker.node().id()),
+                "since", since(broker),
+                "level", level == null ? "-" : level.toString(),
+                "leads", broker.leaders(),
+                "replicas", broker.replicas().size(),
+                "metadata", jsonRole(broker.role()));
+    }
+
+    /** Scripts compare these values, so they stay although the table uses other words. */
+    private static String jsonState(Broker broker) {
+        if (!broker.node().isFenced()) {
+            return "serves";
+        }
+        return broker.role() == QuorumRole.NONE ? "awaited" : "away";
+    }
+
+    /** See {@link #jsonState}. */
+    private static String jsonRole(QuorumRole role) {
+        return switch (role) {
+            case LEADER -> "leads";
+            case VOTER -> "votes";
+            case OBSERVER -> "listens";
+            case NONE -> "-";
+        };
+    }
+}

@@ -1,0 +1,58 @@
+package io.millrace.cli.cluster;
+
+import io.millrace.cli.command.AdminCommand;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code millrace cluster upgrade}. */
+@Command(
+        name = "upgrade",
+        header = "Raise the feature level after an upgrade of all brokers.",
+        description = """
+            Until then all brokers behave like the old version, so that old and new ones work
+            together.
+
+            Brokers of the old version cannot start after this, and the level cannot be
+            lowered. Without --execute the command only shows the level.\
+            """,
+        footer = """
+            Examples:
+              millrace cluster upgrade
+              millrace cluster upgrade --execute\
+            """)
+final class ClusterUpgradeCommand extends AdminCommand {
+    @Option(names = "--execute", description = "Raise the level.")
+    boolean execute;
+
+    @Override
+    protected void run(Admin admin) {
+        FeatureLevels levels =
+                FeatureLevels.of(admin, await(admin.describeCluster().nodes()));
+        if (execute && levels.canUpgrade()) {
+            FeatureUpdate update = new FeatureUpdate((short) levels.highestCommon(), FeatureUpdate.UpgradeType.UPGRADE);
+            await(admin.updateFeatures(Map.of(FeatureLevels.FEATURE, update), new UpdateFeaturesOptions())
+                    .all());
+        }
+        printResult(
+                text(levels, execute),
+                "level",
+                execute ? levels.highestCommon() : levels.cluster(),
+                "possible",
+                levels.highestCommon());
+    }
+
+    static String text(FeatureLevels levels, boolean executed) {
+        if (!levels.canUpgrade()) {
+            return "The cluster has feature level " + levels.cluster() + ", the highest that all brokers support.";
+        }
+        return executed
+                ? "The cluster now has feature level " + levels.highestCommon() + "."
+                : "The cluster has feature level " + levels.cluster() + ". All brokers support "
+                        + levels.highestCommon()
+                        + ": run this again with --execute to enable it. It cannot be lowered.";
+    }
+}

@@ -1,0 +1,127 @@
+package io.millrace.cli.command;
+
+import io.millrace.cli.logging.ConsoleLogging;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Options of all commands that connect to a broker, and the client configuration that follows from them. */
+public final class ClientOptions {
+    /** Time limit for closing a client after Ctrl-C. */
+    public static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final String BOOTSTRAP = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
+    private static final String DEFAULT_BOOTSTRAP = "127.0.0.1:9092";
+    private static final int MAX_TIMEOUT_SECONDS = 86_400;
+
+    @Option(
+            names = {"-b", "--bootstrap"},
+            paramLabel = "HOST:PORT",
+            defaultValue = "${env:MILLRACE_BOOTSTRAP:-" + Option.NULL_VALUE + "}",
+            description = {
+                "Address of a broker, or several separated by commas. Default: MILLRACE_BOOTSTRAP, bootstrap.servers"
+                        + " in the",
+                "--client-config file, or 127.0.0.1:9092."
+            })
+    @Nullable
+    String bootstrap;
+
+    @Option(
+            names = "--client-config",
+            paramLabel = "FILE",
+            defaultValue = "${env:MILLRACE_CLIENT_CONFIG:-" + Option.NULL_VALUE + "}",
+            description = "Properties file for Kafka's Java clients, which can contain a login. Default:"
+                    + " MILLRACE_CLIENT_CONFIG.")
+    @Nullable
+    Path clientConfig;
+
+    @Option(
+            names = {"-X", "--property"},
+            paramLabel = "KEY=VALUE",
+            description = {
+                "Property for Kafka's Java clients, such as security.protocol=SSL. Other users of this machine can see"
+                        + " it:",
+                "put passwords into --client-config."
+            })
+    Map<String, String> properties = new LinkedHashMap<>();
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "10",
+            description = "Time limit for each response. Default: ${DEFAULT-VALUE}.")
+    int timeoutSeconds;
+
+    @Option(names = "--verbose", description = "Show warnings of Kafka's client, and stack traces.")
+    boolean verbose;
+
+    public BootstrapServers bootstrapServers() {
+        return new BootstrapServers(bootstrap());
+    }
+
+    /** HOST:PORT, separated by commas. */
+    public String bootstrap() {
+        return bootstrap == null ? readClientConfig().getOrDefault(BOOTSTRAP, DEFAULT_BOOTSTRAP) : bootstrap;
+    }
+
+    private Map<String, String> readClientConfig() {
+        return clientConfig == null ? Map.of() : PropertiesFile.read("--client-config", clientConfig);
+    }
+
+    public int timeoutMs() {
+        return Math.multiplyExact(timeoutSeconds, 1000);
+    }
+
+    /**
+     * Checks the connection, and returns the properties that clients of all kinds have in common.
+     *
+     * @throws CliException if no broker accepts a connection
+     */
+    public Map<String, Object> connect() {
+        if (timeoutSeconds < 1 || timeoutSeconds > MAX_TIMEOUT_SECONDS) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "--timeout must be from 1 to " + MAX_TIMEOUT_SECONDS + " seconds, not " + timeoutSeconds + '.');
+        }
+        System.setProperty(ConsoleLogging.LEVEL_PROPERTY, verbose ? "WARN" : "OFF");
+        bootstrapServers().requireReachable();
+        Map<String, Object> config = new HashMap<>();
+        config.put(BOOTSTRAP, bootstrap());
+        config.put(CommonClientConfigs.CLIENT_ID_CONFIG, "millrace-cli");
+        config.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, timeoutMs());
+        config.put(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG, timeoutMs());
+        config.put(CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG, false);
+        config.put(CommonClientConfigs.METRIC_REPORTER_CLASSES_CONFIG, "");
+        return config;
+    }
+
+    /** Adds the user's properties to those of a command. The user's take precedence. */
+    public Map<String, Object> withUserProperties(Map<String, Object> config) {
+        readClientConfig().forEach((key, value) -> {
+            if (!key.equals(BOOTSTRAP)) {
+                config.put(key, value);
+            }
+        });
+        config.putAll(properties);
+        return config;
+    }
+
+    public SecurityProtocol securityProtocol() {
+        Object protocol = withUserProperties(new HashMap<>()).get(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG);
+        return protocol == null
+                ? SecurityProtocol.PLAINTEXT
+                : SecurityProtocol.forName(protocol.toString().toUpperCase(Locale.ROOT));
+    }
+
+    public Admin admin() {
+        return Admin.create(withUserProperties(connect()));
+    }
+}

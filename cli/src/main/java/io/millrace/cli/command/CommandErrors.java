@@ -1,0 +1,100 @@
+package io.millrace.cli.command;
+
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/** Maps exceptions to error messages and exit codes. */
+public final class CommandErrors {
+    private CommandErrors() {}
+
+    public static CliException explain(Throwable failure) {
+        Throwable cause = unwrapped(failure);
+        String message = message(cause);
+        return switch (cause) {
+            case CliException explained -> explained;
+            case TimeoutException e ->
+                failure(
+                        ExitCode.UNREACHABLE,
+                        e,
+                        "No response from the broker: " + message
+                                + ". Check that the broker is running, that this machine can reach the address it"
+                                + " advertises, and that security.protocol and login (--client-config) match its"
+                                + " listener. --timeout SECONDS waits longer.");
+            case DisconnectException e ->
+                failure(
+                        ExitCode.UNREACHABLE,
+                        e,
+                        "The broker closed the connection: " + message
+                                + ". Check that this is the port of a Kafka listener, and that security.protocol"
+                                + " matches the listener.");
+            case TopicExistsException e ->
+                failure(ExitCode.FAILED, e, message + ". --if-not-exists skips topics that exist.");
+            case SslAuthenticationException e ->
+                failure(
+                        ExitCode.FAILED,
+                        e,
+                        "TLS handshake failed: " + message(rootCause(e))
+                                + ". If the broker's certificate is not trusted, set ssl.truststore.location to its CA"
+                                + " certificate in the file for --client-config. The CA certificate of a Millrace"
+                                + " broker is meta/ca.pem in its data directory.");
+            case AuthenticationException e ->
+                failure(
+                        ExitCode.FAILED,
+                        e,
+                        "Authentication failed: " + message
+                                + ". Put the login into a properties file for Kafka's Java clients, and name the file"
+                                + " with --client-config.");
+            case AuthorizationException e -> failure(ExitCode.FAILED, e, "Not authorized: " + message + '.');
+            case UnsupportedVersionException e ->
+                failure(ExitCode.FAILED, e, "The broker does not support this request: " + message + '.');
+            case OffsetOutOfRangeException e ->
+                failure(ExitCode.FAILED, e, message + ". --from beginning starts at the first record.");
+            case ConfigException e -> failure(ExitCode.USAGE, e, message + '.');
+            case KafkaException e -> failure(ExitCode.FAILED, e, message + '.');
+            default ->
+                failure(
+                        ExitCode.FAILED,
+                        cause,
+                        "Unexpected " + cause.getClass().getSimpleName() + ": " + message
+                                + ". This is a bug in Millrace. --verbose shows the stack trace.");
+        };
+    }
+
+    /** Removes the exceptions in which futures and constructors of clients wrap the cause. */
+    public static Throwable unwrapped(Throwable failure) {
+        Throwable cause = failure.getCause();
+        boolean isWrapper = failure instanceof ExecutionException
+                || failure instanceof CompletionException
+                || failure.getClass() == KafkaException.class;
+        return isWrapper && cause != null ? unwrapped(cause) : failure;
+    }
+
+    private static Throwable rootCause(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return cause == null ? failure : rootCause(cause);
+    }
+
+    private static CliException failure(int exitCode, Throwable cause, String message) {
+        return new CliException(exitCode, message, cause);
+    }
+
+    /** The exception's message in one line without a full stop, or its class name if it has none. */
+    private static String message(Throwable cause) {
+        String message = cause.getMessage();
+        if (message == null || message.isBlank()) {
+            return cause.getClass().getSimpleName();
+        }
+        String line = message.strip().replaceAll("\\s*\\R\\s*", " ");
+        return line.endsWith(".") ? line.substring(0, line.length() - 1) : line;
+    }
+}

@@ -1,0 +1,16 @@
+package io.millrace.cli.command;
+
+/** Exit codes of the {@code millrace} command. Scripts rely on them, and the help lists them. */
+public final class ExitCode {
+    public static final int DONE = 0;
+    /** The broker rejected the request, or the operation failed. */
+    public static final int FAILED = 1;
+    /** Invalid options, values or configuration. Nothing was attempted. */
+    public static final int USAGE = 2;
+    /** No broker responded. */
+    public static final int UNREACHABLE = 3;
+    /** The topic, partition, group, transaction, user, broker or file does not exist. */
+    public static final int NOT_FOUND = 4;
+
+    private ExitCode() {}
+}

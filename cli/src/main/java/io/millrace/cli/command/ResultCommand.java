@@ -1,0 +1,34 @@
+package io.millrace.cli.command;
+
+import io.millrace.cli.output.JsonText;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** A command that prints its result as text, or as JSON with {@code --json}. */
+public abstract class ResultCommand extends CliCommand {
+    @Option(names = "--json", order = SHARED_OPTION + 1, description = "Print JSON for programs, one object per line.")
+    protected boolean json;
+
+    /**
+     * Prints one line of text, or one JSON object with {@code --json}.
+     *
+     * @param fields of the object: name, value, name, value...
+     */
+    protected final void printResult(String line, @Nullable Object... fields) {
+        if (json) {
+            printJson(JsonText.object(fields));
+        } else {
+            print(line + '\n');
+        }
+    }
+
+    protected final void printJson(Map<String, @Nullable Object> object) {
+        print(JsonText.of(object) + '\n');
+    }
+
+    protected final void print(String text) {
+        out().print(text);
+        out().flush();
+    }
+}

@@ -1,0 +1,36 @@
+package io.millrace.cli.config;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace config set}. */
+@Command(name = "set", header = "Set keys to new values, without a restart.", footer = """
+    Examples:
+      millrace config set retention.ms=86400000 cleanup.policy=delete --topic orders
+      millrace config set log.cleaner.threads=2\
+    """)
+final class ConfigSetCommand extends ConfigChange {
+    @Parameters(arity = "1..*", paramLabel = "KEY=VALUE", description = "Keys with their new values.")
+    Map<String, String> values = new LinkedHashMap<>();
+
+    @Override
+    protected void run(Admin admin) {
+        change(
+                admin,
+                values.entrySet().stream()
+                        .map(each -> new AlterConfigOp(
+                                new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
+                        .toList());
+        if (target.resource().type() == ConfigResource.Type.TOPIC) {
+            warnOfKeysWithoutEffect(values.keySet());
+        }
+        values.forEach((key, value) -> printResult(
+                "Set " + key + " to " + value + " for " + target.describe() + '.', "key", key, "value", value));
+    }
+}

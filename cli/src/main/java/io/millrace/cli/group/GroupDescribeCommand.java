@@ -1,0 +1,189 @@
+package io.millrace.cli.group;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.output.JsonText;
+import io.millrace.cli.output.Table;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.ShareGroupDescription;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace group describe}. */
+@Command(name = "describe", header = "Show the members, committed offsets and lag of a group.", footer = """
+    Examples:
+      millrace group describe billing
+      millrace group describe billing --json\
+    """)
+final class GroupDescribeCommand extends AdminCommand {
+    private static final Comparator<TopicPartition> ORDER =
+            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+
+    @Parameters(paramLabel = "GROUP", description = "Id of the group.")
+    String group = "";
+
+    @Override
+    protected void run(Admin admin) {
+        ConsumerGroupDescription description;
+        try {
+            description = await(admin.describeConsumerGroups(List.of(group))
+                    .describedGroups()
+                    .get(group));
+        } catch (GroupIdNotFoundException e) {
+            printShareGroup(admin);
+            return;
+        }
+        Map<TopicPartition, Progress> progress = progress(admin, description);
+        if (json) {
+            printJson(toJson(description, progress));
+        } else {
+            print(text(description, progress));
+        }
+    }
+
+    private void printShareGroup(Admin admin) {
+        ShareGroupDescription description;
+        try {
+            description = await(
+                    admin.describeShareGroups(List.of(group)).describedGroups().get(group));
+        } catch (GroupIdNotFoundException e) {
+            printStreamsGroup(admin);
+            return;
+        }
+        ShareGroupReport report = ShareGroupReport.of(admin, description);
+        if (json) {
+            printJson(report.json());
+        } else {
+            print(report.text());
+        }
+    }
+
+    private void printStreamsGroup(Admin admin) {
+        StreamsGroupReport report = StreamsGroupReport.of(
+                admin,
+                await(
+                        admin.describeStreamsGroups(List.of(group))
+                                .describedGroups()
+                                .get(group),
+                        GroupIdNotFoundException.class,
+                        CliException.groupNotFound(group)));
+        if (json) {
+            printJson(report.json());
+        } else {
+            print(report.text());
+        }
+    }
+
+    private Map<TopicPartition, Progress> progress(Admin admin, ConsumerGroupDescription description) {
+        Map<TopicPartition, OffsetAndMetadata> committed =
+                await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
+        Map<TopicPartition, MemberDescription> owners = new HashMap<>();
+        for (MemberDescription member : description.members()) {
+            member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member));
+        }
+        Set<TopicPartition> partitions = new TreeSet<>(ORDER);
+        partitions.addAll(committed.keySet());
+        partitions.addAll(owners.keySet());
+        ListOffsetsResult ends = admin.listOffsets(
+                partitions.stream().collect(Collectors.toMap(Function.identity(), _ -> OffsetSpec.latest())));
+        Map<TopicPartition, Progress> progress = new LinkedHashMap<>();
+        for (TopicPartition partition : partitions) {
+            OffsetAndMetadata offset = committed.get(partition);
+            progress.put(
+                    partition,
+                    new Progress(
+                            offset == null ? null : offset.offset(),
+                            endOffset(ends, partition),
+                            owners.get(partition)));
+        }
+        return progress;
+    }
+
+    /** Null if the topic was deleted after the group committed offsets. */
+    private static @Nullable Long endOffset(ListOffsetsResult ends, TopicPartition partition) {
+        try {
+            return await(ends.partitionResult(partition)).offset();
+        } catch (UnknownTopicOrPartitionException e) {
+            return null;
+        }
+    }
+
+    private String text(ConsumerGroupDescription description, Map<TopicPartition, Progress> progress) {
+        String header = "Group " + group + "  state " + description.groupState() + "  members "
+                + description.members().size() + "  assignor " + assignor(description) + "\n\n";
+        if (progress.isEmpty()) {
+            return header + "The group has no committed offsets and no assigned partitions.\n";
+        }
+        var table = new Table("TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "MEMBER", "HOST");
+        progress.forEach((partition, at) -> table.row(
+                partition.topic(),
+                partition.partition(),
+                at.committed(),
+                at.end(),
+                at.lag(),
+                at.owner() == null ? null : at.owner().clientId(),
+                at.owner() == null ? null : at.owner().host()));
+        return header + table.text();
+    }
+
+    private Map<String, @Nullable Object> toJson(
+            ConsumerGroupDescription description, Map<TopicPartition, Progress> progress) {
+        List<Map<String, @Nullable Object>> partitions = new ArrayList<>();
+        progress.forEach((partition, at) -> partitions.add(toJson(partition, at)));
+        return JsonText.object(
+                "group", group,
+                "state", description.groupState().toString(),
+                "assignor", assignor(description),
+                "members", description.members().size(),
+                "partitions", partitions);
+    }
+
+    private static Map<String, @Nullable Object> toJson(TopicPartition partition, Progress at) {
+        Map<String, @Nullable Object> fields = JsonText.object(
+                "topic", partition.topic(),
+                "partition", partition.partition(),
+                "committed", at.committed(),
+                "end", at.end(),
+                "lag", at.lag());
+        if (at.owner() != null) {
+            fields.put("member", at.owner().consumerId());
+            fields.put("host", at.owner().host());
+        }
+        return fields;
+    }
+
+    private static String assignor(ConsumerGroupDescription description) {
+        String assignor = description.partitionAssignor();
+        return assignor == null || assignor.isEmpty() ? "-" : assignor;
+    }
+
+    /** The group's offsets in one partition. Null where unknown. */
+    private record Progress(
+            @Nullable Long committed,
+            @Nullable Long end,
+            @Nullable MemberDescription owner) {
+        @Nullable
+        Long lag() {
+            return committed == null || end == null ? null : Math.max(0, end - committed);
+        }
+    }
+}

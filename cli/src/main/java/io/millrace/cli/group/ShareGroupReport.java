@@ -1,0 +1,75 @@
+package io.millrace.cli.group;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.output.JsonText;
+import io.millrace.cli.output.Table;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ShareGroupDescription;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What {@code millrace group describe} shows of a share group: where it is in each partition, how many records wait or
+ * are being processed, and how many members read the partition.
+ */
+record ShareGroupReport(ShareGroupDescription group, Map<TopicPartition, SharePartitionOffsetInfo> offsets) {
+    static ShareGroupReport of(Admin admin, ShareGroupDescription group) {
+        String groupId = group.groupId();
+        Map<TopicPartition, SharePartitionOffsetInfo> offsets =
+                new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
+        offsets.putAll(AdminCommand.await(admin.listShareGroupOffsets(Map.of(groupId, new ListShareGroupOffsetsSpec()))
+                .partitionsToOffsetInfo(groupId)));
+        return new ShareGroupReport(group, offsets);
+    }
+
+    private long members(TopicPartition partition) {
+        return group.members().stream()
+                .map(member -> member.assignment().topicPartitions())
+                .filter((Set<TopicPartition> partitions) -> partitions.contains(partition))
+                .count();
+    }
+
+    private static @Nullable Long start(@Nullable SharePartitionOffsetInfo info) {
+        return info == null ? null : info.startOffset();
+    }
+
+    private static @Nullable Long unfinished(@Nullable SharePartitionOffsetInfo info) {
+        return info == null ? null : info.lag().orElse(null);
+    }
+
+    String text() {
+        String header = "Group " + group.groupId() + "  type share  state " + group.groupState() + "  members "
+                + group.members().size() + "\n\n";
+        if (offsets.isEmpty()) {
+            return header + "The group has not read any partition.\n";
+        }
+        var table = new Table("TOPIC", "PARTITION", "START", "UNFINISHED", "MEMBERS");
+        offsets.forEach((partition, info) ->
+                table.row(partition.topic(), partition.partition(), start(info), unfinished(info), members(partition)));
+        return header + table.text();
+    }
+
+    Map<String, @Nullable Object> json() {
+        List<Map<String, @Nullable Object>> partitions = offsets.entrySet().stream()
+                .map(entry -> JsonText.object(
+                        "topic", entry.getKey().topic(),
+                        "partition", entry.getKey().partition(),
+                        "start", start(entry.getValue()),
+                        "unfinished", unfinished(entry.getValue()),
+                        "members", members(entry.getKey())))
+                .toList();
+        return JsonText.object(
+                "group", group.groupId(),
+                "type", "share",
+                "state", group.groupState().toString(),
+                "members", group.members().size(),
+                "partitions", partitions);
+    }
+}

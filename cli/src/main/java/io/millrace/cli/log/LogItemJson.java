@@ -1,0 +1,119 @@
+package io.millrace.cli.log;
+
+import io.millrace.cli.decode.Decoded;
+import io.millrace.cli.decode.RecordDecoder;
+import io.millrace.cli.output.JsonText;
+import io.millrace.cli.record.ByteText;
+import io.millrace.storage.inspect.LogItem;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.record.internal.Record;
+import org.jspecify.annotations.Nullable;
+
+/** Formats the contents of log files as JSON: one object per item, whose field "type" names the kind of item. */
+final class LogItemJson {
+    private LogItemJson() {}
+
+    static String of(LogItem item) {
+        return of(item, RecordDecoder.NONE);
+    }
+
+    static String of(LogItem item, RecordDecoder decoder) {
+        return JsonText.of(toJson(item, decoder));
+    }
+
+    private static Map<String, @Nullable Object> toJson(LogItem item, RecordDecoder decoder) {
+        return switch (item) {
+            case LogItem.File file ->
+                JsonText.object("type", "file", "path", file.path().toString(), "size", file.sizeInBytes());
+            case LogItem.Batch batch -> batch(batch, decoder);
+            case LogItem.OffsetEntry entry ->
+                JsonText.object("type", "offsetEntry", "offset", entry.offset(), "position", entry.position());
+            case LogItem.TimeEntry entry ->
+                JsonText.object("type", "timeEntry", "timestamp", entry.timestampMs(), "offset", entry.offset());
+            case LogItem.AbortedTransaction aborted ->
+                JsonText.object(
+                        "type", "abortedTransaction",
+                        "producerId", aborted.producerId(),
+                        "firstOffset", aborted.firstOffset(),
+                        "lastOffset", aborted.lastOffset(),
+                        "lastStableOffset", aborted.lastStableOffset());
+            case LogItem.Producer producer ->
+                JsonText.object(
+                        "type", "producer",
+                        "producerId", producer.producerId(),
+                        "producerEpoch", producer.epoch(),
+                        "lastSequence", producer.lastSequence(),
+                        "lastOffset", producer.lastOffset(),
+                        "offsetDelta", producer.offsetDelta(),
+                        "timestamp", producer.timestampMs(),
+                        "coordinatorEpoch", producer.coordinatorEpoch(),
+                        "transactionStart", producer.transactionStart());
+            case LogItem.EpochStart start ->
+                JsonText.object("type", "epochStart", "leaderEpoch", start.epoch(), "offset", start.offset());
+            case LogItem.TopicId topic ->
+                JsonText.object("type", "topicId", "topicId", topic.id().toString());
+            case LogItem.Checkpointed checkpoint ->
+                JsonText.object(
+                        "type", "checkpoint",
+                        "topic", checkpoint.log().topic(),
+                        "partition", checkpoint.log().partition(),
+                        "topicId", checkpoint.log().topicId().toString(),
+                        "startOffset", checkpoint.startOffset(),
+                        "recoveryPoint", checkpoint.recoveryPoint().offset());
+            case LogItem.Finding finding ->
+                JsonText.object(
+                        "type", "finding",
+                        "file", finding.file().toString(),
+                        "position", finding.position(),
+                        "problem", finding.problem());
+        };
+    }
+
+    /** The field "records" is the number of records, or the records themselves if they were read. */
+    private static Map<String, @Nullable Object> batch(LogItem.Batch batch, RecordDecoder decoder) {
+        Map<String, @Nullable Object> fields = JsonText.object("type", "batch");
+        fields.putAll(BatchContents.headerFields(batch));
+        if (batch.bytes() != null) {
+            fields.put("recordCount", fields.remove("records"));
+            List<Map<String, @Nullable Object>> records = new ArrayList<>();
+            BatchContents.forEachRecord(batch, record -> records.add(record(record, decoder.decode(record))));
+            fields.put("records", records);
+        }
+        return fields;
+    }
+
+    private static Map<String, @Nullable Object> record(Record record, Decoded decoded) {
+        Map<String, @Nullable Object> fields =
+                JsonText.object("offset", record.offset(), "timestamp", record.timestamp());
+        putBytes(fields, "key", decoded.key());
+        putBytes(fields, "value", decoded.value());
+        if (decoded.note() != null) {
+            fields.put("note", decoded.note());
+        }
+        List<Map<String, @Nullable Object>> headers = new ArrayList<>();
+        for (Header header : record.headers()) {
+            byte[] value = header.value();
+            Map<String, @Nullable Object> headerFields = JsonText.object("key", header.key());
+            putBytes(headerFields, "value", value == null ? null : ByteBuffer.wrap(value));
+            headers.add(headerFields);
+        }
+        fields.put("headers", headers);
+        return fields;
+    }
+
+    /** Puts bytes as text, or as base64 with another name if they are not UTF-8. Other values are decoded already. */
+    private static void putBytes(Map<String, @Nullable Object> fields, String name, @Nullable Object value) {
+        if (value instanceof ByteBuffer buffer) {
+            byte[] bytes = BatchContents.bytes(buffer);
+            ByteText.utf8(bytes)
+                    .ifPresentOrElse(
+                            text -> fields.put(name, text), () -> fields.put(name + "Base64", ByteText.base64(bytes)));
+        } else {
+            fields.put(name, value);
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.millrace.cli.quota;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.metadata.access.QuotaKey;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code millrace quota set}. */
+@Command(
+        name = "set",
+        header = "Limit clients. Applies to open connections within a second.",
+        description = {
+            "",
+            "Each broker measures what it serves itself. A client may use ten seconds of its quota at once; then it",
+            "has to wait. If several quotas match a client, the one for its user and client id comes first, then that",
+            "for its user, then that for its client id.",
+            ""
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  millrace quota set --user ann --produce 10M --consume 20M",
+            "  millrace quota set --default-client-id --request-percent 50",
+            "  millrace quota set --ip 10.0.0.7 --connections 5"
+        })
+final class QuotaSetCommand extends AdminCommand {
+    @Mixin
+    QuotaTarget target = new QuotaTarget();
+
+    @Option(
+            names = "--produce",
+            paramLabel = "BYTES",
+            converter = ByteRateConverter.class,
+            description = "Bytes that they may produce in a second, such as 500K or 10M.")
+    @Nullable
+    Double produce;
+
+    @Option(
+            names = "--consume",
+            paramLabel = "BYTES",
+            converter = ByteRateConverter.class,
+            description = "Bytes that they may fetch in a second.")
+    @Nullable
+    Double consume;
+
+    @Option(
+            names = "--request-percent",
+            paramLabel = "PERCENT",
+            description = "Time of the broker's network threads for their requests; 100 is one thread.")
+    @Nullable
+    Double requestPercent;
+
+    @Option(
+            names = "--partition-changes",
+            paramLabel = "N",
+            description = "Partitions that they may create and delete in a second.")
+    @Nullable
+    Double partitionChanges;
+
+    @Option(
+            names = "--connections",
+            paramLabel = "N",
+            description = "New connections in a second; only for --ip and --default-ip.")
+    @Nullable
+    Double connections;
+
+    @Override
+    protected void run(Admin admin) {
+        ClientQuotaEntity entity = target.entity();
+        List<Op> changes = new ArrayList<>();
+        add(changes, QuotaKey.PRODUCER_BYTE_RATE, produce);
+        add(changes, QuotaKey.CONSUMER_BYTE_RATE, consume);
+        add(changes, QuotaKey.REQUEST_PERCENTAGE, requestPercent);
+        add(changes, QuotaKey.CONTROLLER_MUTATION_RATE, partitionChanges);
+        add(changes, QuotaKey.CONNECTION_CREATION_RATE, connections);
+        if (changes.isEmpty()) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "Which limit? Give --produce, --consume, --request-percent, --partition-changes or --connections.");
+        }
+        await(admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes)))
+                .all());
+        printResult(
+                "Set the quotas of " + QuotaTarget.describe(entity) + ".",
+                "entity",
+                QuotaListCommand.names(entity),
+                "set",
+                true);
+    }
+
+    private static void add(List<Op> changes, QuotaKey key, @Nullable Double value) {
+        if (value != null) {
+            key.valueError(value).ifPresent(error -> {
+                throw new CliException(ExitCode.USAGE, error);
+            });
+            changes.add(new Op(key.key(), value));
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package io.millrace.cli.record;
+
+import io.millrace.cli.command.CliCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.StopSignal;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace consume}. */
+@Command(
+        name = "consume",
+        header = "Print the records of a topic, one per line.",
+        description = "Waits for new records until Ctrl-C, unless --count or --until-end is given.",
+        footer = """
+            --from takes:
+              beginning, end
+              42                     this offset in each partition
+              -10                    the last 10 records of each partition
+              90s, 15m, 2h, 7d       records of this age and newer
+              2026-01-31             records since a date or time, such as
+                                     2026-01-31T12:00:00Z or @1769860800000
+            In a group, it applies to partitions that the group has not read before.
+
+            Examples:
+              millrace consume orders
+              millrace consume orders --from end --keys --metadata
+              millrace consume orders --from 15m --until-end --json | jq .value
+              millrace consume orders --from 1d --until-end --contains 4711
+              millrace consume orders --group billing
+              millrace consume orders --share workers --reject --count 1\
+            """)
+public final class ConsumeCommand extends CliCommand {
+    private static final int POLL_RECORDS_MAX = 500;
+
+    @Mixin
+    ClientOptions client = new ClientOptions();
+
+    @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
+    String topic = "";
+
+    @Option(
+            names = {"-f", "--from"},
+            paramLabel = "START",
+            defaultValue = "beginning",
+            description = "Where to start, see below. Default: ${DEFAULT-VALUE}.")
+    String from = "beginning";
+
+    @Option(
+            names = {"-g", "--group"},
+            paramLabel = "GROUP",
+            description = "Join this consumer group, and commit the offsets of printed records.")
+    @Nullable
+    String group;
+
+    @Mixin
+    ShareOptions share = new ShareOptions();
+
+    @Option(
+            names = {"-n", "--count"},
+            paramLabel = "N",
+            description = "Stop after this number of records.")
+    @Nullable
+    Long count;
+
+    @Option(
+            names = {"-e", "--until-end"},
+            description = "Stop at the records that were the last when the command started.")
+    boolean untilEnd;
+
+    @Mixin
+    RecordFilter filter = new RecordFilter();
+
+    @Option(
+            names = {"-p", "--partition"},
+            split = ",",
+            paramLabel = "N",
+            description = "Read only this partition, or several separated by commas.")
+    List<Integer> partitions = List.of();
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            defaultValue = "text",
+            description = "text or json. Default: ${DEFAULT-VALUE}.")
+    ProduceCommand.Format format = ProduceCommand.Format.text;
+
+    @Option(
+            names = "--json",
+            description = {
+                "Same as --format json: print each record as an object with topic, partition, offset, timestamp, key,"
+                        + " value",
+                "and headers. keyBase64 and valueBase64 replace bytes that are not UTF-8."
+            })
+    boolean json;
+
+    @Option(
+            names = {"-k", "--keys"},
+            description = "In text: print the key before the value.")
+    boolean keys;
+
+    @Option(
+            names = "--key-separator",
+            paramLabel = "TEXT",
+            defaultValue = "\t",
+            description = "In text: separates key and value. Default: a tab.")
+    String keySeparator = "\t";
+
+    @Option(names = "--headers", description = "In text: print the headers.")
+    boolean headers;
+
+    @Option(
+            names = {"-m", "--metadata"},
+            description = "In text: print partition, offset and timestamp.")
+    boolean metadata;
+
+    @Override
+    public Integer call() {
+        AcknowledgeType acknowledgement = share.acknowledgement();
+        Selection selection = selection();
+        RecordFormatter formatter = json || format == ProduceCommand.Format.json
+                ? new JsonFormatter()
+                : new TextFormatter(metadata, headers, keys, keySeparator);
+        if (share.group != null) {
+            consumeShared(share.group, acknowledgement, selection, formatter);
+            return ExitCode.DONE;
+        }
+        try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
+                var consumer = new KafkaConsumer<byte[], byte[]>(consumerConfig())) {
+            signal.onSignal(consumer::wakeup);
+            new ConsumeLoop(consumer, selection, formatter, out(), client).run();
+        }
+        return ExitCode.DONE;
+    }
+
+    private void consumeShared(
+            String shareGroup, AcknowledgeType acknowledgement, Selection selection, RecordFormatter formatter) {
+        if (group != null || untilEnd || !partitions.isEmpty() || !filter.isEmpty()) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "--share cannot be combined with --group, --partition, --until-end, --key, --header or --contains. Use"
+                            + " --count to stop.");
+        }
+        try (Admin admin = client.admin()) {
+            boolean isExplicit = commandLine().getParseResult().hasMatchedOption("--from");
+            ShareStart.configure(admin, topic, shareGroup, selection.from(), isExplicit);
+        }
+        Map<String, Object> config = client.connect();
+        config.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
+        config.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
+        config.put(ConsumerConfig.GROUP_ID_CONFIG, shareGroup);
+        config.put(ConsumerConfig.SHARE_ACKNOWLEDGEMENT_MODE_CONFIG, "explicit");
+        // Records that are not printed would count as delivered once more.
+        config.put(ConsumerConfig.SHARE_ACQUIRE_MODE_CONFIG, "record_limit");
+        config.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, Math.clamp(selection.count(), 1, POLL_RECORDS_MAX));
+        try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
+                var consumer = new KafkaShareConsumer<byte[], byte[]>(client.withUserProperties(config))) {
+            signal.onSignal(consumer::wakeup);
+            new ShareConsumeLoop(consumer, acknowledgement, selection.count(), formatter, out()).run(topic);
+        }
+    }
+
+    private Selection selection() {
+        if (group != null && !partitions.isEmpty()) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "--group and --partition cannot be combined: the group assigns the partitions. Use one of them.");
+        }
+        if (count != null && count < 0) {
+            throw new CliException(ExitCode.USAGE, "--count must not be negative, but it is " + count + '.');
+        }
+        filter.check();
+        return new Selection(
+                topic,
+                startPoint(),
+                group != null,
+                partitions,
+                filter,
+                count == null ? Long.MAX_VALUE : count,
+                untilEnd);
+    }
+
+    private StartPoint startPoint() {
+        try {
+            return StartPoint.parse(from, Instant.now(), ZoneId.systemDefault());
+        } catch (IllegalArgumentException e) {
+            throw new CliException(ExitCode.USAGE, "--from: " + e.getMessage() + '.', e);
+        }
+    }
+
+    private Map<String, Object> consumerConfig() {
+        Map<String, Object> config = client.connect();
+        config.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
+        config.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
+        config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+        config.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
+        config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+        if (group != null) {
+            config.put(ConsumerConfig.GROUP_ID_CONFIG, group);
+        }
+        return client.withUserProperties(config);
+    }
+
+    /**
+     * The records to print.
+     *
+     * @param partitions empty for all
+     * @param count Long.MAX_VALUE without a limit
+     */
+    record Selection(
+            String topic,
+            StartPoint from,
+            boolean inGroup,
+            List<Integer> partitions,
+            RecordFilter filter,
+            long count,
+            boolean untilEnd) {}
+}

@@ -1,0 +1,243 @@
+package io.millrace.cli.record;
+
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.record.ConsumeCommand.Selection;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.WakeupException;
+import org.jspecify.annotations.Nullable;
+
+/** Prints the selected records and commits their offsets. Runs on the command's thread; {@link Consumer#wakeup} ends it. */
+final class ConsumeLoop implements ConsumerRebalanceListener {
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
+
+    /** After this number of polls without records, the loop checks that the broker is reachable. */
+    private static final int EMPTY_POLLS_PER_CHECK = 4;
+
+    private final Consumer<byte[], byte[]> consumer;
+    private final Selection selection;
+    private final RecordFormatter formatter;
+    private final PrintWriter out;
+    private final ClientOptions client;
+    /** Offsets to commit. */
+    private final Map<TopicPartition, OffsetAndMetadata> printed = new HashMap<>();
+    /** Where to stop, only with {@code --until-end}. */
+    private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
+
+    private long remaining;
+    private boolean assigned;
+    private boolean disconnected;
+
+    ConsumeLoop(
+            Consumer<byte[], byte[]> consumer,
+            Selection selection,
+            RecordFormatter formatter,
+            PrintWriter out,
+            ClientOptions client) {
+        this.consumer = consumer;
+        this.selection = selection;
+        this.formatter = formatter;
+        this.out = out;
+        this.client = client;
+        this.remaining = selection.count();
+    }
+
+    void run() {
+        try {
+            subscribe();
+            int emptyPolls = 0;
+            while (!isDone()) {
+                ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_TIMEOUT);
+                emptyPolls = records.isEmpty() ? emptyPolls + 1 : 0;
+                print(records);
+                if (out.checkError()) {
+                    return; // the reader of a pipe has ended
+                }
+                commit();
+                if (emptyPolls % EMPTY_POLLS_PER_CHECK == EMPTY_POLLS_PER_CHECK - 1) {
+                    checkConnection();
+                }
+            }
+        } catch (WakeupException e) {
+            out.flush();
+            commit();
+        }
+    }
+
+    @Override
+    public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+        assigned = true;
+        Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(new HashSet<>(partitions));
+        seekToStart(partitions.stream()
+                .filter(partition -> committed.get(partition) == null)
+                .toList());
+        rememberEndOffsets(partitions);
+    }
+
+    @Override
+    public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+        commit();
+        partitions.forEach(endOffsets::remove);
+    }
+
+    @Override
+    public void onPartitionsLost(Collection<TopicPartition> partitions) {
+        partitions.forEach(printed::remove);
+        partitions.forEach(endOffsets::remove);
+    }
+
+    private void subscribe() {
+        List<TopicPartition> partitions = selectedPartitions();
+        if (selection.inGroup()) {
+            consumer.subscribe(List.of(selection.topic()), this);
+            return;
+        }
+        assigned = true;
+        consumer.assign(partitions);
+        seekToStart(partitions);
+        rememberEndOffsets(partitions);
+    }
+
+    /** @throws CliException if the topic or a partition does not exist */
+    private List<TopicPartition> selectedPartitions() {
+        Set<Integer> existing = existingPartitions();
+        if (existing.isEmpty()) {
+            throw CliException.topicNotFound(selection.topic());
+        }
+        for (int partition : selection.partitions()) {
+            if (!existing.contains(partition)) {
+                throw new CliException(
+                        ExitCode.NOT_FOUND,
+                        "Topic '" + selection.topic() + "' has no partition " + partition + ": it has "
+                                + existing.size() + " partition(s), numbered from 0.");
+            }
+        }
+        Set<Integer> selected = selection.partitions().isEmpty() ? existing : new HashSet<>(selection.partitions());
+        return selected.stream()
+                .map(index -> new TopicPartition(selection.topic(), index))
+                .toList();
+    }
+
+    private Set<Integer> existingPartitions() {
+        try {
+            List<PartitionInfo> partitions = consumer.partitionsFor(selection.topic());
+            return partitions == null
+                    ? Set.of()
+                    : partitions.stream().map(PartitionInfo::partition).collect(Collectors.toSet());
+        } catch (InvalidTopicException e) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "Invalid topic name '" + selection.topic() + "'. Use up to 249 letters, digits, '.', '_' and '-'.",
+                    e);
+        }
+    }
+
+    private void seekToStart(Collection<TopicPartition> partitions) {
+        if (partitions.isEmpty()) {
+            return;
+        }
+        switch (selection.from()) {
+            case StartPoint.Beginning() -> consumer.seekToBeginning(partitions);
+            case StartPoint.End() -> consumer.endOffsets(partitions).forEach(consumer::seek);
+            case StartPoint.Offset(long offset) -> seekWithinLog(partitions, end -> offset);
+            case StartPoint.Last(long records) -> seekWithinLog(partitions, end -> end - records);
+            case StartPoint.Time(long timestampMs) -> seekToTime(partitions, timestampMs);
+        }
+    }
+
+    /** @param target offset for a partition with a given end offset. Offsets outside of the log become its start or end */
+    private void seekWithinLog(Collection<TopicPartition> partitions, LongUnaryOperator target) {
+        Map<TopicPartition, Long> startOffsets = consumer.beginningOffsets(partitions);
+        consumer.endOffsets(partitions).forEach((partition, end) -> {
+            long start = startOffsets.getOrDefault(partition, 0L);
+            consumer.seek(partition, Math.clamp(target.applyAsLong(end), start, end));
+        });
+    }
+
+    private void seekToTime(Collection<TopicPartition> partitions, long timestampMs) {
+        Map<TopicPartition, Long> request =
+                partitions.stream().collect(Collectors.toMap(partition -> partition, _ -> timestampMs));
+        Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
+        Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(request);
+        ends.forEach((partition, end) -> {
+            @Nullable OffsetAndTimestamp first = found.get(partition);
+            consumer.seek(partition, first == null ? end : first.offset());
+        });
+    }
+
+    private void rememberEndOffsets(Collection<TopicPartition> partitions) {
+        if (selection.untilEnd()) {
+            endOffsets.putAll(consumer.endOffsets(partitions));
+        }
+    }
+
+    private boolean isDone() {
+        return remaining == 0
+                || (selection.untilEnd()
+                        && assigned
+                        && endOffsets.entrySet().stream()
+                                .allMatch(end -> consumer.position(end.getKey()) >= end.getValue()));
+    }
+
+    private void print(ConsumerRecords<byte[], byte[]> records) {
+        for (ConsumerRecord<byte[], byte[]> next : records) {
+            if (remaining == 0) {
+                return;
+            }
+            var partition = new TopicPartition(next.topic(), next.partition());
+            if (next.offset() >= endOffsets.getOrDefault(partition, Long.MAX_VALUE)) {
+                continue;
+            }
+            if (selection.filter().matches(next)) {
+                out.print(formatter.format(next));
+                out.print('\n');
+                remaining--;
+            }
+            printed.put(partition, new OffsetAndMetadata(next.offset() + 1, next.leaderEpoch(), ""));
+        }
+    }
+
+    /** Commits printed records after the output was flushed, so that a crash may repeat records but never skips one. */
+    private void commit() {
+        if (selection.inGroup() && !printed.isEmpty()) {
+            consumer.commitSync(printed);
+        }
+        printed.clear();
+    }
+
+    /** Kafka's consumer waits silently for an unreachable broker. This tells the user, or fails with {@code --until-end}. */
+    private void checkConnection() {
+        Optional<String> error = client.bootstrapServers().connectionError();
+        if (error.isPresent() && selection.untilEnd()) {
+            throw new TimeoutException("cannot connect to " + client.bootstrap() + " any more: " + error.get());
+        }
+        if (error.isPresent() && !disconnected) {
+            System.err.println(
+                    "millrace: Cannot connect to " + client.bootstrap() + ": " + error.get() + ". Retrying.");
+        } else if (error.isEmpty() && disconnected) {
+            System.err.println("millrace: Connected to " + client.bootstrap() + " again.");
+        }
+        disconnected = error.isPresent();
+    }
+}

@@ -1,0 +1,181 @@
+package io.millrace.cli.record;
+
+import io.millrace.cli.command.CliCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.FailureOutput;
+import io.millrace.cli.command.StopSignal;
+import io.millrace.cli.command.Terminal;
+import io.millrace.metadata.config.TextInput;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace produce}. */
+@Command(
+        name = "produce",
+        header = "Send each line of stdin to a topic as a record.",
+        description = "Stops at the first record that the broker rejects. Prints a summary to stderr.",
+        footer = """
+            Lines end with LF or CRLF. UTF-16 input with a byte-order mark is converted to
+            UTF-8; other bytes are sent as they are.
+
+            With --format json, each line is an object with any of the fields key, value,
+            headers, timestamp and partition. The output of 'millrace consume --json' has this
+            format.
+
+            Examples:
+              echo hello | millrace produce greetings
+              millrace produce orders --key-separator : < orders.txt
+              echo '{"key":"o-1","value":{"sum":12}}' |
+                millrace produce orders --format json\
+            """)
+public final class ProduceCommand extends CliCommand {
+    /** Far above a usual message.max.bytes. The broker itself rejects records that are too large for it. */
+    private static final int MAX_RECORD_BYTES = 64 << 20;
+
+    @Mixin
+    ClientOptions client = new ClientOptions();
+
+    @Parameters(paramLabel = "TOPIC", description = "Name of the topic. By default, brokers create missing topics.")
+    String topic = "";
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            defaultValue = "text",
+            description = "text or json. Default: ${DEFAULT-VALUE}.")
+    Format format = Format.text;
+
+    @Option(
+            names = "--key-separator",
+            paramLabel = "TEXT",
+            description = "In text: each line is a key, this separator, and a value.")
+    @Nullable
+    String keySeparator;
+
+    @Option(names = "--key", paramLabel = "KEY", description = "Key for records without one.")
+    @Nullable
+    String key;
+
+    @Option(
+            names = {"-H", "--header"},
+            paramLabel = "NAME=VALUE",
+            description = "Header for all records. May be repeated.")
+    List<String> headers = List.of();
+
+    @Option(
+            names = {"-p", "--partition"},
+            paramLabel = "N",
+            description = "Partition for all records. Default: by key.")
+    @Nullable
+    Integer partition;
+
+    @Option(
+            names = "--null-marker",
+            paramLabel = "TEXT",
+            description = "In text: send values that are equal to this as null (tombstones).")
+    @Nullable
+    String nullMarker;
+
+    @Option(
+            names = "--compression",
+            paramLabel = "TYPE",
+            defaultValue = "none",
+            description = "none, gzip, snappy, lz4 or zstd. Default: ${DEFAULT-VALUE}.")
+    String compression = "none";
+
+    @Option(
+            names = "--acks",
+            paramLabel = "ACKS",
+            defaultValue = "all",
+            description =
+                    "Wait for all in-sync replicas (all), for the leader (1), or not (0). Default: ${DEFAULT-VALUE}.")
+    String acks = "all";
+
+    @Option(names = "--json", description = "Print the summary as JSON to stdout.")
+    boolean json;
+
+    /** The format of the lines. */
+    enum Format {
+        text,
+        json
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        RecordParser parser = parser();
+        var run = new ProduceRun(topic, json, out(), err());
+        try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
+                var producer = new KafkaProducer<byte[], byte[]>(producerConfig())) {
+            Terminal.hint("Type one record per line. Ctrl-D ends the input.");
+            signal.onSignal(() -> {
+                // This thread finishes the command, because the main thread may be blocked reading stdin.
+                run.interrupt(producer);
+                run.printSummary();
+                CliException failure = run.failure();
+                signal.finished(failure == null ? ExitCode.DONE : FailureOutput.print(failure, commandLine()));
+            });
+            run.sendAll(producer, new LineReader(new TextInput(System.in), MAX_RECORD_BYTES), parser);
+        }
+        run.printSummary();
+        CliException failure = run.failure();
+        if (failure != null) {
+            throw failure;
+        }
+        return ExitCode.DONE;
+    }
+
+    private Map<String, Object> producerConfig() {
+        Map<String, Object> config = client.connect();
+        config.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
+        config.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
+        config.put(ProducerConfig.ACKS_CONFIG, acks);
+        config.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, compression);
+        config.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MAX_RECORD_BYTES);
+        config.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 2L * MAX_RECORD_BYTES);
+        config.put(ProducerConfig.BATCH_SIZE_CONFIG, 64 << 10);
+        config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, client.timeoutMs());
+        config.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, client.timeoutMs() + 1000);
+        return client.withUserProperties(config);
+    }
+
+    private RecordParser parser() {
+        if (format == Format.json && (keySeparator != null || nullMarker != null)) {
+            throw new CliException(
+                    ExitCode.USAGE, "--key-separator and --null-marker cannot be combined with --format json.");
+        }
+        if (keySeparator != null && keySeparator.isEmpty()) {
+            throw new CliException(ExitCode.USAGE, "--key-separator must have at least one character.");
+        }
+        var defaults = new RecordDefaults(
+                topic,
+                partition,
+                key,
+                headers.stream().map(ProduceCommand::parseHeader).toList());
+        return format == Format.json
+                ? new JsonRecordParser(defaults)
+                : new TextParser(defaults, keySeparator, nullMarker);
+    }
+
+    private static Header parseHeader(String text) {
+        int equalsSign = text.indexOf('=');
+        if (equalsSign < 1) {
+            throw new CliException(ExitCode.USAGE, "--header requires NAME=VALUE, not '" + text + "'.");
+        }
+        return new RecordHeader(
+                text.substring(0, equalsSign), text.substring(equalsSign + 1).getBytes(StandardCharsets.UTF_8));
+    }
+}

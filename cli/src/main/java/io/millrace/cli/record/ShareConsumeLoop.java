@@ -1,0 +1,73 @@
+package io.millrace.cli.record;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ShareConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.WakeupException;
+
+/**
+ * Prints the records that a member of a share group gets, and acknowledges them after they were printed. Runs on the command's thread;
+ * {@link ShareConsumer#wakeup} ends it.
+ */
+final class ShareConsumeLoop {
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
+
+    private final ShareConsumer<byte[], byte[]> consumer;
+    private final AcknowledgeType type;
+    private final RecordFormatter formatter;
+    private final PrintWriter out;
+    private long remaining;
+
+    /** @param count number of records after which the loop ends */
+    ShareConsumeLoop(
+            ShareConsumer<byte[], byte[]> consumer,
+            AcknowledgeType type,
+            long count,
+            RecordFormatter formatter,
+            PrintWriter out) {
+        this.consumer = consumer;
+        this.type = type;
+        this.remaining = count;
+        this.formatter = formatter;
+        this.out = out;
+    }
+
+    void run(String topic) {
+        consumer.subscribe(List.of(topic));
+        try {
+            while (remaining > 0) {
+                consumer.poll(POLL_TIMEOUT).forEach(this::print);
+                if (out.checkError()) {
+                    return; // the reader of a pipe has ended, so the group gets the records again
+                }
+                commit();
+            }
+        } catch (WakeupException e) {
+            out.flush();
+        }
+    }
+
+    private void print(ConsumerRecord<byte[], byte[]> next) {
+        if (remaining == 0) {
+            consumer.acknowledge(next, AcknowledgeType.RELEASE);
+            return;
+        }
+        out.print(formatter.format(next));
+        out.print('\n');
+        remaining--;
+        consumer.acknowledge(next, type);
+    }
+
+    private void commit() {
+        for (Optional<KafkaException> error : consumer.commitSync().values()) {
+            if (error.isPresent()) {
+                throw error.get();
+            }
+        }
+    }
+}

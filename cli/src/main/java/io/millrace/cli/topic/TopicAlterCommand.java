@@ -1,0 +1,81 @@
+package io.millrace.cli.topic;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace topic alter}. */
+@Command(name = "alter", header = "Add partitions to a topic, or change its configuration.", footer = """
+    Examples:
+      millrace topic alter orders --partitions 12
+      millrace topic alter orders --config retention.ms=3600000
+      millrace topic alter orders --reset retention.ms\
+    """)
+final class TopicAlterCommand extends AdminCommand {
+    @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
+    String topic = "";
+
+    @Option(
+            names = {"-p", "--partitions"},
+            paramLabel = "N",
+            description = "New number of partitions. It can only grow.")
+    @Nullable
+    Integer partitions;
+
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "KEY=VALUE",
+            description = "Configuration to set. May be repeated.")
+    Map<String, String> configs = new LinkedHashMap<>();
+
+    @Option(
+            names = "--reset",
+            paramLabel = "KEY",
+            description = "Configuration to reset to the broker's default. May be repeated.")
+    List<String> resets = List.of();
+
+    @Override
+    protected void run(Admin admin) {
+        List<AlterConfigOp> changes = configChanges();
+        if (partitions == null && changes.isEmpty()) {
+            throw new CliException(
+                    ExitCode.USAGE, "Nothing to change. Use --partitions N, --config KEY=VALUE or --reset KEY.");
+        }
+        CliException notFound = CliException.topicNotFound(topic);
+        if (partitions != null) {
+            var increase = Map.of(topic, NewPartitions.increaseTo(partitions));
+            await(admin.createPartitions(increase).all(), UnknownTopicOrPartitionException.class, notFound);
+        }
+        if (!changes.isEmpty()) {
+            var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+            await(
+                    admin.incrementalAlterConfigs(Map.of(resource, changes)).all(),
+                    UnknownTopicOrPartitionException.class,
+                    notFound);
+            warnOfKeysWithoutEffect(configs.keySet());
+        }
+        printResult("Altered topic " + topic + ".", "topic", topic, "altered", true);
+    }
+
+    private List<AlterConfigOp> configChanges() {
+        List<AlterConfigOp> changes = new ArrayList<>();
+        configs.forEach(
+                (key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
+        resets.forEach(key -> changes.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE)));
+        return changes;
+    }
+}

@@ -1,0 +1,23 @@
+package io.millrace.cli.topic;
+
+import io.millrace.cli.command.CommandGroup;
+import picocli.CommandLine.Command;
+
+/** {@code millrace topic}. */
+@Command(
+        name = "topic",
+        header = "Create, list, describe, alter and delete topics.",
+        subcommands = {
+            TopicCreateCommand.class,
+            TopicListCommand.class,
+            TopicDescribeCommand.class,
+            TopicAlterCommand.class,
+            TopicDeleteCommand.class,
+            TopicPurgeCommand.class
+        },
+        footer = """
+            Examples:
+              millrace topic create orders --partitions 6
+              millrace topic describe orders\
+            """)
+public final class TopicCommand extends CommandGroup {}

@@ -1,0 +1,110 @@
+package io.millrace.cli.topic;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.record.StartPoint;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace topic purge}. */
+@Command(
+        name = "purge",
+        header = "Delete records of a topic, and keep the topic.",
+        description = "Consumers continue with the first remaining record.",
+        footer = """
+            Examples:
+              millrace topic purge orders
+              millrace topic purge orders --before 7d\
+            """)
+final class TopicPurgeCommand extends AdminCommand {
+    private static final String BEFORE_NEEDS_TIME =
+            "--before must be an age (90s, 15m, 2h, 7d) or a time (2026-01-31), not '";
+
+    @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
+    String topic = "";
+
+    @Option(
+            names = "--before",
+            paramLabel = "TIME",
+            description =
+                    "Delete only records that are older than an age (15m, 2h, 7d) or a time (2026-01-31). Default: all.")
+    @Nullable
+    String before;
+
+    @Override
+    protected void run(Admin admin) {
+        TopicDescription description = await(
+                admin.describeTopics(List.of(topic)).topicNameValues().get(topic),
+                UnknownTopicOrPartitionException.class,
+                CliException.topicNotFound(topic));
+        List<TopicPartition> partitions = description.partitions().stream()
+                .map(partition -> new TopicPartition(topic, partition.partition()))
+                .toList();
+        Map<TopicPartition, Long> starts = offsets(admin, partitions, OffsetSpec.earliest());
+        Map<TopicPartition, Long> firstKept = firstKept(admin, partitions);
+        await(admin.deleteRecords(firstKept.entrySet().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, kept -> RecordsToDelete.beforeOffset(kept.getValue()))))
+                .all());
+        long deleted = partitions.stream()
+                .mapToLong(each -> Math.max(0, firstKept.getOrDefault(each, 0L) - starts.getOrDefault(each, 0L)))
+                .sum();
+        printResult(
+                "Deleted " + deleted + (deleted == 1 ? " record" : " records") + " of topic " + topic + '.',
+                "topic",
+                topic,
+                "deletedRecords",
+                deleted);
+    }
+
+    private Map<TopicPartition, Long> firstKept(Admin admin, List<TopicPartition> partitions) {
+        Map<TopicPartition, Long> kept = offsets(admin, partitions, OffsetSpec.latest());
+        if (before != null) {
+            offsets(admin, partitions, OffsetSpec.forTimestamp(timestamp(before)))
+                    .forEach((partition, offset) -> {
+                        if (offset >= 0) { // -1: all records are older
+                            kept.put(partition, offset);
+                        }
+                    });
+        }
+        return kept;
+    }
+
+    private static long timestamp(String text) {
+        try {
+            if (StartPoint.parse(text, Instant.now(), ZoneId.systemDefault())
+                    instanceof StartPoint.Time(long timestampMs)) {
+                return timestampMs;
+            }
+        } catch (IllegalArgumentException e) {
+            throw new CliException(ExitCode.USAGE, BEFORE_NEEDS_TIME + text + "'.", e);
+        }
+        throw new CliException(ExitCode.USAGE, BEFORE_NEEDS_TIME + text + "'.");
+    }
+
+    private static Map<TopicPartition, Long> offsets(Admin admin, List<TopicPartition> partitions, OffsetSpec spec) {
+        Map<TopicPartition, ListOffsetsResultInfo> found = await(
+                admin.listOffsets(partitions.stream().collect(Collectors.toMap(Function.identity(), each -> spec)))
+                        .all());
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        found.forEach((partition, info) -> offsets.put(partition, info.offset()));
+        return offsets;
+    }
+}

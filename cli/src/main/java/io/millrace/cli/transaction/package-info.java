@@ -1,0 +1,7 @@
+/**
+ * {@code millrace transaction}: list, describe and abort transactions.
+ */
+@NullMarked
+package io.millrace.cli.transaction;
+
+import org.jspecify.annotations.NullMarked;

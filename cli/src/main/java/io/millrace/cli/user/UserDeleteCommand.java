@@ -1,0 +1,60 @@
+package io.millrace.cli.user;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
+import java.util.Collection;
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace user delete}. */
+@Command(
+        name = "delete",
+        header = "Delete a user.",
+        description = "The brokers close the user's connections.",
+        footer = """
+            Example:
+              millrace user delete ann\
+            """)
+final class UserDeleteCommand extends AdminCommand {
+    @Parameters(paramLabel = "NAME", description = "Name of the user.")
+    String name = "";
+
+    @Option(names = "--force", description = "Allow deleting the last user, after which nobody can log in.")
+    boolean force;
+
+    /** The last user is also the one who runs this command. */
+    static void requireOtherUser(String name, Collection<String> users) {
+        if (users.stream().allMatch(name::equals)) {
+            throw new CliException(
+                    ExitCode.FAILED,
+                    "'" + name + "' is the last user. Create another one first, or nobody can log in. --force deletes"
+                            + " the last user anyway.");
+        }
+    }
+
+    @Override
+    protected void run(Admin admin) {
+        List<ScramCredentialInfo> credentials = await(
+                        admin.describeUserScramCredentials(List.of(name)).description(name),
+                        ResourceNotFoundException.class,
+                        new CliException(
+                                ExitCode.NOT_FOUND,
+                                "User '" + name + "' does not exist. List the users with 'millrace user list'."))
+                .credentialInfos();
+        if (!force) {
+            requireOtherUser(name, await(admin.describeUserScramCredentials().users()));
+        }
+        for (ScramCredentialInfo credential : credentials) {
+            var deletion = new UserScramCredentialDeletion(name, credential.mechanism());
+            await(admin.alterUserScramCredentials(List.of(deletion)).all());
+        }
+        printResult("Deleted user " + name + ".", "user", name, "deleted", true);
+    }
+}

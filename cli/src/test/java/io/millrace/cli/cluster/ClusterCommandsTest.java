@@ -1,0 +1,89 @@
+package io.millrace.cli.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.cli.cluster.ClusterDescription.Broker;
+import io.millrace.cli.cluster.ClusterDescription.QuorumRole;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.junit.jupiter.api.Test;
+
+class ClusterCommandsTest {
+    private static final TopicPartition PARTITION = new TopicPartition("orders", 1);
+    private static final Broker LEADER =
+            new Broker(new Node(0, "a", 9092, "r1", false), QuorumRole.LEADER, List.of(PARTITION), 1, 5000);
+    private static final Broker RUNNING = new Broker(new Node(1, "::1", 9092), QuorumRole.VOTER, List.of(), 0, 5000);
+    private static final Broker STOPPED =
+            new Broker(new Node(2, "c", 9092, null, true), QuorumRole.OBSERVER, List.of(), 0, 0);
+    private static final Broker PENDING =
+            new Broker(new Node(3, "d", 9092, null, true), QuorumRole.NONE, List.of(), 0, 5000);
+
+    private static ClusterDescription cluster(List<TopicPartition> offline) {
+        return new ClusterDescription("id", List.of(LEADER, RUNNING, STOPPED, PENDING), 4, offline, List.of());
+    }
+
+    @Test
+    void statusShowsBrokersAndOfflinePartitions() {
+        FeatureLevels levels = new FeatureLevels(2, Map.of(0, 3, 1, 2));
+
+        assertThat(ClusterStatusCommand.text(cluster(List.of(PARTITION)), levels, Set.of(1)))
+                .isEqualTo("""
+                    Cluster id, feature level 2
+
+                    BROKER  ADDRESS     RACK  STATE                               LEVEL  LEADERS  REPLICAS  METADATA
+                         0  a:9092      r1    running                                 3        1         1  leader
+                         1  [::1]:9092  -     cordoned                                2        0         0  voter
+                         2  c:9092      -     fenced                                  -        0         0  observer
+                         3  d:9092      -     pending since 1970-01-01T00:00:05Z      -        0         0  -
+
+                    Without a leader: 1 partition (orders-1).
+                    """);
+    }
+
+    @Test
+    void statusSuggestsUpgradeIfAllBrokersSupportHigherLevel() {
+        FeatureLevels levels = new FeatureLevels(2, Map.of(0, 3));
+
+        assertThat(ClusterStatusCommand.text(cluster(List.of()), levels, Set.of()))
+                .contains("All partitions have a leader", "feature level 3", "millrace cluster upgrade --execute");
+    }
+
+    @Test
+    void addPrintsStartCommandForLoopbackRemoteAndTlsClusters() {
+        List<Node> remote = List.of(new Node(0, "10.0.0.1", 9092), new Node(1, "fd00::1", 9092));
+
+        assertThat(ClusterAddCommand.startCommand(List.of(new Node(0, "127.0.0.1", 9092)), false))
+                .isEqualTo("millrace start --join 127.0.0.1:9092");
+        assertThat(ClusterAddCommand.startCommand(remote, false))
+                .isEqualTo("millrace start --join 10.0.0.1:9092,[fd00::1]:9092 --insecure");
+        assertThat(ClusterAddCommand.instructions(
+                        ClusterAddCommand.startCommand(remote, true), remote, SecurityProtocol.SASL_SSL))
+                .contains("--join-key-file join.key --data DIR --listen SASL_SSL://HOST:PORT");
+    }
+
+    @Test
+    void removesOnlyStoppedBrokersWithoutReplicas() {
+        ClusterDescription cluster = cluster(List.of());
+
+        assertThatCode(() -> ClusterRemoveCommand.requireRemovable(
+                        cluster, STOPPED.node().id()))
+                .doesNotThrowAnyException();
+        assertThatCode(() -> ClusterRemoveCommand.requireRemovable(
+                        cluster, PENDING.node().id()))
+                .doesNotThrowAnyException();
+        assertThatThrownBy(() -> ClusterRemoveCommand.requireRemovable(
+                        cluster, LEADER.node().id()))
+                .hasMessageContainingAll("orders-1", "cluster drain 0");
+        assertThatThrownBy(() -> ClusterRemoveCommand.requireRemovable(
+                        cluster, RUNNING.node().id()))
+                .hasMessageContaining("Stop it first");
+        assertThatThrownBy(() -> ClusterRemoveCommand.requireRemovable(cluster, 4))
+                .hasMessageContaining("Broker 4 does not exist");
+    }
+}

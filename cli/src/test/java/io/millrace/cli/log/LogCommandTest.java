@@ -1,0 +1,197 @@
+package io.millrace.cli.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.cli.Main;
+import io.millrace.cli.command.ExitCode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
+import org.apache.kafka.coordinator.transaction.generated.TransactionLogKey;
+import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests {@code log dump} and {@code log verify} on files that Kafka's own classes have written. */
+class LogCommandTest {
+    private static final String SEGMENT = "00000000000000000000.log";
+
+    private final StringWriter out = new StringWriter();
+
+    @TempDir
+    Path data;
+
+    @Test
+    void decodesCommittedOffsets() throws IOException {
+        var key = new OffsetCommitKey().setGroup("billing").setTopic("orders").setPartition(3);
+        var value = new OffsetCommitValue()
+                .setOffset(42)
+                .setLeaderEpoch(5)
+                .setMetadata("m")
+                .setCommitTimestamp(1_000)
+                .setTopicId(new Uuid(1, 2));
+        write("__consumer_offsets-7", record(1, key, 4, value), record(1, key, 4, null));
+
+        assertThat(dump("__consumer_offsets-7", "--records", "--json").lines().toList())
+                .element(1)
+                .asString()
+                .contains("\"key\":{\"type\":\"offset\",\"group\":\"billing\",\"topic\":\"orders\",\"partition\":3}")
+                .contains("\"value\":{\"offset\":42,\"leaderEpoch\":5,\"metadata\":\"m\",\"commitTimestamp\":1000,"
+                        + "\"topicId\":\"" + new Uuid(1, 2) + "\"}")
+                .contains("\"value\":null");
+        assertThat(dump("__consumer_offsets-7", "--records"))
+                .contains("key: {\"type\":\"offset\",\"group\":\"billing\"")
+                .contains("value: {\"offset\":42,")
+                .contains("value: null");
+    }
+
+    @Test
+    void decodesClassicGroupsWithSubscriptionsAndAssignments() throws IOException {
+        var member = new GroupMetadataValue.MemberMetadata()
+                .setMemberId("m-1")
+                .setClientId("c")
+                .setClientHost("/127.0.0.1")
+                .setSubscription(
+                        Utils.toArray(ConsumerProtocol.serializeSubscription(new Subscription(List.of("orders")))))
+                .setAssignment(Utils.toArray(ConsumerProtocol.serializeAssignment(
+                        new Assignment(List.of(new TopicPartition("orders", 1))))));
+        var value = new GroupMetadataValue()
+                .setProtocolType("consumer")
+                .setGeneration(4)
+                .setProtocol("range")
+                .setLeader("m-1")
+                .setMembers(List.of(member));
+        write("__consumer_offsets-7", record(2, new GroupMetadataKey().setGroup("billing"), 3, value));
+
+        assertThat(dump("__consumer_offsets-7", "--records", "--json"))
+                .contains("\"key\":{\"type\":\"group\",\"group\":\"billing\"}")
+                .contains("\"generation\":4,\"protocol\":\"range\",\"leader\":\"m-1\"")
+                .contains("\"subscription\":{\"topics\":[\"orders\"],")
+                .contains("\"assignment\":{\"partitions\":[\"orders-1\"]}");
+    }
+
+    @Test
+    void decodesTransactionsInAnyDirectoryWithDecodeOption() throws IOException {
+        var value = new TransactionLogValue()
+                .setProducerId(9)
+                .setProducerEpoch((short) 2)
+                .setTransactionStatus((byte) 1)
+                .setTransactionPartitions(List.of(new TransactionLogValue.PartitionsSchema()
+                        .setTopic("orders")
+                        .setPartitionIds(List.of(0, 4))));
+        write("copy-0", record(0, new TransactionLogKey().setTransactionalId("pay"), 1, value));
+
+        assertThat(dump("copy-0/" + SEGMENT, "--records", "--json", "--decode", "transactions"))
+                .contains("\"key\":{\"type\":\"transaction\",\"transactionalId\":\"pay\"}")
+                .contains("\"producerId\":9,\"producerEpoch\":2,\"state\":\"Ongoing\","
+                        + "\"partitions\":[\"orders-0\",\"orders-4\"]");
+        assertThat(dump("copy-0", "--records", "--json")).doesNotContain("Ongoing");
+    }
+
+    @Test
+    void decodesTransactionMarkersInAllTopics() throws IOException {
+        writeMarker("orders-0");
+
+        assertThat(dump("orders-0", "--records", "--json"))
+                .contains("\"key\":{\"control\":\"abort\"},\"value\":{\"coordinatorEpoch\":11}");
+        assertThat(dump("orders-0", "--records"))
+                .contains("key: {\"control\":\"abort\"} value: {\"coordinatorEpoch\":11}");
+        assertThat(dump("orders-0", "--records", "--decode", "none")).doesNotContain("abort");
+    }
+
+    @Test
+    void showsMalformedRecordsAsBytesWithTheReason() throws IOException {
+        write("__consumer_offsets-7", new SimpleRecord(1, new byte[] {0, 1, 0, 9}, new byte[0]));
+        write("__consumer_offsets-8", new SimpleRecord(1, new byte[] {0, 99, 0, 0}, new byte[0]));
+
+        assertThat(dump("__consumer_offsets-7", "--records")).contains("not decoded: the record ends too early");
+        assertThat(dump("__consumer_offsets-8", "--records", "--json")).contains("\"note\":\"unknown record type 99");
+    }
+
+    @Test
+    void verifyReportsDamagedTransactionIndex() throws IOException {
+        writeMarker("orders-0");
+        Path index = data.resolve("orders-0/00000000000000000000.txnindex");
+        Files.write(
+                index,
+                ByteBuffer.allocate(34)
+                        .putShort((short) 0)
+                        .putLong(9)
+                        .putLong(0)
+                        .putLong(5)
+                        .putLong(6)
+                        .array());
+
+        assertThat(run("log", "verify", data.resolve("orders-0").toString(), "--json"))
+                .isEqualTo(ExitCode.FAILED);
+
+        assertThat(out.toString())
+                .contains("\"type\":\"finding\",\"file\":\"" + index + "\",\"position\":0,\"problem\":"
+                        + "\"the entry for a transaction that ends at offset 5: no marker is there\"");
+    }
+
+    private void writeMarker(String directory) throws IOException {
+        var marker = new EndTransactionMarker(ControlRecordType.ABORT, 11);
+        write(directory, MemoryRecords.withEndTransactionMarker(0, 1_000, 0, 9, (short) 0, marker));
+    }
+
+    private static SimpleRecord record(int keyVersion, ApiMessage key, int valueVersion, @Nullable ApiMessage value) {
+        return new SimpleRecord(
+                1_000,
+                Utils.toArray(MessageUtil.toVersionPrefixedByteBuffer((short) keyVersion, key)),
+                value == null
+                        ? null
+                        : Utils.toArray(MessageUtil.toVersionPrefixedByteBuffer((short) valueVersion, value)));
+    }
+
+    private void write(String directory, SimpleRecord... records) throws IOException {
+        write(directory, MemoryRecords.withRecords(Compression.NONE, records));
+    }
+
+    private void write(String directory, MemoryRecords records) throws IOException {
+        Path file = Files.createDirectories(data.resolve(directory)).resolve(SEGMENT);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            channel.write(records.buffer());
+        }
+    }
+
+    private String dump(String path, String... options) {
+        String[] command = new String[options.length + 3];
+        command[0] = "log";
+        command[1] = "dump";
+        command[2] = data.resolve(path).toString();
+        System.arraycopy(options, 0, command, 3, options.length);
+        out.getBuffer().setLength(0);
+        assertThat(run(command)).isEqualTo(ExitCode.DONE);
+        return out.toString();
+    }
+
+    private int run(String... args) {
+        return Main.run(args, new PrintWriter(out), new PrintWriter(System.err, true, UTF_8));
+    }
+}

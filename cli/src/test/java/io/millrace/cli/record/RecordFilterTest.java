@@ -1,0 +1,53 @@
+package io.millrace.cli.record;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.cli.command.CliException;
+import java.util.List;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class RecordFilterTest {
+    private static ConsumerRecord<byte[], byte[]> next(@Nullable String key, @Nullable String value) {
+        return new ConsumerRecord<>("t", 0, 0, bytes(key), bytes(value));
+    }
+
+    private static byte @Nullable [] bytes(@Nullable String text) {
+        return text == null ? null : text.getBytes(UTF_8);
+    }
+
+    @Test
+    void matchesByKey() {
+        var filter = new RecordFilter();
+        assertThat(filter.matches(next(null, null))).isTrue();
+        filter.key = "o-1";
+        assertThat(filter.matches(next("o-1", null))).isTrue();
+        assertThat(filter.matches(next("o-10", "o-1"))).isFalse();
+        assertThat(filter.matches(next(null, "o-1"))).isFalse();
+    }
+
+    @Test
+    void matchesByTextInTheValue() {
+        var filter = new RecordFilter();
+        filter.text = "grün";
+        assertThat(filter.matches(next(null, "{\"farbe\":\"grün\"}"))).isTrue();
+        assertThat(filter.matches(next(null, "grü"))).isFalse();
+        assertThat(filter.matches(next("grün", null))).isFalse();
+    }
+
+    @Test
+    void matchesByHeadersOfWhichAllAreRequired() {
+        var filter = new RecordFilter();
+        filter.headers = List.of("region=eu", "source=a=b");
+        var record = next(null, "v");
+        record.headers().add("region", bytes("us")).add("region", bytes("eu"));
+        assertThat(filter.matches(record)).isFalse();
+        record.headers().add("source", bytes("a=b"));
+        assertThat(filter.matches(record)).isTrue();
+        filter.headers = List.of("region");
+        assertThatThrownBy(filter::check).isInstanceOf(CliException.class).hasMessageContaining("NAME=VALUE");
+    }
+}

@@ -1,0 +1,88 @@
+package io.millrace.compat.cluster;
+
+import static io.millrace.compat.JavaClients.done;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.compat.JavaClients;
+import io.millrace.compat.StartedBroker;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An empty disk replaces a log directory that had the latest records of a partition. */
+@Timeout(170)
+class ReplacedDiskIT {
+    private static final String TOPIC = "replaced";
+    private static final int PARTITIONS = 2;
+
+    @TempDir
+    private Path disks;
+
+    @Test
+    void brokerDoesNotLeadPartitionsOfReplacedDisk() throws Exception {
+        Path replaced = disks.resolve("two");
+        try (StartedBroker first = StartedBroker.start("old", Map.of());
+                StartedBroker second = StartedBroker.start(
+                        "new", Map.of("join", first.bootstrap(), "log.dirs", disks.resolve("one") + "," + replaced))) {
+            try (var admin = new JavaClients(first.bootstrap()).admin()) {
+                done(admin.createTopics(List.of(new NewTopic(TOPIC, Map.of(0, List.of(1, 0), 1, List.of(1, 0)))))
+                        .all());
+            }
+            produce(first);
+            first.stop();
+            produce(second);
+            second.stop();
+            Files.move(replaced, disks.resolve("broken"));
+            Files.createDirectory(replaced);
+            Files.createFile(replaced.resolve("meta.properties"));
+            second.startAgain();
+            first.startAgain();
+            var clients = new JavaClients(second.bootstrap());
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() -> partitions(clients).stream()
+                            .anyMatch(partition -> partition.isr().size() == 2));
+            List<TopicPartitionInfo> lost = partitions(clients).stream()
+                    .filter(partition -> partition.leader() == null)
+                    .toList();
+            assertThat(lost).hasSize(1);
+            try (var admin = clients.admin()) {
+                var leaderless =
+                        Set.of(new TopicPartition(TOPIC, lost.getFirst().partition()));
+                done(admin.electLeaders(ElectionType.UNCLEAN, leaderless).all());
+            }
+            assertThat(clients.readAll(TOPIC, PARTITIONS))
+                    .as("two records of one partition, and for the other the one that the first broker has")
+                    .hasSize(3);
+        }
+    }
+
+    private static List<TopicPartitionInfo> partitions(JavaClients clients) {
+        try (var admin = clients.admin()) {
+            return JavaClients.at(done(admin.describeTopics(List.of(TOPIC)).allTopicNames()), TOPIC)
+                    .partitions();
+        }
+    }
+
+    /** Produces one record to each partition. */
+    private static void produce(StartedBroker broker) throws Exception {
+        try (var producer = new JavaClients(broker.bootstrap()).producer()) {
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                producer.send(new ProducerRecord<>(TOPIC, partition, null, "value"))
+                        .get(30, TimeUnit.SECONDS);
+            }
+        }
+    }
+}

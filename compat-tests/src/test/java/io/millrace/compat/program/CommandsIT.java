@@ -1,0 +1,92 @@
+package io.millrace.compat.program;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.compat.BrokerUnderTest;
+import io.millrace.compat.Checkout;
+import io.millrace.compat.ForkedCommand;
+import io.millrace.compat.JavaClients;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Commands of {@code millrace} that have no equal among Kafka's tools. */
+class CommandsIT {
+    @RegisterExtension
+    static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
+
+    private static ForkedCommand.Result run(String... arguments) {
+        var command =
+                new ArrayList<>(List.of(Checkout.root().resolve("millrace").toString()));
+        command.addAll(List.of(arguments));
+        command.addAll(List.of("--timeout", "60", "--bootstrap", BROKER.bootstrap()));
+        return ForkedCommand.of(command.toArray(String[]::new)).run().assertSucceeded();
+    }
+
+    private static JsonNode bench(String... arguments) throws IOException {
+        var command = new ArrayList<>(List.of("bench"));
+        command.addAll(List.of(arguments));
+        command.addAll(List.of("--duration", "1", "--warmup", "0", "--json"));
+        return new ObjectMapper().readTree(run(command.toArray(String[]::new)).out());
+    }
+
+    @Test
+    void benchCountsWhatTheBrokerAcceptsAndDeliversAndLeavesNoTopic() throws IOException {
+        var produced = bench("produce", "--rate", "100", "--partitions", "1");
+        assertThat(produced.path("records").asInt()).isEqualTo(100);
+        assertThat(produced.path("bytes").asInt()).isEqualTo(100 * 1024);
+        assertThat(produced.path("latencyMs").path("p50").asDouble()).isPositive();
+
+        var delivered = bench("latency", "--rate", "100", "--record-size", "100");
+        assertThat(delivered.path("records").asInt()).isEqualTo(100);
+        assertThat(delivered.path("latencyMs").path("max").asDouble()).isPositive();
+
+        var consumed = bench("consume", "--megabytes", "1");
+        assertThat(consumed.path("recordsPerSecond").asLong()).isPositive();
+
+        try (var admin = new JavaClients(BROKER.bootstrap()).admin()) {
+            assertThat(JavaClients.done(admin.listTopics().names())).noneMatch(name -> name.contains("bench"));
+        }
+    }
+
+    @Test
+    void configShowsWhereAValueWasSet() {
+        String topic = new JavaClients(BROKER.bootstrap()).createTopic("configured", 1);
+        run("config", "set", "retention.ms=3600000", "--topic", topic);
+        assertThat(run("config", "list", "--topic", topic, "--json").lines())
+                .containsExactly("{\"key\":\"retention.ms\",\"value\":\"3600000\",\"source\":\"topic\"}");
+        run("config", "reset", "retention.ms", "--topic", topic);
+        assertThat(run("config", "get", "retention.ms", "--topic", topic, "--json")
+                        .out())
+                .contains("\"source\":\"configuration file\""); // log.retention.ms of this broker
+        assertThat(run("config", "get", "log.retention.ms").lines()).containsExactly("-1");
+    }
+
+    @Test
+    void topicPurgeDeletesOnlyOldRecords() {
+        var clients = new JavaClients(BROKER.bootstrap());
+        String topic = clients.createTopic("purged", 1);
+        String address = BROKER.bootstrap();
+        ForkedCommand.of(
+                        Checkout.root().resolve("millrace").toString(),
+                        "produce",
+                        topic,
+                        "--format",
+                        "json",
+                        "--bootstrap",
+                        address)
+                .input("{\"value\":\"old\",\"timestamp\":1000}\n{\"value\":\"new\"}\n")
+                .run()
+                .assertSucceeded();
+        assertThat(run("topic", "purge", topic, "--before", "1h").out()).startsWith("Deleted 1 record ");
+        assertThat(clients.readAll(topic, 1))
+                .hasSize(1)
+                .allMatch(each -> each.value().equals("new"));
+        run("topic", "purge", topic);
+        assertThat(clients.readAll(topic, 1)).isEmpty();
+    }
+}

@@ -1,0 +1,165 @@
+package io.millrace.compat.released;
+
+import static io.millrace.compat.JavaClients.done;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.millrace.compat.BrokerUnderTest;
+import io.millrace.compat.ForkedCommand;
+import io.millrace.compat.FreePort;
+import io.millrace.compat.JavaClients;
+import io.millrace.compat.StartedBroker;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Opens data directories of released versions. Add a resource folder for every new version of a file format. */
+class ReleasedDataIT {
+    private static final String FIRST_VERSION = "/released/e77af67/";
+    /** Feature level 6. With the same contents, ACLs, quotas and a user, and the journal of a killed broker. */
+    private static final String LEVEL_6 = "/released/level-6/";
+
+    /** The metrics of that version. They must keep their names because monitoring systems read them. */
+    private static final List<String> METRICS = List.of(
+            "millrace_connections",
+            "millrace_corrupt_batches_total",
+            "millrace_hung_transactions_total",
+            "millrace_log_directories_offline",
+            "millrace_log_directory_full",
+            "millrace_log_directory_online",
+            "millrace_log_directory_usable_bytes",
+            "millrace_log_directory_volume_bytes",
+            "millrace_log_size_bytes",
+            "millrace_network_received_bytes_total",
+            "millrace_network_sent_bytes_total",
+            "millrace_partitions",
+            "millrace_partitions_offline",
+            "millrace_topics");
+
+    @TempDir
+    Path archives;
+
+    @BeforeEach
+    void requireMillrace() {
+        assumeFalse(BrokerUnderTest.isApacheKafka(), "Apache Kafka cannot read Millrace's data directories");
+    }
+
+    @Test
+    void standaloneBrokerKeepsContentsAndMetrics() throws IOException, InterruptedException {
+        int metricsPort = FreePort.next();
+        var settings = Map.of("metrics.listen", Integer.toString(metricsPort));
+        try (var broker =
+                StartedBroker.launchOn(unpacked(FIRST_VERSION, "one").resolve("one"), "released-one", settings)) {
+            broker.awaitReady();
+            assertThat(ClusterContents.read(new JavaClients(broker.bootstrap())))
+                    .isEqualTo(expected());
+            assertThat(metrics(metricsPort)).contains(METRICS);
+        }
+    }
+
+    @Test
+    void standaloneBrokerKeepsAclsQuotasAndJournal() throws IOException {
+        Path directory = unpacked(LEVEL_6, "one").resolve("one");
+        try (var broker = StartedBroker.launchOn(directory, "released-level-6", Map.of())) {
+            broker.awaitReady();
+            var clients = new JavaClients(broker.bootstrap());
+            assertThat(ClusterContents.read(clients)).isEqualTo(expected());
+            try (var admin = clients.admin()) {
+                assertThat(done(admin.describeAcls(AclBindingFilter.ANY).values()))
+                        .containsExactlyInAnyOrder(
+                                readableByAnn(ResourceType.TOPIC, "orders", PatternType.PREFIXED),
+                                readableByAnn(ResourceType.GROUP, "billing", PatternType.LITERAL));
+                assertThat(done(admin.describeClientQuotas(ClientQuotaFilter.all())
+                                .entities()))
+                        .containsOnly(
+                                quota(ClientQuotaEntity.USER, "ann", "producer_byte_rate", 10 << 20),
+                                quota(ClientQuotaEntity.CLIENT_ID, null, "consumer_byte_rate", 20 << 20));
+                assertThat(done(admin.describeUserScramCredentials().users())).containsExactly("ann");
+            }
+        }
+    }
+
+    private static AclBinding readableByAnn(ResourceType type, String name, PatternType pattern) {
+        return new AclBinding(
+                new ResourcePattern(type, name, pattern),
+                new AccessControlEntry("User:ann", "*", AclOperation.READ, AclPermissionType.ALLOW));
+    }
+
+    private static Map.Entry<ClientQuotaEntity, Map<String, Double>> quota(
+            String type, @Nullable String name, String key, double value) {
+        Map<String, String> entity = new HashMap<>();
+        entity.put(type, name);
+        return Map.entry(new ClientQuotaEntity(entity), Map.of(key, value));
+    }
+
+    /** The brokers have new ports, so the stored addresses of the other brokers are outdated. */
+    @Test
+    void clusterOfThreeKeepsContents() throws IOException {
+        Path directories = unpacked(FIRST_VERSION, "three");
+        try (var first = StartedBroker.launchOn(directories.resolve("a"), "released-a", Map.of())) {
+            var join = Map.of("--join", first.bootstrap());
+            try (var second = StartedBroker.launchOn(directories.resolve("b"), "released-b", join);
+                    var third = StartedBroker.launchOn(directories.resolve("c"), "released-c", join)) {
+                List.of(first, second, third).forEach(StartedBroker::awaitReady);
+                assertThat(ClusterContents.read(new JavaClients(first.bootstrap())))
+                        .isEqualTo(expected());
+            }
+        }
+    }
+
+    private static String metrics(int port) throws IOException, InterruptedException {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/metrics"))
+                .build();
+        try (var client = HttpClient.newHttpClient()) {
+            return client.send(request, BodyHandlers.ofString()).body();
+        }
+    }
+
+    private Path unpacked(String version, String name) throws IOException {
+        Path archive = archives.resolve(name + ".tgz");
+        try (InputStream in = resource(version + name + ".tgz")) {
+            Files.copy(in, archive);
+        }
+        ForkedCommand.of("tar", "-xzf", archive.toString(), "-C", archives.toString())
+                .run()
+                .assertSucceeded();
+        return archives;
+    }
+
+    private static List<String> expected() throws IOException {
+        try (InputStream in = resource(FIRST_VERSION + "contents.txt")) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.startsWith("#"))
+                    .toList();
+        }
+    }
+
+    private static InputStream resource(String name) {
+        return Objects.requireNonNull(ReleasedDataIT.class.getResourceAsStream(name), name);
+    }
+}

@@ -1,0 +1,261 @@
+package io.millrace.coordinator;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes commands on a loaded shard. Each command is decided against the current state. Its changes are replayed at once, its records are
+ * added to a batch, and its replies are held back until that batch is committed. Owned by the shard's thread; no I/O.
+ *
+ * <p>Invariant: a reply is sent only after every change that led to the state it was decided on is committed. Undoing the changes of a
+ * failed append therefore never contradicts what a client was told.
+ */
+final class ActiveShard<C, R> {
+    private static final Logger LOG = LoggerFactory.getLogger(ActiveShard.class);
+
+    /** Delay before timers fire again whose changes were undone by a failed append. */
+    private static final long RETRY_MS = 500;
+
+    /** Commands can name thousands of topics. */
+    private static final int MAX_LOGGED_CHARS = 200;
+
+    private final String name;
+    private final CoordinatorShardFactory<C, R> factory;
+    private final CoordinatorShard<C, R> shard;
+    private final UndoLog undo;
+    private final ShardLimits limits;
+    private final Timers<C> timers = new Timers<>();
+
+    /** Batches that are not committed, oldest first. While {@link #appending}, the first takes no more records. */
+    private final ArrayDeque<CoordinatorBatch> batches = new ArrayDeque<>();
+
+    /** Requests without a reply, oldest first. */
+    private final Set<ReplyHandle<?>> unanswered = new LinkedHashSet<>();
+
+    private boolean appending;
+
+    ActiveShard(
+            String name,
+            CoordinatorShardFactory<C, R> factory,
+            CoordinatorShard<C, R> shard,
+            UndoLog undo,
+            ShardLimits limits) {
+        this.name = name;
+        this.factory = factory;
+        this.shard = shard;
+        this.undo = undo;
+        this.limits = limits;
+    }
+
+    /** Executes a client's command. The handle gets a reply in every case, now or later. */
+    void execute(C command, ReplyHandle<?> replyHandle, Timestamps now) {
+        unanswered.add(replyHandle);
+        Errors error = tryExecute(command, List.of(replyHandle), now);
+        if (error != Errors.NONE) {
+            unanswered.remove(replyHandle);
+            replyHandle.fail(AppendErrors.toClient(error));
+            if (error == Errors.RECORD_LIST_TOO_LARGE) {
+                shard.afterTooLarge(command).ifPresent(next -> execute(next, now));
+            }
+        }
+    }
+
+    /** Executes a command of the broker's own, which gets no reply. */
+    void execute(C command, Timestamps now) {
+        Errors error = tryExecute(command, List.of(), now);
+        if (error != Errors.NONE) {
+            LOG.error("{}: Cannot execute {}: {}", name, abbreviate(command.toString()), error);
+        }
+    }
+
+    private static String abbreviate(String text) {
+        return text.length() <= MAX_LOGGED_CHARS ? text : text.substring(0, MAX_LOGGED_CHARS) + "...";
+    }
+
+    private Errors tryExecute(C command, List<ReplyHandle<?>> replyHandles, Timestamps now) {
+        CoordinatorResult<C, R> result;
+        List<Optional<EncodedRecord>> records;
+        try {
+            result = shard.decide(command, now);
+            records = encode(result.changes());
+        } catch (RuntimeException bug) {
+            String type = command.getClass().getSimpleName();
+            LOG.error("{}: Unexpected error in a {} command. The shard's state is unchanged.", name, type, bug);
+            return Errors.UNKNOWN_SERVER_ERROR;
+        }
+        long bytes = maxBytes(records);
+        int maxBatchBytes = limits.maxBatchBytes().getAsInt();
+        boolean fitsOneBatch = CoordinatorBatch.fits(bytes, maxBatchBytes);
+        if (!fitsOneBatch && (result.atomic() || !fitsSeveralBatches(records, maxBatchBytes))) {
+            LOG.warn(
+                    "{}: Records of {} bytes do not fit a batch. Increase max.message.bytes of the topic, which is {}.",
+                    name,
+                    bytes,
+                    maxBatchBytes);
+            return Errors.RECORD_LIST_TOO_LARGE;
+        }
+        EncodedRecord first = first(records);
+        // Records that fit one batch share it even if the result is not atomic: undoing one of two batches would leave
+        // a state
+        // that no command has decided.
+        if (first != null && fitsOneBatch) {
+            openBatch(first, bytes);
+        }
+        apply(result, records, now.wallMs());
+        deliverWhenCommitted(result.replies(), replyHandles);
+        result.timers().forEach(timers::add);
+        return Errors.NONE;
+    }
+
+    private List<Optional<EncodedRecord>> encode(List<R> changes) {
+        List<Optional<EncodedRecord>> records = new ArrayList<>(changes.size());
+        for (R change : changes) {
+            records.add(factory.encode(change).map(record -> record));
+        }
+        return records;
+    }
+
+    private static boolean fitsSeveralBatches(List<Optional<EncodedRecord>> records, int maxBatchBytes) {
+        return records.stream().allMatch(record -> CoordinatorBatch.fits(maxBytes(List.of(record)), maxBatchBytes));
+    }
+
+    private static long maxBytes(List<Optional<EncodedRecord>> records) {
+        long bytes = 0;
+        for (Optional<EncodedRecord> record : records) {
+            bytes += record.isPresent() ? CoordinatorBatch.maxBytes(record.get()) : 0;
+        }
+        return bytes;
+    }
+
+    private void apply(CoordinatorResult<C, R> result, List<Optional<EncodedRecord>> records, long timestampMs) {
+        for (int i = 0; i < records.size(); i++) {
+            EncodedRecord record = records.get(i).orElse(null);
+            if (record != null) {
+                openBatch(record, CoordinatorBatch.maxBytes(record)).add(timestampMs, record);
+            }
+            shard.replay(result.changes().get(i));
+        }
+    }
+
+    private static @Nullable EncodedRecord first(List<Optional<EncodedRecord>> records) {
+        for (Optional<EncodedRecord> record : records) {
+            if (record.isPresent()) {
+                return record.get();
+            }
+        }
+        return null;
+    }
+
+    /**
+     * The batch that takes records of this size, of which this is the first. A new batch remembers the current state, to which a failed
+     * append returns.
+     */
+    private CoordinatorBatch openBatch(EncodedRecord first, long recordBytes) {
+        CoordinatorBatch last = batches.peekLast();
+        boolean isOpen = last != null && !(appending && batches.size() == 1);
+        if (last == null
+                || !isOpen
+                || !last.accepts(first)
+                || !last.hasRoom(recordBytes, limits.maxBatchBytes().getAsInt())) {
+            last = new CoordinatorBatch(undo.mark(), first);
+            batches.addLast(last);
+        }
+        return last;
+    }
+
+    private void deliverWhenCommitted(List<Reply<?>> replies, List<ReplyHandle<?>> replyHandles) {
+        CoordinatorBatch last = batches.peekLast();
+        if (last == null) {
+            undo.discardBefore(undo.mark());
+            replies.forEach(this::deliver);
+        } else {
+            last.attach(replies, replyHandles);
+        }
+    }
+
+    private void deliver(Reply<?> reply) {
+        unanswered.remove(reply.handle());
+        reply.deliver();
+    }
+
+    /** Whether so much waits for the current append that no more commands may be executed before it has ended. */
+    boolean isFull() {
+        long bytes = 0;
+        int replies = 0;
+        for (CoordinatorBatch batch : batches) {
+            bytes += batch.bytes();
+            replies += batch.replies().size();
+        }
+        return bytes >= 2L * limits.maxBatchBytes().getAsInt() || replies >= limits.maxPendingCommands();
+    }
+
+    /** The next batch to append; null if there is none, or if an append is in progress. */
+    @Nullable
+    CoordinatorBatch startAppend() {
+        if (appending || batches.isEmpty()) {
+            return null;
+        }
+        appending = true;
+        return batches.getFirst();
+    }
+
+    /** Sends the replies that waited for the current append, whose records are now committed. */
+    void appendCommitted() {
+        appending = false;
+        CoordinatorBatch committed = batches.removeFirst();
+        CoordinatorBatch next = batches.peekFirst();
+        undo.discardBefore(next == null ? undo.mark() : next.undoMark());
+        committed.replies().forEach(this::deliver);
+    }
+
+    /**
+     * Undoes the changes of the current append, which the log has rejected, and of all later batches. Commands of later batches fail with a
+     * retriable error, whatever was wrong with the first one.
+     */
+    void appendRejected(Errors error, Timestamps now) {
+        appending = false;
+        undo.undoTo(batches.getFirst().undoMark());
+        List<CoordinatorBatch> undone = new ArrayList<>(batches);
+        batches.clear();
+        undone.removeFirst().fail(error);
+        Errors laterError = error.exception() instanceof RetriableException ? error : Errors.COORDINATOR_NOT_AVAILABLE;
+        undone.forEach(batch -> batch.fail(laterError));
+        unanswered.removeIf(ReplyHandle::isDone);
+        timers.clear();
+        long earliestMs = now.steadyMs() + RETRY_MS;
+        shard.timers(now).forEach(timer -> timers.add(timer.notBefore(earliestMs)));
+    }
+
+    /** Executes the commands of all timers that are due. */
+    void fireTimers(Timestamps now) {
+        while (!isFull()) {
+            Optional<C> command = timers.pollDue(now.steadyMs());
+            if (command.isEmpty()) {
+                return;
+            }
+            execute(command.get(), now);
+        }
+    }
+
+    /** Steady time at which the next timer is due. */
+    OptionalLong nextTimerMs() {
+        return timers.nextMs();
+    }
+
+    /** Fails all requests that have no reply yet. */
+    void close(Errors error) {
+        List<ReplyHandle<?>> remaining = new ArrayList<>(unanswered);
+        unanswered.clear();
+        remaining.forEach(replyHandle -> replyHandle.fail(error));
+    }
+}

@@ -1,0 +1,29 @@
+package io.millrace.coordinator;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state machine of one shard. It has no threads, clocks or I/O of its own, and is called by one thread at a time.
+ *
+ * @param <C> commands, also those of timers; compared with {@code equals}
+ * @param <R> changes of the state
+ */
+public interface CoordinatorShard<C, R> {
+    /** Decides a command against the current state, without changing it. */
+    CoordinatorResult<C, R> decide(C command, Timestamps now);
+
+    /**
+     * Applies a change. Nothing else changes the state. All state is in {@link UndoMap}s, so that the runtime can undo changes whose append
+     * has failed.
+     */
+    void replay(R change);
+
+    /** A command to execute after the records of this one were too large for the log; none by default. */
+    default Optional<C> afterTooLarge(C command) {
+        return Optional.empty();
+    }
+
+    /** All timers that the current state needs. Called after changes were undone. */
+    List<Timer<C>> timers(Timestamps now);
+}

@@ -1,0 +1,99 @@
+package io.millrace.coordinator.group.offsets;
+
+import io.millrace.coordinator.group.record.OffsetCommitValue;
+import io.millrace.coordinator.group.state.GroupStore;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves one group of an OffsetFetch request. A group that does not exist, and a partition without a committed offset,
+ * return offset -1 without an error. If the client requires stable offsets (KIP-447), an offset that an open
+ * transaction can still change returns UNSTABLE_OFFSET_COMMIT.
+ */
+public final class OffsetFetch {
+    private final GroupStore store;
+    private final OffsetRequestValidation validation;
+
+    public OffsetFetch(GroupStore store, OffsetRequestValidation validation) {
+        this.store = store;
+        this.validation = validation;
+    }
+
+    public OffsetFetchResponseGroup fetch(OffsetFetchRequestGroup request, boolean requireStable) {
+        String groupId = request.groupId();
+        OffsetFetchResponseGroup response = new OffsetFetchResponseGroup().setGroupId(groupId);
+        Errors error = validation.validateFetch(store.group(groupId), request);
+        if (error != Errors.NONE) {
+            return response.setErrorCode(error.code());
+        }
+        List<OffsetFetchRequestTopics> topics = request.topics();
+        return response.setTopics(
+                topics == null
+                        ? allOffsets(groupId, requireStable)
+                        : topics.stream()
+                                .map(topic -> offsets(groupId, topic, requireStable))
+                                .toList());
+    }
+
+    private List<OffsetFetchResponseTopics> allOffsets(String groupId, boolean requireStable) {
+        Map<String, OffsetFetchResponseTopics> topics = new TreeMap<>();
+        store.forEachOffset(
+                groupId,
+                (partition, value) -> topics.computeIfAbsent(
+                                partition.topic(), name -> new OffsetFetchResponseTopics().setName(name))
+                        .partitions()
+                        .add(response(groupId, partition, value, requireStable)));
+        topics.values()
+                .forEach(topic -> topic.partitions()
+                        .sort(Comparator.comparingInt(OffsetFetchResponsePartitions::partitionIndex)));
+        return List.copyOf(topics.values());
+    }
+
+    private OffsetFetchResponseTopics offsets(String groupId, OffsetFetchRequestTopics topic, boolean requireStable) {
+        return new OffsetFetchResponseTopics()
+                .setTopicId(topic.topicId())
+                .setName(topic.name())
+                .setPartitions(topic.partitionIndexes().stream()
+                        .map(index -> new TopicPartition(topic.name(), index))
+                        .map(partition -> response(
+                                groupId, partition, offset(groupId, partition, topic.topicId()), requireStable))
+                        .toList());
+    }
+
+    /** Null if there is no offset, or if it was committed for a deleted topic of the same name. */
+    private @Nullable OffsetCommitValue offset(String groupId, TopicPartition partition, Uuid topicId) {
+        OffsetCommitValue value = store.offset(groupId, partition);
+        boolean isOtherTopic = value != null
+                && !value.topicId().equals(Uuid.ZERO_UUID)
+                && !topicId.equals(Uuid.ZERO_UUID)
+                && !value.topicId().equals(topicId);
+        return isOtherTopic ? null : value;
+    }
+
+    private OffsetFetchResponsePartitions response(
+            String groupId, TopicPartition partition, @Nullable OffsetCommitValue value, boolean requireStable) {
+        OffsetFetchResponsePartitions response =
+                new OffsetFetchResponsePartitions().setPartitionIndex(partition.partition());
+        boolean isUnstable = requireStable && store.hasPendingOffset(groupId, partition);
+        return value == null || isUnstable
+                ? response.setCommittedOffset(OffsetFetchResponse.INVALID_OFFSET)
+                        .setCommittedLeaderEpoch(OffsetCommitValue.NONE)
+                        .setMetadata(OffsetFetchResponse.NO_METADATA)
+                        .setErrorCode((isUnstable ? Errors.UNSTABLE_OFFSET_COMMIT : Errors.NONE).code())
+                : response.setCommittedOffset(value.offset())
+                        .setCommittedLeaderEpoch(value.leaderEpoch())
+                        .setMetadata(value.metadata());
+    }
+}

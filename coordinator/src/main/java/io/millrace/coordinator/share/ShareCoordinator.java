@@ -1,0 +1,97 @@
+package io.millrace.coordinator.share;
+
+import io.millrace.coordinator.CoordinatorShardFactory;
+import io.millrace.coordinator.EncodedRecord;
+import io.millrace.coordinator.ShardElectionListener;
+import io.millrace.coordinator.ShardEnvironment;
+import io.millrace.coordinator.ShardLimits;
+import io.millrace.coordinator.ShardRuntime;
+import io.millrace.coordinator.UndoLog;
+import io.millrace.metadata.ClusterImage;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the delivery state of the share-partitions whose shards this broker leads. Requests for others fail with
+ * NOT_COORDINATOR. Safe for any thread.
+ */
+public final class ShareCoordinator implements ShareStateStore, ShardElectionListener, AutoCloseable {
+    private final ShardRuntime<ShareStateCommand, ShareStateRecord> runtime;
+
+    /** @param partitions number of partitions that {@code __share_group_state} has or will be created with */
+    public ShareCoordinator(
+            int partitions, ShardEnvironment environment, ShardLimits limits, Supplier<ClusterImage> image) {
+        this.runtime = new ShardRuntime<>(partitions, new Factory(image), environment, limits);
+    }
+
+    private record Factory(Supplier<ClusterImage> image)
+            implements CoordinatorShardFactory<ShareStateCommand, ShareStateRecord> {
+        @Override
+        public String name() {
+            return "__share_group_state";
+        }
+
+        @Override
+        public ShareCoordinatorShard create(int shard, UndoLog undo) {
+            return new ShareCoordinatorShard(undo, image);
+        }
+
+        @Override
+        public ShareStateCommand loadedCommand() {
+            return new ShareStateCommand.DeleteUnknownTopics();
+        }
+
+        @Override
+        public Optional<? extends EncodedRecord> encode(ShareStateRecord change) {
+            return change instanceof ShareStateRecord.Snapshot(SharePartitionKey partition, ShareState state)
+                    ? Optional.of(ShareStateRecord.encode(partition, state))
+                    : Optional.empty();
+        }
+
+        @Override
+        public Optional<ShareStateRecord> decode(ByteBuffer key, @Nullable ByteBuffer value) {
+            return ShareStateRecord.decode(key, value);
+        }
+    }
+
+    @Override
+    public CompletableFuture<ShareStateResult> submit(ShareStateRequest request) {
+        return runtime.submit(
+                runtime.shardOf(request.partition().coordinatorKey()),
+                ShareStateResult::failed,
+                replyHandle -> new ShareStateCommand.Serve(request, replyHandle));
+    }
+
+    /** Deletes the state of topics that the cluster image no longer has. */
+    public void onTopicsDeleted() {
+        runtime.executeOnAll(new ShareStateCommand.DeleteUnknownTopics());
+    }
+
+    @Override
+    public void onPartitions(int count) {
+        runtime.resize(count);
+    }
+
+    @Override
+    public void onElection(int partition, int leaderEpoch) {
+        runtime.elect(partition, leaderEpoch);
+    }
+
+    @Override
+    public void onResignation(int partition) {
+        runtime.resign(partition);
+    }
+
+    @Override
+    public boolean leads(int partition) {
+        return runtime.leads(partition);
+    }
+
+    @Override
+    public void close() {
+        runtime.close();
+    }
+}

@@ -1,0 +1,160 @@
+package io.millrace.coordinator.share;
+
+import io.millrace.coordinator.CoordinatorResult;
+import io.millrace.coordinator.CoordinatorShard;
+import io.millrace.coordinator.Reply;
+import io.millrace.coordinator.Timer;
+import io.millrace.coordinator.Timestamps;
+import io.millrace.coordinator.UndoLog;
+import io.millrace.coordinator.UndoMap;
+import io.millrace.coordinator.share.ShareStateCommand.DeleteUnknownTopics;
+import io.millrace.coordinator.share.ShareStateCommand.Serve;
+import io.millrace.metadata.ClusterImage;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The share coordinator for one partition of {@code __share_group_state}. Fences the partition leaders: after a leader
+ * has read a state, no earlier leader can write it. Used by the thread of the shard.
+ */
+final class ShareCoordinatorShard implements CoordinatorShard<ShareStateCommand, ShareStateRecord> {
+    private final UndoMap<SharePartitionKey, ShareState> states;
+    private final Supplier<ClusterImage> image;
+
+    ShareCoordinatorShard(UndoLog undo, Supplier<ClusterImage> image) {
+        this.states = new UndoMap<>(undo);
+        this.image = image;
+    }
+
+    @Override
+    public CoordinatorResult<ShareStateCommand, ShareStateRecord> decide(ShareStateCommand command, Timestamps now) {
+        return switch (command) {
+            case Serve(ShareStateRequest request, var replyHandle) -> {
+                Decision decision = decide(request, states.get(request.partition()), now.wallMs());
+                yield new CoordinatorResult<>(
+                        decision.changes(), List.of(new Reply<>(replyHandle, decision.result())), List.of(), true);
+            }
+            case DeleteUnknownTopics _ -> new CoordinatorResult<>(tombstones(), List.of(), List.of(), false);
+        };
+    }
+
+    private record Decision(ShareStateResult result, List<ShareStateRecord> changes) {
+        static Decision unchanged(ShareStateResult result) {
+            return new Decision(result, List.of());
+        }
+
+        static Decision rejected(Errors error, String message) {
+            return unchanged(new ShareStateResult(error, message, ShareState.NONE));
+        }
+
+        static Decision changed(ShareStateRequest request, @Nullable ShareState state, ShareStateResult result) {
+            return new Decision(result, List.of(new ShareStateRecord.Snapshot(request.partition(), state)));
+        }
+    }
+
+    private static Decision decide(ShareStateRequest request, @Nullable ShareState known, long nowMs) {
+        return switch (request) {
+            case ShareStateRequest.Read read -> read(read, known, nowMs);
+            case ShareStateRequest.Summarize _ ->
+                Decision.unchanged(ShareStateResult.of(known == null ? ShareState.NONE : known));
+            case ShareStateRequest.Initialize initialize -> initialize(initialize, known, nowMs);
+            case ShareStateRequest.Write write -> write(write, known, nowMs);
+            case ShareStateRequest.Delete _ ->
+                known == null
+                        ? Decision.unchanged(ShareStateResult.DONE)
+                        : Decision.changed(request, null, ShareStateResult.DONE);
+        };
+    }
+
+    private static Decision read(ShareStateRequest.Read read, @Nullable ShareState known, long nowMs) {
+        if (known == null) {
+            return Decision.rejected(
+                    Errors.INVALID_REQUEST, "Read operation on uninitialized share partition not allowed.");
+        }
+        if (read.leaderEpoch() < known.leaderEpoch()) {
+            return Decision.unchanged(ShareStateResult.failed(Errors.FENCED_LEADER_EPOCH));
+        }
+        if (read.leaderEpoch() == known.leaderEpoch()) {
+            return Decision.unchanged(ShareStateResult.of(known));
+        }
+        ShareState next =
+                known.merge(read.leaderEpoch(), ShareState.NO_OFFSET, known.finishedCount(), List.of(), nowMs);
+        return Decision.changed(read, next, ShareStateResult.of(next));
+    }
+
+    private static Decision initialize(
+            ShareStateRequest.Initialize initialize, @Nullable ShareState known, long nowMs) {
+        if (known != null && initialize.stateEpoch() < known.stateEpoch()) {
+            return Decision.unchanged(ShareStateResult.failed(Errors.FENCED_STATE_EPOCH));
+        }
+        ShareState next = new ShareState(
+                known == null ? 0 : known.snapshotEpoch() + 1,
+                initialize.stateEpoch(),
+                known == null ? 0 : known.leaderEpoch(),
+                initialize.startOffset(),
+                0,
+                nowMs,
+                nowMs,
+                List.of());
+        return Decision.changed(initialize, next, ShareStateResult.DONE);
+    }
+
+    private static Decision write(ShareStateRequest.Write write, @Nullable ShareState known, long nowMs) {
+        if (known == null) {
+            return Decision.rejected(
+                    Errors.INVALID_REQUEST, "Write operation on uninitialized share partition not allowed.");
+        }
+        if (write.leaderEpoch() < known.leaderEpoch()) {
+            return Decision.unchanged(ShareStateResult.failed(Errors.FENCED_LEADER_EPOCH));
+        }
+        if (write.stateEpoch() < known.stateEpoch()) {
+            return Decision.unchanged(ShareStateResult.failed(Errors.FENCED_STATE_EPOCH));
+        }
+        ShareState next =
+                known.merge(write.leaderEpoch(), write.startOffset(), write.finishedCount(), write.batches(), nowMs);
+        return Decision.changed(write, next, ShareStateResult.DONE);
+    }
+
+    private List<ShareStateRecord> tombstones() {
+        var topics = image.get().topicNames();
+        return states.entries().stream()
+                .map(Map.Entry::getKey)
+                .filter(partition -> !topics.containsKey(partition.topicId()))
+                .<ShareStateRecord>map(partition -> new ShareStateRecord.Snapshot(partition, null))
+                .toList();
+    }
+
+    @Override
+    public void replay(ShareStateRecord change) {
+        switch (change) {
+            case ShareStateRecord.Snapshot(SharePartitionKey partition, ShareState state) -> {
+                if (state == null) {
+                    states.remove(partition);
+                } else {
+                    states.put(partition, state);
+                }
+            }
+            case ShareStateRecord.Update update -> {
+                ShareState known = states.get(update.partition());
+                if (known != null) {
+                    states.put(
+                            update.partition(),
+                            known.merge(
+                                    update.leaderEpoch(),
+                                    update.startOffset(),
+                                    update.finishedCount(),
+                                    update.batches(),
+                                    known.writtenMs()));
+                }
+            }
+        }
+    }
+
+    @Override
+    public List<Timer<ShareStateCommand>> timers(Timestamps now) {
+        return List.of();
+    }
+}

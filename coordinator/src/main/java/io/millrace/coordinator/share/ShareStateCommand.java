@@ -1,0 +1,11 @@
+package io.millrace.coordinator.share;
+
+import io.millrace.coordinator.ReplyHandle;
+
+/** A command for one shard of the share coordinator. */
+sealed interface ShareStateCommand {
+    record Serve(ShareStateRequest request, ReplyHandle<ShareStateResult> replyHandle) implements ShareStateCommand {}
+
+    /** Deletes the state of topics that no longer exist. */
+    record DeleteUnknownTopics() implements ShareStateCommand {}
+}

@@ -1,0 +1,59 @@
+package io.millrace.coordinator.transaction;
+
+import io.millrace.coordinator.CoordinatorResult;
+import io.millrace.coordinator.Reply;
+import io.millrace.coordinator.Timer;
+import io.millrace.coordinator.Timestamps;
+import io.millrace.coordinator.transaction.TransactionCoordinator.Verified;
+import io.millrace.coordinator.transaction.TransactionShardChange.Logged;
+import io.millrace.coordinator.transaction.TransactionShardCommand.Add;
+import io.millrace.coordinator.transaction.TransactionShardCommand.TimeoutDue;
+import io.millrace.coordinator.transaction.TransactionShardCommand.Verify;
+import io.millrace.coordinator.transaction.record.TransactionValue.Producer;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** Adds partitions to a transaction and verifies that they belong to it. The first partition starts the transaction. */
+final class AddPartitionsToTxn {
+    private AddPartitionsToTxn() {}
+
+    static CoordinatorResult<TransactionShardCommand, TransactionShardChange> add(
+            @Nullable Transaction current, Add add, Timestamps now) {
+        Errors error = checkUsable(current, add.producer());
+        if (current == null || error != Errors.NONE) {
+            return CoordinatorResult.reply(new Reply<>(add.replyHandle(), error));
+        }
+        Reply<Errors> success = new Reply<>(add.replyHandle(), Errors.NONE);
+        if (current.isOngoing() && TopicPartitions.containsAll(current.partitions(), add.partitions())) {
+            return CoordinatorResult.reply(success);
+        }
+        Transaction next = current.withPartitions(add.partitions(), add.clientVersion(), now);
+        List<Timer<TransactionShardCommand>> timers =
+                current.isOngoing() ? List.of() : List.of(new Timer<>(next.deadlineMs(), new TimeoutDue(next.id())));
+        return new CoordinatorResult<>(List.of(new Logged(next)), List.of(success), timers, true);
+    }
+
+    static Verified verify(@Nullable Transaction current, Verify verify) {
+        Errors error = checkUsable(current, verify.producer());
+        return current == null || error != Errors.NONE
+                ? new Verified(error, TopicPartitions.NONE)
+                : new Verified(Errors.NONE, TopicPartitions.minus(verify.partitions(), current.partitions()));
+    }
+
+    /** While a transaction is ending, the next producer is not known for certain, so the request cannot be checked yet. */
+    private static Errors checkUsable(@Nullable Transaction current, Producer producer) {
+        if (current == null) {
+            return Errors.INVALID_PRODUCER_ID_MAPPING;
+        }
+        return current.isEnding() ? Errors.CONCURRENT_TRANSACTIONS : checkProducer(current, producer);
+    }
+
+    /** NONE if this is the current producer of the transactional id. */
+    static Errors checkProducer(Transaction current, Producer producer) {
+        if (current.producer().id() != producer.id()) {
+            return Errors.INVALID_PRODUCER_ID_MAPPING;
+        }
+        return current.producer().epoch() == producer.epoch() ? Errors.NONE : Errors.PRODUCER_FENCED;
+    }
+}

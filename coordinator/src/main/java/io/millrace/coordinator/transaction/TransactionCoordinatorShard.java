@@ -1,0 +1,179 @@
+package io.millrace.coordinator.transaction;
+
+import io.millrace.coordinator.CoordinatorResult;
+import io.millrace.coordinator.CoordinatorShard;
+import io.millrace.coordinator.Reply;
+import io.millrace.coordinator.ShardRouter.ShardList;
+import io.millrace.coordinator.Timer;
+import io.millrace.coordinator.Timestamps;
+import io.millrace.coordinator.UndoLog;
+import io.millrace.coordinator.UndoMap;
+import io.millrace.coordinator.transaction.TransactionShardChange.InMemory;
+import io.millrace.coordinator.transaction.TransactionShardChange.Logged;
+import io.millrace.coordinator.transaction.TransactionShardChange.Removed;
+import io.millrace.coordinator.transaction.TransactionShardCommand.Describe;
+import io.millrace.coordinator.transaction.TransactionShardCommand.ExpiryDue;
+import io.millrace.coordinator.transaction.TransactionShardCommand.ListAll;
+import io.millrace.coordinator.transaction.TransactionShardCommand.MarkersDue;
+import io.millrace.coordinator.transaction.TransactionShardCommand.TimeoutDue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One partition of {@code __transaction_state}. Finds the transaction of a command, and leaves the decision to the class of its API. */
+final class TransactionCoordinatorShard implements CoordinatorShard<TransactionShardCommand, TransactionShardChange> {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordinatorShard.class);
+    private static final CoordinatorResult<TransactionShardCommand, TransactionShardChange> NOTHING =
+            new CoordinatorResult<>(List.of(), List.of(), List.of(), true);
+
+    /**
+     * Time that clients have at least to end their transaction after the shard was loaded, because they could not before. If it were
+     * aborted at once, a client of Kafka 3.9 that is sending offsets would notice only after its {@code max.block.ms}.
+     */
+    private static final int MIN_TIMEOUT_AFTER_LOAD_MS = 10_000;
+
+    private final TransactionConfig config;
+    private final UndoMap<String, Transaction> transactions;
+    private final EndTxn endTxn;
+    private final InitProducerId initProducerId;
+
+    /** @param markerWriter see {@link EndTxn} */
+    TransactionCoordinatorShard(TransactionConfig config, UndoLog undo, Consumer<Transaction> markerWriter) {
+        this.config = config;
+        this.transactions = new UndoMap<>(undo);
+        this.endTxn = new EndTxn(markerWriter);
+        this.initProducerId = new InitProducerId(endTxn);
+    }
+
+    @Nullable
+    Transaction transaction(String id) {
+        return transactions.get(id);
+    }
+
+    @Override
+    public CoordinatorResult<TransactionShardCommand, TransactionShardChange> decide(
+            TransactionShardCommand command, Timestamps now) {
+        return switch (command) {
+            case TransactionShardCommand.Init init -> initProducerId.init(transactions.get(init.id()), init, now);
+            case TransactionShardCommand.Add add -> AddPartitionsToTxn.add(transactions.get(add.id()), add, now);
+            case TransactionShardCommand.Verify verify ->
+                CoordinatorResult.reply(new Reply<>(
+                        verify.replyHandle(), AddPartitionsToTxn.verify(transactions.get(verify.id()), verify)));
+            case TransactionShardCommand.End end -> endTxn.end(transactions.get(end.id()), end, now);
+            case TransactionShardCommand.Marked marked -> markersWritten(marked, now);
+            case Describe describe ->
+                CoordinatorResult.reply(new Reply<>(
+                        describe.replyHandle(),
+                        DescribeTransactions.describe(describe.id(), transactions.get(describe.id()))));
+            case ListAll list ->
+                CoordinatorResult.reply(new Reply<>(
+                        list.replyHandle(), new ShardList<>(Errors.NONE, List.copyOf(transactions.values()))));
+            case TransactionShardCommand.Loaded loaded -> loaded(now);
+            case TimeoutDue due -> abortIfTimedOut(transactions.get(due.id()), now);
+            case MarkersDue due -> writeMarkers(transactions.get(due.id()));
+            case ExpiryDue due -> removeExpiredIds(now);
+        };
+    }
+
+    private CoordinatorResult<TransactionShardCommand, TransactionShardChange> markersWritten(
+            TransactionShardCommand.Marked marked, Timestamps now) {
+        Transaction current = transactions.get(marked.id());
+        return current == null ? NOTHING : endTxn.markersWritten(current, marked, now);
+    }
+
+    private CoordinatorResult<TransactionShardCommand, TransactionShardChange> abortIfTimedOut(
+            @Nullable Transaction current, Timestamps now) {
+        if (current == null || !current.isOngoing()) {
+            return NOTHING;
+        }
+        if (current.deadlineMs() > now.steadyMs()) {
+            return new CoordinatorResult<>(List.of(), List.of(), List.of(timeout(current)), true);
+        }
+        LOG.info(
+                "Aborting the transaction of {}: it was open for more than its timeout of {} ms",
+                current.id(),
+                current.timeoutMs());
+        return endTxn.fence(current, now, null);
+    }
+
+    private static Timer<TransactionShardCommand> timeout(Transaction ongoing) {
+        return new Timer<>(ongoing.deadlineMs(), new TimeoutDue(ongoing.id()));
+    }
+
+    private CoordinatorResult<TransactionShardCommand, TransactionShardChange> writeMarkers(
+            @Nullable Transaction current) {
+        return current == null || !current.isEnding() ? NOTHING : CoordinatorResult.reply(endTxn.writeMarkers(current));
+    }
+
+    /** Continues all transactions that were ongoing or ending under the previous leader. */
+    private CoordinatorResult<TransactionShardCommand, TransactionShardChange> loaded(Timestamps now) {
+        List<TransactionShardChange> changes = new ArrayList<>();
+        List<Reply<?>> replies = new ArrayList<>();
+        List<Timer<TransactionShardCommand>> timers = new ArrayList<>();
+        for (Transaction transaction : transactions.values()) {
+            if (transaction.isEnding()) {
+                replies.add(endTxn.writeMarkers(transaction));
+            } else if (transaction.isOngoing()) {
+                Transaction withDeadline = transaction.withDeadline(now.steadyMs() + remainingMs(transaction, now));
+                changes.add(new InMemory(withDeadline));
+                timers.add(timeout(withDeadline));
+            }
+        }
+        timers.add(nextExpiryCheck(now));
+        return new CoordinatorResult<>(changes, replies, timers, false);
+    }
+
+    private static long remainingMs(Transaction ongoing, Timestamps now) {
+        int timeoutMs = ongoing.timeoutMs();
+        return Math.clamp(
+                ongoing.startMs() + timeoutMs - now.wallMs(),
+                Math.min(timeoutMs, MIN_TIMEOUT_AFTER_LOAD_MS),
+                timeoutMs);
+    }
+
+    private CoordinatorResult<TransactionShardCommand, TransactionShardChange> removeExpiredIds(Timestamps now) {
+        List<TransactionShardChange> removals = new ArrayList<>();
+        for (Transaction transaction : transactions.values()) {
+            if (transaction.isIdle() && now.wallMs() - transaction.updatedMs() >= config.idExpirationMs()) {
+                removals.add(new Removed(transaction.id()));
+            }
+        }
+        return new CoordinatorResult<>(removals, List.of(), List.of(nextExpiryCheck(now)), false);
+    }
+
+    private Timer<TransactionShardCommand> nextExpiryCheck(Timestamps now) {
+        return new Timer<>(now.steadyMs() + config.expiryCheckIntervalMs(), new ExpiryDue());
+    }
+
+    @Override
+    public void replay(TransactionShardChange change) {
+        switch (change) {
+            case Logged logged -> put(logged.transaction());
+            case InMemory inMemory -> put(inMemory.transaction());
+            case Removed removed -> transactions.remove(removed.id());
+        }
+    }
+
+    private void put(Transaction next) {
+        LOG.debug("{} is {}, {}", next.id(), next.status().text(), next.producer());
+        transactions.put(next.id(), next);
+    }
+
+    @Override
+    public List<Timer<TransactionShardCommand>> timers(Timestamps now) {
+        List<Timer<TransactionShardCommand>> timers = new ArrayList<>();
+        for (Transaction transaction : transactions.values()) {
+            if (transaction.isEnding()) {
+                timers.add(new Timer<>(now.steadyMs(), new MarkersDue(transaction.id())));
+            } else if (transaction.isOngoing()) {
+                timers.add(timeout(transaction));
+            }
+        }
+        timers.add(nextExpiryCheck(now));
+        return timers;
+    }
+}

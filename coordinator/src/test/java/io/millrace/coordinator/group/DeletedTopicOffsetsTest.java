@@ -1,0 +1,126 @@
+package io.millrace.coordinator.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordinator.SimulatedWorld;
+import io.millrace.coordinator.group.GroupCoordinator.GroupClient;
+import io.millrace.coordinator.group.GroupCoordinator.TransactionalProducer;
+import io.millrace.coordinator.group.consumer.ConsumerGroupConfig;
+import io.millrace.coordinator.group.shard.GroupCoordinatorFactory;
+import io.millrace.coordinator.group.share.ShareGroupConfig;
+import io.millrace.coordinator.group.streams.StreamsGroupConfig;
+import io.millrace.protocol.TransactionMarker;
+import io.millrace.storage.TransactionVerificationState;
+import java.util.List;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class DeletedTopicOffsetsTest {
+    private static final GroupClient CLIENT = new GroupClient((short) 9, "client", "/127.0.0.1");
+
+    private final SimulatedWorld world = new SimulatedWorld();
+    private final SimulatedTopics topics = new SimulatedTopics();
+    private final GroupCoordinator groups = GroupCoordinatorFactory.coordinator(
+            new GroupConfig(
+                    1,
+                    6_000,
+                    60_000,
+                    0,
+                    100,
+                    100,
+                    3_600_000,
+                    600_000,
+                    () -> 4_000,
+                    10,
+                    1_000,
+                    ShareGroupConfig.DEFAULTS,
+                    StreamsGroupConfig.DEFAULTS),
+            world.environment(),
+            () -> "member",
+            topics.context(ConsumerGroupConfig.DEFAULTS));
+
+    @BeforeEach
+    void lead() {
+        topics.create("t", 1);
+        groups.onElection(0, 1);
+        world.settle();
+    }
+
+    private OffsetCommitRequestData offset(long offset) {
+        OffsetCommitRequestData request = SimulatedProducer.offsets("g", 0, offset);
+        request.topics().getFirst().setTopicId(topics.id("t"));
+        return request;
+    }
+
+    private void commit(long offset) {
+        var response = groups.commitOffsets(CLIENT, offset(offset));
+        world.settle();
+        assertThat(response).isDone();
+    }
+
+    private OffsetFetchResponsePartitions fetch() {
+        var response = groups.fetchOffsets(
+                CLIENT,
+                new OffsetFetchRequestGroup()
+                        .setGroupId("g")
+                        .setTopics(List.of(
+                                new OffsetFetchRequestTopics().setName("t").setPartitionIndexes(List.of(0)))),
+                true);
+        world.settle();
+        return response.join().topics().getFirst().partitions().getFirst();
+    }
+
+    @Test
+    void deletesOffsetsOfDeletedTopic() {
+        commit(5);
+        topics.delete("t");
+        groups.onTopicsDeleted(List.of("t"));
+        world.settle();
+
+        assertThat(fetch().committedOffset()).isEqualTo(-1);
+    }
+
+    @Test
+    void keepsOffsetsOfTopicThatWasCreatedAgain() {
+        topics.delete("t");
+        topics.create("t", 1);
+        commit(6);
+        groups.onTopicsDeleted(List.of("t"));
+        world.settle();
+
+        assertThat(fetch().committedOffset()).isEqualTo(6);
+    }
+
+    @Test
+    void deletesOffsetsOfTopicThatWasDeletedWhileNoBrokerLedTheShard() {
+        commit(5);
+        groups.onResignation(0);
+        topics.delete("t");
+        topics.create("t", 1);
+        groups.onElection(0, 2);
+        world.settle();
+
+        assertThat(fetch().committedOffset()).isEqualTo(-1);
+    }
+
+    @Test
+    void discardsOffsetsOfOpenTransactions() {
+        var pending = groups.commitInTransaction(CLIENT, new TransactionalProducer(7, (short) 0, null), offset(5));
+        world.settle();
+        assertThat(pending).isDone();
+        assertThat(fetch().errorCode()).isEqualTo(Errors.UNSTABLE_OFFSET_COMMIT.code());
+        topics.delete("t");
+        groups.onTopicsDeleted(List.of("t"));
+        var completed = groups.completeTransaction(
+                0, 7, (short) 0, new TransactionMarker(true, 0), TransactionVerificationState.NONE);
+        world.settle();
+
+        assertThat(completed).isCompletedWithValue(Errors.NONE);
+        assertThat(fetch().committedOffset()).isEqualTo(-1);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.coordinator.share;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,82 @@
+# Alert rules for Prometheus. Load them with rule_files in prometheus.yml. They expect the brokers in a scrape job named "millrace".
+groups:
+  - name: millrace
+    rules:
+      - alert: MillraceBrokerDown
+        expr: up{job="millrace"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Broker {{ $labels.instance }} does not answer"
+          description: "Start it again. `millrace cluster status` shows what the other brokers know about it."
+      - alert: MillracePartitionsWithoutLeader
+        expr: max by (job) (millrace_partitions_without_leader) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partitions have no leader: clients cannot use them"
+          description: "Start the missing brokers. `millrace cluster status` names them."
+      - alert: MillraceProducersRejected
+        expr: millrace_partitions_under_min_isr > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partitions on {{ $labels.instance }} reject producers with acks=all"
+          description: "Fewer replicas are in sync than min.insync.replicas. Start the missing brokers."
+      - alert: MillraceNoController
+        expr: sum by (job) (millrace_active_controller) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The cluster has no active controller: topics and replicas cannot change"
+          description: "A majority of the metadata voters must run. `millrace cluster status` names them."
+      - alert: MillracePartitionsUnderReplicated
+        expr: millrace_partitions_under_replicated > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} partitions that {{ $labels.instance }} leads have a replica that is not in sync"
+          description: "A broker is down or too slow. /health/ready of each broker names its partitions."
+      - alert: MillraceLogDirectoryOffline
+        expr: millrace_log_directory_online == 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Log directory {{ $labels.directory }} of {{ $labels.instance }} has failed"
+          description: "Check the disk. The log of the broker names the error."
+      - alert: MillraceLogDirectoryFull
+        expr: millrace_log_directory_full == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "Log directory {{ $labels.directory }} of {{ $labels.instance }} is full: producers are rejected"
+          description: "Free space, add a directory or shorten retention. Appends resume by themselves."
+      - alert: MillraceDiskFillsUp
+        expr: >
+          predict_linear(millrace_log_directory_usable_bytes[6h], 24 * 3600) < 0
+          and millrace_log_directory_usable_bytes / millrace_log_directory_volume_bytes < 0.3
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.directory }} on {{ $labels.instance }} will be full within a day"
+          description: "Shorten the retention of the largest topics, or move partitions: `millrace cluster rebalance`."
+      - alert: MillraceConsumerBehind
+        expr: max by (group, topic) (millrace_consumer_lag_seconds) > 600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
+          description: "`millrace group describe {{ $labels.group }}` shows its members and which partitions are behind."
+      - alert: MillraceRequestErrors
+        expr: >
+          sum by (instance, api) (rate(millrace_request_errors_total{api=~"Produce|Fetch"}[5m]))
+          / sum by (instance, api) (rate(millrace_requests_total{api=~"Produce|Fetch"}[5m])) > 0.05
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the {{ $labels.api }} requests to {{ $labels.instance }} fail"
+          description: "The log of the broker and of the clients name the errors."
+      - alert: MillraceCorruptRecords
+        expr: increase(millrace_corrupt_batches_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has read a corrupt record batch"
+          description: "`millrace log verify DIR/topics/TOPIC-PARTITION` finds the damaged segment."

@@ -1,0 +1,34 @@
+# Run with: promtool test rules prometheus-alerts-test.yml
+rule_files: [../../main/monitoring/prometheus-alerts.yml]
+evaluation_interval: 1m
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="millrace", instance="a"}', values: '1x30'}
+      - {series: 'up{job="millrace", instance="b"}', values: '1x5 0x25'}
+      - {series: 'millrace_active_controller{job="millrace", instance="a"}', values: '0x30'}
+      - {series: 'millrace_consumer_lag_seconds{job="millrace", instance="a", group="g", topic="t"}', values: '0x5 900x25'}
+      - {series: 'millrace_consumer_lag_seconds{job="millrace", instance="a", group="h", topic="t"}', values: '500x30'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: MillraceBrokerDown}
+      - eval_time: 20m
+        alertname: MillraceBrokerDown
+        exp_alerts:
+          - exp_labels: {severity: critical, job: millrace, instance: b}
+            exp_annotations:
+              summary: "Broker b does not answer"
+              description: "Start it again. `millrace cluster status` shows what the other brokers know about it."
+      - eval_time: 20m
+        alertname: MillraceNoController
+        exp_alerts:
+          - exp_labels: {severity: critical, job: millrace}
+            exp_annotations:
+              summary: "The cluster has no active controller: topics and replicas cannot change"
+              description: "A majority of the metadata voters must run. `millrace cluster status` names them."
+      - eval_time: 20m
+        alertname: MillraceConsumerBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, topic: t}
+            exp_annotations:
+              summary: "Group g is 15m 0s behind in t"
+              description: "`millrace group describe g` shows its members and which partitions are behind."

@@ -1,0 +1,52 @@
+package io.millrace.metadata;
+
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configuration of a topic that leader elections depend on. Only dynamic values of the topic and of all brokers count: the values
+ * in configuration files can differ between brokers, and commands must have the same result on each of them.
+ *
+ * @param minInSync min.insync.replicas
+ * @param uncleanElections unclean.leader.election.enable
+ */
+public record ElectionSettings(int minInSync, boolean uncleanElections) {
+    /** After a change of these keys, leaders may have to be elected. */
+    public static final Set<String> KEYS =
+            Set.of(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
+
+    public static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
+    private static final String DURABILITY = "durability";
+
+    public static ElectionSettings of(ClusterImage image, String topic) {
+        return new ElectionSettings(
+                minInSync(value(image, topic, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)),
+                Boolean.parseBoolean(value(image, topic, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)));
+    }
+
+    /** The dynamic durability of a topic; null if each broker uses its own default. */
+    public static @Nullable String durability(ClusterImage image, String topic) {
+        return value(image, topic, DURABILITY);
+    }
+
+    private static @Nullable String value(ClusterImage image, String topic, String key) {
+        Map<String, String> topicValues = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+        String value = topicValues.get(key);
+        return value == null ? image.configs(ALL_BROKERS).get(key) : value;
+    }
+
+    /** Handlers validate values before they submit them. If one is invalid anyway, applying a command must not fail: 1 is used. */
+    private static int minInSync(@Nullable String value) {
+        if (value == null) {
+            return 1;
+        }
+        try {
+            return Math.max(1, Integer.parseInt(value.strip()));
+        } catch (NumberFormatException e) {
+            return 1;
+        }
+    }
+}

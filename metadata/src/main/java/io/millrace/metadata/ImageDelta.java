@@ -1,0 +1,56 @@
+package io.millrace.metadata;
+
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.config.ConfigResource;
+import org.pcollections.PMap;
+
+/**
+ * The parts of the cluster image that may differ between two successive images. Listeners only look at these: with thousands of topics,
+ * comparing all of them after each command would take most of the time.
+ *
+ * @param topics names of topics that were created, changed or deleted
+ * @param partitions for topics of which only single partitions changed: their indexes; other topics may have changed as a whole
+ * @param configs resources whose dynamic configuration changed
+ * @param brokers ids of brokers that registered, changed their state or were removed
+ */
+public record ImageDelta(
+        Set<String> topics, Map<String, Set<Integer>> partitions, Set<ConfigResource> configs, Set<Integer> brokers) {
+    public static final ImageDelta EMPTY = new ImageDelta(Set.of(), Map.of(), Set.of(), Set.of());
+
+    /** Whether dynamic broker configuration changed. It holds defaults for all topics. */
+    public boolean hasBrokerConfigs() {
+        return configs.stream().anyMatch(resource -> resource.type() == ConfigResource.Type.BROKER);
+    }
+
+    /** Compares two images completely. */
+    public static ImageDelta between(ClusterImage before, ClusterImage after) {
+        return new ImageDelta(
+                differences(before.topics(), after.topics()),
+                Map.of(),
+                differences(before.configs(), after.configs()),
+                brokers(before, after));
+    }
+
+    private static Set<Integer> brokers(ClusterImage before, ClusterImage after) {
+        Set<Integer> ids = differences(before.brokers(), after.brokers());
+        ids.addAll(differences(before.members(), after.members()));
+        return ids;
+    }
+
+    private static <K, V> Set<K> differences(PMap<K, V> before, PMap<K, V> after) {
+        Set<K> keys = new HashSet<>();
+        before.forEach((key, value) -> {
+            if (!value.equals(after.get(key))) {
+                keys.add(key);
+            }
+        });
+        for (K key : after.keySet()) {
+            if (!before.containsKey(key)) {
+                keys.add(key);
+            }
+        }
+        return keys;
+    }
+}

@@ -1,0 +1,154 @@
+package io.millrace.metadata.codec;
+
+import io.millrace.metadata.controller.BrokerLiveness.Heartbeat;
+import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
+import io.millrace.metadata.controller.ControllerTasks;
+import io.millrace.metadata.controller.QuorumState;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Encodes and decodes the requests of brokers to the active controller, and their responses, in the notation of {@link CommandFormatV1}.
+ *
+ * <pre>
+ * request         = type int8, body
+ *
+ * 1 heartbeat     = brokerId int32, brokerEpoch int64, version int64, wantFence int8, wantShutdown int8, failed [uuid]
+ *   response      = error int32, caughtUp int8, fenced int8, mayStop int8
+ * 2 may register  = brokerId int32, incarnation uuid
+ *   response      = error int32
+ * 3 quorum        = no fields
+ *   response      = leaderId int32, term int64, committed int64,
+ *                   members [brokerId int32, directory uuid, votes int8, end int64, silentMs int64]
+ * </pre>
+ */
+public final class ControllerRequestCodec {
+    private static final int HEARTBEAT = 1;
+    private static final int MAY_REGISTER = 2;
+    private static final int QUORUM = 3;
+    private static final int MEMBER_BYTES = 4 + 16 + 1 + 8 + 8;
+
+    private ControllerRequestCodec() {}
+
+    public static byte[] heartbeat(Heartbeat heartbeat) {
+        MetadataWriter out = new MetadataWriter();
+        return out.int8(HEARTBEAT)
+                .int32(heartbeat.brokerId())
+                .int64(heartbeat.brokerEpoch())
+                .int64(heartbeat.version())
+                .bool(heartbeat.wantFence())
+                .bool(heartbeat.wantShutdown())
+                .list(heartbeat.failedDirectories(), out::uuid)
+                .toBytes();
+    }
+
+    /** The response contains no commands, because the controller has submitted them. */
+    public static HeartbeatResponse heartbeatResponse(byte[] bytes) {
+        MetadataReader in = new MetadataReader(ByteBuffer.wrap(bytes));
+        Errors error = Errors.forCode((short) in.int32());
+        boolean caughtUp = in.bool();
+        boolean fenced = in.bool();
+        return new HeartbeatResponse(error, caughtUp, fenced, in.bool(), List.of());
+    }
+
+    public static byte[] mayRegister(int brokerId, Uuid incarnation) {
+        return new MetadataWriter()
+                .int8(MAY_REGISTER)
+                .int32(brokerId)
+                .uuid(incarnation)
+                .toBytes();
+    }
+
+    public static Errors mayRegisterResponse(byte[] bytes) {
+        return Errors.forCode((short) new MetadataReader(ByteBuffer.wrap(bytes)).int32());
+    }
+
+    public static byte[] quorum() {
+        return new MetadataWriter().int8(QUORUM).toBytes();
+    }
+
+    public static QuorumState quorumResponse(byte[] bytes) {
+        MetadataReader in = new MetadataReader(ByteBuffer.wrap(bytes));
+        int leaderId = in.int32();
+        long term = in.int64();
+        long committed = in.int64();
+        return new QuorumState(leaderId, term, committed, in.list(MEMBER_BYTES, () -> member(in)));
+    }
+
+    private static QuorumState.Member member(MetadataReader in) {
+        int brokerId = in.int32();
+        Uuid directory = in.uuid();
+        boolean votes = in.bool();
+        long end = in.int64();
+        return new QuorumState.Member(brokerId, directory, votes, end, in.int64());
+    }
+
+    /**
+     * Processes a request on the active controller.
+     *
+     * @param quorum describes the current metadata quorum
+     */
+    public static CompletableFuture<byte[]> handle(
+            ControllerTasks controller, Callable<QuorumState> quorum, byte[] request) {
+        MetadataReader in = new MetadataReader(ByteBuffer.wrap(request));
+        int type = in.int8();
+        return switch (type) {
+            case HEARTBEAT -> controller.heartbeat(heartbeat(in)).thenApply(ControllerRequestCodec::encode);
+            case MAY_REGISTER -> {
+                int brokerId = in.int32();
+                yield CompletableFuture.completedFuture(encode(controller.mayRegister(brokerId, in.uuid())));
+            }
+            case QUORUM -> quorum(quorum);
+            default ->
+                CompletableFuture.failedFuture(new MetadataFormatException(
+                        "Controller request " + type + " is not supported: a broker with a newer Millrace sent it"));
+        };
+    }
+
+    private static CompletableFuture<byte[]> quorum(Callable<QuorumState> state) {
+        try {
+            QuorumState quorum = state.call();
+            MetadataWriter out = new MetadataWriter();
+            return CompletableFuture.completedFuture(out.int32(quorum.leaderId())
+                    .int64(quorum.term())
+                    .int64(quorum.committed())
+                    .list(
+                            quorum.members(),
+                            member -> out.int32(member.brokerId())
+                                    .uuid(member.directory())
+                                    .bool(member.votes())
+                                    .int64(member.end())
+                                    .int64(member.silentMs()))
+                    .toBytes());
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static Heartbeat heartbeat(MetadataReader in) {
+        int brokerId = in.int32();
+        long brokerEpoch = in.int64();
+        long version = in.int64();
+        boolean wantFence = in.bool();
+        boolean wantShutdown = in.bool();
+        return new Heartbeat(
+                brokerId, brokerEpoch, version, wantFence, wantShutdown, in.list(CommandFormatV1.UUID_BYTES, in::uuid));
+    }
+
+    private static byte[] encode(HeartbeatResponse answer) {
+        return new MetadataWriter()
+                .int32(answer.error().code())
+                .bool(answer.caughtUp())
+                .bool(answer.fenced())
+                .bool(answer.shouldShutDown())
+                .toBytes();
+    }
+
+    private static byte[] encode(Errors error) {
+        return new MetadataWriter().int32(error.code()).toBytes();
+    }
+}

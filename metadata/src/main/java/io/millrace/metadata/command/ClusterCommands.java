@@ -1,0 +1,99 @@
+package io.millrace.metadata.command;
+
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommandResult;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
+import io.millrace.metadata.MetadataCommand.CreateCluster;
+import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.millrace.metadata.MetadataCommand.SetFeatureVersions;
+import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.RefusedCommandException;
+import io.millrace.metadata.UnsupportedFeatureLevelException;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Applies commands that change the cluster id, the feature level or the next producer id. */
+final class ClusterCommands {
+    /** Maximum number of producer ids that a broker can allocate at once. */
+    static final int MAX_PRODUCER_ID_BLOCK = 1 << 20;
+
+    private ClusterCommands() {}
+
+    static Applied create(ClusterImage image, CreateCluster command) {
+        if (!image.clusterId().equals(Uuid.ZERO_UUID)) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_REQUEST, "The cluster exists already, with id " + image.clusterId());
+        }
+        if (command.clusterId().equals(Uuid.ZERO_UUID)) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_REQUEST, "Invalid cluster id " + command.clusterId() + ": it is reserved");
+        }
+        if (command.featureLevel() < 0 || command.featureLevel() > FeatureLevel.LATEST) {
+            throw new RefusedCommandException(
+                    Errors.UNSUPPORTED_VERSION,
+                    "Invalid feature level " + command.featureLevel() + ": this version supports levels 0 to "
+                            + FeatureLevel.LATEST);
+        }
+        return ImageBuilder.of(image)
+                .cluster(command.clusterId(), command.featureLevel())
+                .done();
+    }
+
+    /** A feature level cannot be lowered, because images can contain what lower levels do not support. */
+    static Applied raiseFeatureLevel(ClusterImage image, RaiseFeatureLevel command) {
+        int level = command.level();
+        if (level == image.featureLevel()) {
+            return new Applied(image, new CommandResult.Done());
+        }
+        if (level < image.featureLevel()) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_UPDATE_VERSION,
+                    "The feature level cannot be lowered from " + image.featureLevel() + " to " + level);
+        }
+        if (image.brokers().isEmpty()) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_UPDATE_VERSION,
+                    "The feature level cannot be raised to " + level + " before a broker has registered");
+        }
+        for (BrokerRegistration broker : image.brokers().values()) {
+            if (!broker.featureLevels().contains(level)) {
+                throw new RefusedCommandException(
+                        Errors.INVALID_UPDATE_VERSION,
+                        "Broker " + broker.id() + " does not support feature level " + level + ", only "
+                                + broker.featureLevels().oldest() + " to "
+                                + broker.featureLevels().latest() + ". Upgrade it first");
+            }
+        }
+        UnsupportedFeatureLevelException.check(level);
+        return ImageBuilder.of(image).featureLevel(level).done();
+    }
+
+    static Applied setFeatures(ClusterImage image, SetFeatureVersions command) {
+        FeatureLevel.require(image, FeatureLevel.ACCESS);
+        return ImageBuilder.of(image)
+                .features(image.features().plusAll(command.versions()))
+                .done();
+    }
+
+    static Applied allocateProducerIds(ClusterImage image, AllocateProducerIds command) {
+        if (!image.brokers().containsKey(command.brokerId())) {
+            throw new RefusedCommandException(
+                    Errors.BROKER_ID_NOT_REGISTERED, "Broker " + command.brokerId() + " is not registered");
+        }
+        if (command.count() <= 0 || command.count() > MAX_PRODUCER_ID_BLOCK) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_REQUEST,
+                    "Cannot allocate " + command.count() + " producer ids at once: the number must be between 1 and "
+                            + MAX_PRODUCER_ID_BLOCK);
+        }
+        long first = image.nextProducerId();
+        if (first > Long.MAX_VALUE - command.count()) {
+            throw new RefusedCommandException(Errors.UNKNOWN_SERVER_ERROR, "All producer ids have been allocated");
+        }
+        return ImageBuilder.of(image)
+                .nextProducerId(first + command.count())
+                .done(new CommandResult.ProducerIds(first, command.count()));
+    }
+}

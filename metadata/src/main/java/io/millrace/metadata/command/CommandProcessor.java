@@ -1,0 +1,54 @@
+package io.millrace.metadata.command;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommandResult;
+import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.RefusedCommandException;
+
+/**
+ * The replicated state machine: applies a command to a cluster image. Pure and deterministic, so that all brokers get the same image, and
+ * a command can be validated without being submitted. Thread-safe.
+ *
+ * <p>Each applied command raises {@link ClusterImage#version()} by one. A refused command returns the same image, and a result with an error
+ * code of Apache Kafka.
+ */
+public final class CommandProcessor {
+    private CommandProcessor() {}
+
+    public static Applied apply(ClusterImage image, MetadataCommand command) {
+        try {
+            return switch (command) {
+                case MetadataCommand.CreateCluster create -> ClusterCommands.create(image, create);
+                case MetadataCommand.RegisterBroker register -> BrokerCommands.register(image, register);
+                case MetadataCommand.UnregisterBroker unregister -> BrokerCommands.unregister(image, unregister);
+                case MetadataCommand.ChangeBrokerState change -> BrokerCommands.changeState(image, change);
+                case MetadataCommand.MarkDirectoriesOffline mark -> BrokerCommands.markDirectoriesOffline(image, mark);
+                case MetadataCommand.AssignDirectories assign -> LogDirCommands.assign(image, assign);
+                case MetadataCommand.AlterPartitions alter -> IsrCommands.alter(image, alter);
+                case MetadataCommand.ElectLeaders elect -> ElectionCommands.elect(image, elect);
+                case MetadataCommand.AlterReassignments alter -> ReassignmentCommands.alter(image, alter);
+                case MetadataCommand.RaiseFeatureLevel raise -> ClusterCommands.raiseFeatureLevel(image, raise);
+                case MetadataCommand.AdmitBroker admit -> MembershipCommands.admit(image, admit);
+                case MetadataCommand.ChangeVoterEligibility change ->
+                    MembershipCommands.changeVoterEligibility(image, change);
+                case MetadataCommand.CreateTopic create -> TopicCommands.create(image, create);
+                case MetadataCommand.DeleteTopic delete -> TopicCommands.delete(image, delete);
+                case MetadataCommand.CreatePartitions create -> TopicCommands.createPartitions(image, create);
+                case MetadataCommand.ChangeConfigs change -> ConfigCommands.change(image, change);
+                case MetadataCommand.AllocateProducerIds allocate ->
+                    ClusterCommands.allocateProducerIds(image, allocate);
+                case MetadataCommand.SetScramCredential set -> UserCommands.setCredential(image, set);
+                case MetadataCommand.DeleteScramCredential delete -> UserCommands.deleteCredential(image, delete);
+                case MetadataCommand.CreateAcls create -> AccessCommands.createAcls(image, create);
+                case MetadataCommand.DeleteAcls delete -> AccessCommands.deleteAcls(image, delete);
+                case MetadataCommand.AlterClientQuotas alter -> AccessCommands.alterQuotas(image, alter);
+                case MetadataCommand.SetDelegationToken set -> AccessCommands.setToken(image, set);
+                case MetadataCommand.DeleteDelegationTokens delete -> AccessCommands.deleteTokens(image, delete);
+                case MetadataCommand.SetFeatureVersions set -> ClusterCommands.setFeatures(image, set);
+            };
+        } catch (RefusedCommandException e) {
+            return new Applied(image, new CommandResult.Refused(e.error(), e.reason()));
+        }
+    }
+}

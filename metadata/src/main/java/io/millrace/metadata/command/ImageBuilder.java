@@ -1,0 +1,207 @@
+package io.millrace.metadata.command;
+
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ClusterMember;
+import io.millrace.metadata.CommandResult;
+import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.ReplicaIndex;
+import io.millrace.metadata.StoredScramCredential;
+import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.access.AccessImage;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PMap;
+
+/** Builds the next cluster image and its delta from the changes of one command. Single use, not thread-safe. */
+final class ImageBuilder {
+    private final ClusterImage before;
+    private final Set<String> changedTopics = new HashSet<>();
+    /** Only for topics of which nothing but single partitions has changed. */
+    private final Map<String, Set<Integer>> changedPartitions = new HashMap<>();
+
+    private final Set<ConfigResource> changedConfigs = new HashSet<>();
+    private final Set<Integer> changedBrokers = new HashSet<>();
+    private Uuid clusterId;
+    private int featureLevel;
+    private PMap<Integer, BrokerRegistration> brokers;
+    private PMap<Integer, ClusterMember> members;
+    private PMap<String, TopicImage> topics;
+    private PMap<Uuid, String> topicNames;
+    private PMap<ConfigResource, PMap<String, String>> configs;
+    private long nextProducerId;
+    private PMap<String, PMap<ScramMechanism, StoredScramCredential>> users;
+    private AccessImage access;
+    private PMap<String, Integer> features;
+    private ReplicaIndex replicas;
+
+    private ImageBuilder(ClusterImage before) {
+        this.before = before;
+        clusterId = before.clusterId();
+        featureLevel = before.featureLevel();
+        brokers = before.brokers();
+        members = before.members();
+        topics = before.topics();
+        topicNames = before.topicNames();
+        configs = before.configs();
+        nextProducerId = before.nextProducerId();
+        users = before.users();
+        access = before.access();
+        features = before.features();
+        replicas = before.replicas();
+    }
+
+    static ImageBuilder of(ClusterImage before) {
+        return new ImageBuilder(before);
+    }
+
+    ImageBuilder cluster(Uuid newClusterId, int newFeatureLevel) {
+        clusterId = newClusterId;
+        return featureLevel(newFeatureLevel);
+    }
+
+    ImageBuilder featureLevel(int level) {
+        featureLevel = level;
+        return this;
+    }
+
+    ImageBuilder broker(BrokerRegistration broker) {
+        changedBrokers.add(broker.id());
+        brokers = brokers.plus(broker.id(), broker);
+        return this;
+    }
+
+    ImageBuilder member(ClusterMember member) {
+        changedBrokers.add(member.id());
+        members = members.plus(member.id(), member);
+        return this;
+    }
+
+    /** Removes both the registration and the member. */
+    ImageBuilder withoutBroker(int brokerId) {
+        changedBrokers.add(brokerId);
+        members = members.minus(brokerId);
+        brokers = brokers.minus(brokerId);
+        return this;
+    }
+
+    ImageBuilder topic(TopicImage topic) {
+        changedTopics.add(topic.name());
+        changedPartitions.remove(topic.name());
+        TopicImage current = topics.get(topic.name());
+        replicas = replicas.withTopic(
+                topic.name(), current == null ? List.of() : current.partitions(), topic.partitions());
+        topics = topics.plus(topic.name(), topic);
+        topicNames = topicNames.plus(topic.id(), topic.name());
+        return this;
+    }
+
+    /** Does nothing if the partition is unchanged. */
+    ImageBuilder partition(String topicName, int index, PartitionImage partition) {
+        TopicImage topic = topic(topicName);
+        PartitionImage current = topic.partitions().get(index);
+        if (current.equals(partition)) {
+            return this;
+        }
+        if (changedTopics.add(topicName) || changedPartitions.containsKey(topicName)) {
+            changedPartitions
+                    .computeIfAbsent(topicName, name -> new HashSet<>())
+                    .add(index);
+        }
+        replicas = replicas.withReplicas(topicName, current.replicas(), partition.replicas());
+        topics = topics.plus(
+                topicName,
+                new TopicImage(topicName, topic.id(), topic.partitions().with(index, partition)));
+        return this;
+    }
+
+    /** An existing topic, with the changes so far. */
+    TopicImage topic(String name) {
+        TopicImage topic = topics.get(name);
+        if (topic == null) {
+            throw new IllegalStateException("no topic " + name);
+        }
+        return topic;
+    }
+
+    ImageBuilder withoutTopic(TopicImage topic) {
+        changedTopics.add(topic.name());
+        changedPartitions.remove(topic.name());
+        replicas = replicas.withTopic(topic.name(), topic.partitions(), List.of());
+        topics = topics.minus(topic.name());
+        topicNames = topicNames.minus(topic.id());
+        return configs(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), null);
+    }
+
+    /** @param values null or empty to remove the configuration of the resource */
+    ImageBuilder configs(ConfigResource resource, @Nullable PMap<String, String> values) {
+        if (values != null || configs.containsKey(resource)) {
+            changedConfigs.add(resource);
+        }
+        configs = values == null || values.isEmpty() ? configs.minus(resource) : configs.plus(resource, values);
+        return this;
+    }
+
+    ImageBuilder access(AccessImage changed) {
+        access = changed;
+        return this;
+    }
+
+    ImageBuilder features(PMap<String, Integer> changed) {
+        features = changed;
+        return this;
+    }
+
+    ImageBuilder nextProducerId(long id) {
+        nextProducerId = id;
+        return this;
+    }
+
+    /** @param credentials empty to remove the user */
+    ImageBuilder user(String name, PMap<ScramMechanism, StoredScramCredential> credentials) {
+        users = credentials.isEmpty() ? users.minus(name) : users.plus(name, credentials);
+        return this;
+    }
+
+    /** The image with the changes so far. */
+    ClusterImage image() {
+        return new ClusterImage(
+                before.version() + 1,
+                clusterId,
+                featureLevel,
+                brokers,
+                members,
+                topics,
+                topicNames,
+                configs,
+                nextProducerId,
+                users,
+                access,
+                features,
+                replicas);
+    }
+
+    Applied done() {
+        return done(new CommandResult.Done());
+    }
+
+    Applied done(CommandResult result) {
+        return new Applied(
+                image(), result, new ImageDelta(changedTopics, changedPartitions, changedConfigs, changedBrokers));
+    }
+
+    /** Returns the previous image if the command has changed nothing. */
+    Applied doneIfChanged(CommandResult result) {
+        boolean hasChanged = !changedTopics.isEmpty() || !changedBrokers.isEmpty() || !changedConfigs.isEmpty();
+        return hasChanged ? done(result) : new Applied(before, result);
+    }
+}

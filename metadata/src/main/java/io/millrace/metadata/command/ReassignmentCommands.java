@@ -1,0 +1,123 @@
+package io.millrace.metadata.command;
+
+import static io.millrace.metadata.PartitionChangeBuilder.without;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommandResult.PartitionResult;
+import io.millrace.metadata.CommandResult.PartitionResults;
+import io.millrace.metadata.ElectionSettings;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand.AlterReassignments;
+import io.millrace.metadata.MetadataCommand.ReplicaTarget;
+import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.PartitionChangeBuilder;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.PartitionImage.Reassignment;
+import io.millrace.metadata.RefusedCommandException;
+import io.millrace.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Starts and cancels reassignments (KIP-455), with the checks and error codes of Kafka's controller. During a reassignment the partition has
+ * the new and the old replicas. {@link PartitionChangeBuilder} removes the old ones as soon as all new ones are in sync.
+ */
+final class ReassignmentCommands {
+    private ReassignmentCommands() {}
+
+    static Applied alter(ClusterImage image, AlterReassignments command) {
+        FeatureLevel.require(image, FeatureLevel.CLUSTER);
+        ImageBuilder next = ImageBuilder.of(image);
+        List<PartitionResult> results = new ArrayList<>();
+        for (ReplicaTarget target : command.targets()) {
+            results.add(alter(next, target, command.allowReplicationFactorChange()));
+        }
+        return next.doneIfChanged(new PartitionResults(results));
+    }
+
+    /** An invalid target does not affect the others. */
+    private static PartitionResult alter(ImageBuilder next, ReplicaTarget target, boolean allowFactorChange) {
+        try {
+            return alterOrThrow(next, target, allowFactorChange);
+        } catch (RefusedCommandException e) {
+            return new PartitionResult(target.topic(), Uuid.ZERO_UUID, target.partition(), e.error(), e.reason(), null);
+        }
+    }
+
+    private static PartitionResult alterOrThrow(ImageBuilder next, ReplicaTarget target, boolean allowFactorChange) {
+        ClusterImage image = next.image();
+        TopicImage topic = image.topic(target.topic())
+                .orElseThrow(() -> unknown("Unable to find a topic named " + target.topic() + "."));
+        if (target.partition() < 0 || target.partition() >= topic.partitions().size()) {
+            throw unknown("Unable to find partition " + target.topic() + ":" + target.partition() + ".");
+        }
+        PartitionImage before = topic.partitions().get(target.partition());
+        ElectionSettings settings = ElectionSettings.of(image, topic.name());
+        PartitionChangeBuilder change = new PartitionChangeBuilder(before, settings, image.brokers());
+        if (target.replicas() == null) {
+            cancel(before, change, settings, target);
+        } else {
+            start(image, before, change, target.replicas(), allowFactorChange);
+        }
+        PartitionImage after = change.build();
+        next.partition(topic.name(), target.partition(), after);
+        if (after.targetReplicas().size() < before.targetReplicas().size()) {
+            // The controller would otherwise add the removed replicas again.
+            ExplicitReplicationFactor.markExplicit(next, topic.name());
+        }
+        return new PartitionResult(topic.name(), topic.id(), target.partition(), Errors.NONE, null, after);
+    }
+
+    private static void start(
+            ClusterImage image,
+            PartitionImage before,
+            PartitionChangeBuilder change,
+            List<Integer> target,
+            boolean allowFactorChange) {
+        ReplicaAssignments.requireValid(image, target);
+        int factor = before.targetReplicas().size();
+        if (!allowFactorChange && target.size() != factor) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_REPLICATION_FACTOR,
+                    "The replication factor would change from " + factor + " to " + target.size()
+                            + ", which the request does not allow");
+        }
+        List<Integer> removing =
+                without(before.replicas(), target).stream().sorted().toList();
+        List<Integer> adding =
+                without(target, before.replicas()).stream().sorted().toList();
+        List<Integer> merged = Stream.concat(target.stream(), removing.stream()).toList();
+        change.reassign(merged, new Reassignment(adding, removing));
+    }
+
+    /** Removes the replicas that were being added. */
+    private static void cancel(
+            PartitionImage before, PartitionChangeBuilder change, ElectionSettings settings, ReplicaTarget target) {
+        if (!before.isReassigning()) {
+            throw new RefusedCommandException(
+                    Errors.NO_REASSIGNMENT_IN_PROGRESS, Errors.NO_REASSIGNMENT_IN_PROGRESS.message());
+        }
+        List<Integer> adding = before.reassignment().adding();
+        if (adding.containsAll(completeReplicas(before)) && !settings.uncleanElections()) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_REPLICA_ASSIGNMENT,
+                    "Unable to revert partition assignment for " + target.topic() + ":" + target.partition()
+                            + " because it would require an unclean leader election.");
+        }
+        change.inSync(without(before.inSync(), adding)).reassign(without(before.replicas(), adding), Reassignment.NONE);
+    }
+
+    /** The replicas that are known to have all committed records, or else the last leader. */
+    private static List<Integer> completeReplicas(PartitionImage partition) {
+        List<Integer> complete = Stream.concat(partition.inSync().stream(), partition.recovery().eligible().stream())
+                .toList();
+        return complete.isEmpty() ? partition.recovery().lastLeader() : complete;
+    }
+
+    private static RefusedCommandException unknown(String message) {
+        return new RefusedCommandException(Errors.UNKNOWN_TOPIC_OR_PARTITION, message);
+    }
+}

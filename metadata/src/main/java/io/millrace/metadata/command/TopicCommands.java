@@ -1,0 +1,81 @@
+package io.millrace.metadata.command;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataCommand.CreatePartitions;
+import io.millrace.metadata.MetadataCommand.CreateTopic;
+import io.millrace.metadata.MetadataCommand.DeleteTopic;
+import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.RefusedCommandException;
+import io.millrace.metadata.TopicImage;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PVector;
+import org.pcollections.TreePVector;
+
+/** Creates, extends and deletes topics, with the checks and error codes of Kafka's controller. */
+final class TopicCommands {
+    private TopicCommands() {}
+
+    static Applied create(ClusterImage image, CreateTopic command) {
+        String name = command.name();
+        TopicNames.requireValid(name);
+        if (image.topics().containsKey(name)) {
+            throw new RefusedCommandException(Errors.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists");
+        }
+        TopicNames.requireNoCollision(image, name);
+        requireUnusedId(image, command.id());
+        if (command.assignment().isEmpty()) {
+            throw new RefusedCommandException(Errors.INVALID_PARTITIONS, "A topic needs at least one partition");
+        }
+        int replicas = command.assignment().getFirst().size();
+        PVector<PartitionImage> partitions =
+                ReplicaAssignments.append(image, TreePVector.empty(), command.assignment(), replicas);
+        return ImageBuilder.of(image)
+                .topic(new TopicImage(name, command.id(), partitions))
+                .configs(new ConfigResource(ConfigResource.Type.TOPIC, name), HashTreePMap.from(command.configs()))
+                .done();
+    }
+
+    private static void requireUnusedId(ClusterImage image, Uuid id) {
+        if (Uuid.RESERVED.contains(id) || image.topicNames().containsKey(id)) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_REQUEST, "Topic id " + id + " is reserved or already in use");
+        }
+    }
+
+    static Applied delete(ClusterImage image, DeleteTopic command) {
+        return ImageBuilder.of(image).withoutTopic(require(image, command.id())).done();
+    }
+
+    static Applied createPartitions(ClusterImage image, CreatePartitions command) {
+        TopicImage topic = require(image, command.topicId());
+        int existing = topic.partitions().size();
+        List<List<Integer>> added = command.assignment();
+        if (added.isEmpty()) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_PARTITIONS,
+                    "The request adds no partitions to topic '" + topic.name() + "', which has " + existing);
+        }
+        if (command.firstNew() != existing) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_PARTITIONS,
+                    "Topic '" + topic.name() + "' has " + existing + " partitions instead of " + command.firstNew()
+                            + ": it was changed at the same time. Try again");
+        }
+        int replicas = topic.partitions().getFirst().targetReplicas().size();
+        PVector<PartitionImage> partitions = ReplicaAssignments.append(image, topic.partitions(), added, replicas);
+        return ImageBuilder.of(image)
+                .topic(new TopicImage(topic.name(), topic.id(), partitions))
+                .done();
+    }
+
+    private static TopicImage require(ClusterImage image, Uuid id) {
+        return image.topic(id)
+                .orElseThrow(() -> new RefusedCommandException(
+                        Errors.UNKNOWN_TOPIC_ID, "The topic with id " + id + " does not exist"));
+    }
+}

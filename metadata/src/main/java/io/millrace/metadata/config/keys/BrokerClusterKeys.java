@@ -1,0 +1,33 @@
+package io.millrace.metadata.config.keys;
+
+import static io.millrace.metadata.config.keys.ConfigKey.broker;
+import static org.apache.kafka.common.config.ConfigDef.Type.BOOLEAN;
+import static org.apache.kafka.common.config.ConfigDef.Type.INT;
+import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
+
+import java.util.List;
+
+/** Broker keys for heartbeats, controlled shutdown and preferred leaders. */
+final class BrokerClusterKeys {
+    private BrokerClusterKeys() {}
+
+    static List<ConfigKey> cluster() {
+        return List.of(
+                broker(BrokerConfigs.BROKER_HEARTBEAT_INTERVAL_MS, INT, "2000", ValidValues.any())
+                        .doc("Interval in milliseconds at which the broker sends heartbeats to the controller."
+                                + " Keep it well below broker.session.timeout.ms."),
+                broker(BrokerConfigs.BROKER_SESSION_TIMEOUT_MS, INT, "9000", ValidValues.any())
+                        .doc("Time in milliseconds without a heartbeat after which the controller fences a broker"
+                                + " and elects other leaders. Raise it if brokers are fenced during short"
+                                + " pauses."),
+                broker(BrokerConfigs.CONTROLLED_SHUTDOWN_ENABLE, BOOLEAN, "true", ValidValues.any())
+                        .doc("Moves partition leadership to other brokers before the broker stops, so that clients"
+                                + " are hardly interrupted. Disable it only if a fast shutdown matters more."),
+                broker(BrokerConfigs.AUTO_LEADER_REBALANCE_ENABLE, BOOLEAN, "true", ValidValues.any())
+                        .doc("Returns leadership to the preferred leader of each partition, for example after a"
+                                + " broker has restarted. Disable it to elect preferred leaders by hand."),
+                broker(BrokerConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS, LONG, "300", ValidValues.atLeast(1))
+                        .doc("Interval in seconds at which the controller elects preferred leaders. Lower it to balance"
+                                + " leadership sooner after a restart."));
+    }
+}

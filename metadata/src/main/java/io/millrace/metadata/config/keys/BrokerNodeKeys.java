@@ -1,0 +1,98 @@
+package io.millrace.metadata.config.keys;
+
+import static io.millrace.metadata.config.keys.ConfigKey.broker;
+import static org.apache.kafka.common.config.ConfigDef.Type.INT;
+import static org.apache.kafka.common.config.ConfigDef.Type.LIST;
+import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
+import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
+
+import java.util.List;
+
+/** Broker keys for the identity, the data directories and the network of a broker. */
+final class BrokerNodeKeys {
+    private BrokerNodeKeys() {}
+
+    static List<ConfigKey> node() {
+        return List.of(
+                broker(BrokerConfigs.NODE_ID, INT, null, ValidValues.atLeast(0))
+                        .doc("Id of the broker, unique in the cluster. Set it only to choose the id yourself:"
+                                + " otherwise the cluster assigns one, and the data directory stores it."),
+                broker(BrokerConfigs.BROKER_RACK, STRING, null, ValidValues.any())
+                        .doc("Rack or availability zone of the broker. Set it on all brokers to spread the replicas"
+                                + " of each partition over racks."),
+                broker(BrokerConfigs.LOG_DIR, LIST, "data", ValidValues.notEmpty())
+                        .doc("Data directory of the broker. Used if log.dirs is not set. Change it to store the"
+                                + " data elsewhere."),
+                broker(BrokerConfigs.LOG_DIRS, LIST, null, ValidValues.notEmpty())
+                        .doc("Data directories, separated by commas. The first also stores the metadata of the"
+                                + " cluster. Use one directory per disk: a failed disk then affects only its own"
+                                + " partitions."),
+                broker(BrokerConfigs.CORDONED_LOG_DIRS, LIST, "", ValidValues.any())
+                        .doc("Data directories that get no new replicas, or * for all; existing replicas stay. Set"
+                                + " it before you remove a disk. Other brokers only see a value that is set"
+                                + " dynamically.")
+                        .scope(ConfigKey.Scope.PER_BROKER),
+                broker(BrokerConfigs.LOG_DIR_RESERVE_BYTES, LONG, "-1", ValidValues.atLeast(-1))
+                        .doc("Free space in bytes below which a data directory rejects records of producers; -1"
+                                + " means 1 % of the volume, at most 1 GiB. Raise it if other programs write to"
+                                + " the same volume."));
+    }
+
+    static List<ConfigKey> network() {
+        return List.of(
+                broker(BrokerConfigs.LISTENERS, LIST, "PLAINTEXT://127.0.0.1:9092", ValidValues.notEmpty())
+                        .doc("Addresses on which the broker accepts connections, as NAME://HOST:PORT, separated by"
+                                + " commas. Change it to serve other machines; other brokers connect to the first"
+                                + " address."),
+                broker(BrokerConfigs.METRICS_LISTEN, STRING, null, ValidValues.any())
+                        .doc("PORT or HOST:PORT of the HTTP endpoint /metrics. Set it to monitor the broker with"
+                                + " Prometheus."),
+                broker(BrokerConfigs.CONSOLE_LISTEN, STRING, "127.0.0.1:9080", ValidValues.any())
+                        .doc("PORT or HOST:PORT of the web console, or off. Change it if the port is taken. The console"
+                                + " has no login, so it is off if clients of the first listener need one."),
+                broker(BrokerConfigs.ADVERTISED_LISTENERS, LIST, null, ValidValues.notEmpty())
+                        .doc("Addresses that the broker gives to clients, as NAME://HOST:PORT. Set it if clients"
+                                + " need other addresses than those in listeners, for example behind NAT."),
+                broker(BrokerConfigs.SOCKET_REQUEST_MAX_BYTES, INT, "104857600", ValidValues.atLeast(1))
+                        .doc("Maximum size of a request in bytes. The broker closes the connection of a larger one."
+                                + " Raise it together with message.max.bytes."),
+                broker(BrokerConfigs.SOCKET_SEND_BUFFER_BYTES, INT, "262144", ValidValues.positiveOrUnlimited())
+                        .doc("Send buffer of a connection in bytes (SO_SNDBUF); -1 means the default of the"
+                                + " operating system. Raise it for clients with a high network latency."),
+                broker(BrokerConfigs.SOCKET_RECEIVE_BUFFER_BYTES, INT, "102400", ValidValues.positiveOrUnlimited())
+                        .doc("Receive buffer of a connection in bytes (SO_RCVBUF); -1 means the default of the"
+                                + " operating system. Raise it for producers with a high network latency."),
+                broker(BrokerConfigs.QUEUED_MAX_REQUEST_BYTES, LONG, "-1", ValidValues.positiveOrUnlimited())
+                        .doc("Memory in bytes for requests in progress, and as much for large responses; -1 means"
+                                + " 64 MiB. Further requests wait. Raise it, with the heap, for many clients with"
+                                + " large requests."),
+                broker(BrokerConfigs.MAX_CONNECTIONS, INT, "2147483647", ValidValues.atLeast(0))
+                        .doc("Maximum number of connections; further ones wait. Lower it to bound the load of clients."
+                                + " listener.name.NAME.max.connections is the limit of a single listener.")
+                        .clusterWide(),
+                broker(BrokerConfigs.MAX_CONNECTIONS_PER_IP, INT, "2147483647", ValidValues.atLeast(0))
+                        .doc("Maximum number of connections from one IP address; further ones are closed. Lower it"
+                                + " so that a faulty client cannot use up all connections.")
+                        .clusterWide(),
+                broker(BrokerConfigs.MAX_CONNECTIONS_PER_IP_OVERRIDES, STRING, "", ValidValues.addressLimits())
+                        .doc("Exceptions from max.connections.per.ip, as HOST:COUNT,... Set it for addresses that"
+                                + " many clients share, such as proxies.")
+                        .clusterWide(),
+                broker(BrokerConfigs.CONNECTIONS_MAX_IDLE_MS, LONG, "600000", ValidValues.any())
+                        .doc("Time in milliseconds after which a connection without requests is closed; a negative"
+                                + " value disables it. Raise it for clients that reconnect too often."),
+                broker(BrokerConfigs.MAX_REQUEST_PARTITION_SIZE_LIMIT, INT, "2000", ValidValues.atLeast(1))
+                        .doc("Maximum number of partitions in one DescribeTopicPartitions response; clients request"
+                                + " the rest separately. Lower it to get smaller responses."),
+                broker(BrokerConfigs.MAX_INCREMENTAL_FETCH_SESSION_CACHE_SLOTS, INT, "1000", ValidValues.atLeast(0))
+                        .doc("Maximum number of incremental fetch sessions. Clients without one name all their"
+                                + " partitions in each fetch. Raise it if more than 1000 consumers and followers"
+                                + " fetch from the broker."),
+                broker(BrokerConfigs.FETCH_MAX_BYTES, INT, "57671680", ValidValues.atLeast(1024))
+                        .doc("Maximum size of a fetch response in bytes. Consumers can request less. Lower it if"
+                                + " single fetches take too much of the network."),
+                broker(BrokerConfigs.TELEMETRY_MAX_BYTES, INT, "1048576", ValidValues.atLeast(1))
+                        .doc("Maximum size in bytes of the metrics that a client pushes at once, after compression."
+                                + " Raise it for clients that report metrics of thousands of partitions."));
+    }
+}

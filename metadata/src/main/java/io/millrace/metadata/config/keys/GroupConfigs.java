@@ -1,0 +1,129 @@
+package io.millrace.metadata.config.keys;
+
+import static org.apache.kafka.common.config.ConfigDef.Type.BOOLEAN;
+import static org.apache.kafka.common.config.ConfigDef.Type.INT;
+import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+
+/**
+ * The keys of consumer groups (KIP-848), share groups (KIP-932) and streams groups (KIP-1071). The broker keys
+ * {@code group.consumer.*}, {@code group.share.*} and {@code group.streams.*} are their defaults and limits.
+ */
+public final class GroupConfigs {
+    public static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
+    public static final String DEAD_LETTER_COPY = "errors.deadletterqueue.copy.record.enable";
+
+    private static final ConfigCatalogue CATALOGUE = new ConfigCatalogue(
+            "group",
+            Stream.concat(consumersAndShares().stream(), StreamsGroupConfigs.keys().stream())
+                    .toList());
+
+    private GroupConfigs() {}
+
+    private static List<ConfigKey> consumersAndShares() {
+        return List.of(
+                ConfigKey.group("consumer.session.timeout.ms", INT, "45000", ValidValues.atLeast(1))
+                        .doc("Time in milliseconds without a heartbeat after which a member is removed from the"
+                                + " group. Raise it if members are removed during short pauses.")
+                        .from(BrokerConsumerGroupKeys.SESSION_TIMEOUT_MS),
+                ConfigKey.group("consumer.heartbeat.interval.ms", INT, "5000", ValidValues.atLeast(1))
+                        .doc("Interval in milliseconds at which members send heartbeats. Lower it for faster"
+                                + " rebalances, at the cost of more requests.")
+                        .from(BrokerConsumerGroupKeys.HEARTBEAT_INTERVAL_MS),
+                ConfigKey.group("consumer.assignment.interval.ms", INT, "1000", ValidValues.atLeast(0))
+                        .doc("Minimum time in milliseconds between two assignments of the group. Raise it if"
+                                + " many members join one after another.")
+                        .from(BrokerConsumerGroupKeys.ASSIGNMENT_INTERVAL_MS),
+                ConfigKey.group("consumer.assignor.offload.enable", BOOLEAN, "true", ValidValues.any())
+                        .doc("In Kafka, computes assignments on a separate thread.")
+                        .from(BrokerConsumerGroupKeys.ASSIGNOR_OFFLOAD_ENABLE)
+                        .withoutEffect(),
+                share("session.timeout.ms", "45000", 1)
+                        .doc("Time in milliseconds without a heartbeat after which a member is removed from the"
+                                + " share group. Raise it if members are removed during short pauses."),
+                share("heartbeat.interval.ms", "5000", 1)
+                        .doc("Interval in milliseconds at which members of the share group send heartbeats. Lower"
+                                + " it so that members get new partitions sooner."),
+                share("assignment.interval.ms", "1000", 0)
+                        .doc("Minimum time in milliseconds between two assignments of the share group. Raise it if"
+                                + " many members join one after another."),
+                share("record.lock.duration.ms", "30000", 1000)
+                        .doc("Time in milliseconds that a member of the share group has for a record before other"
+                                + " members can get it. Raise it if processing takes longer."),
+                share("delivery.count.limit", "5", 2)
+                        .doc("How often a record is delivered to the share group before it is given up. Raise it"
+                                + " if consumers often fail for temporary reasons."),
+                share("partition.max.record.locks", "2000", 100)
+                        .doc("Maximum number of records of a partition that the members of the share group can"
+                                + " have at a time. Raise it for many members on few partitions."),
+                ConfigKey.group("share.auto.offset.reset", STRING, "latest", new ValidValues.OffsetReset())
+                        .doc("Where a share group starts to read a partition: latest, earliest, or"
+                                + " by_duration:PT1H for the records of the last hour. Set it before the group"
+                                + " reads the partition for the first time."),
+                ConfigKey.group(
+                                "share.isolation.level",
+                                STRING,
+                                "read_uncommitted",
+                                ValidValues.oneOfAnyCase("read_committed", "read_uncommitted"))
+                        .doc("Whether the share group gets the records of open and aborted transactions"
+                                + " (read_uncommitted) or not (read_committed)."),
+                ConfigKey.group("share.renew.acknowledge.enable", BOOLEAN, "true", ValidValues.any())
+                        .doc("Whether members of the share group can renew the lock of a record. Disable it if no"
+                                + " member may keep a record longer than one lock."),
+                ConfigKey.group(DEAD_LETTER_TOPIC, STRING, "", ValidValues.any())
+                        .doc("Topic for the records that the share group has rejected or received too often. It"
+                                + " needs errors.deadletterqueue.group.enable=true. Empty drops these records."),
+                ConfigKey.group(DEAD_LETTER_COPY, BOOLEAN, "false", ValidValues.any())
+                        .doc("Whether the dead-letter topic gets key, value and headers of the records, too."
+                                + " Otherwise its records only name topic, partition and offset."));
+    }
+
+    private static ConfigKey share(String name, String defaultValue, long min) {
+        return ConfigKey.group("share." + name, INT, defaultValue, ValidValues.atLeast(min))
+                .from("group.share." + name);
+    }
+
+    public static ConfigCatalogue catalogue() {
+        return CATALOGUE;
+    }
+
+    /** @throws InvalidConfigurationException for a value outside the limits that the broker sets */
+    public static void check(Map<String, String> groupValues, ConfigValues broker) {
+        groupValues.forEach((name, text) -> {
+            Object value = CATALOGUE.parse(name, text);
+            if (value instanceof Integer number) {
+                checkLimits(name, number, broker);
+            }
+        });
+    }
+
+    /** Not every key has both limits. */
+    private static void checkLimits(String name, int value, ConfigValues broker) {
+        int dot = name.indexOf('.') + 1;
+        String prefix = "group." + name.substring(0, dot);
+        String limited = name.substring(name.startsWith("num.", dot) ? dot + "num.".length() : dot);
+        String minKey = prefix + "min." + limited;
+        String maxKey = prefix + "max." + limited;
+        boolean hasMin = hasLimit(minKey);
+        boolean hasMax = hasLimit(maxKey);
+        int min = hasMin ? broker.intValue(minKey) : Integer.MIN_VALUE;
+        int max = hasMax ? broker.intValue(maxKey) : Integer.MAX_VALUE;
+        if (value < min || value > max) {
+            String lowest = min + " (" + minKey + ")";
+            String highest = max + " (" + maxKey + ")";
+            String allowed = hasMin && hasMax
+                    ? "between " + lowest + " and " + highest
+                    : hasMin ? "at least " + lowest : "at most " + highest;
+            throw new InvalidConfigurationException(
+                    "Invalid value " + value + " for configuration " + name + ": must be " + allowed);
+        }
+    }
+
+    private static boolean hasLimit(String brokerKey) {
+        return BrokerConfigs.catalogue().find(brokerKey).isPresent();
+    }
+}

@@ -1,0 +1,241 @@
+package io.millrace.metadata.config.keys;
+
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The valid values of a configuration key, as far as its type does not define them. Error texts equal those of Kafka where it has one. */
+public sealed interface ValidValues {
+    /** Short description for documentation and error messages, such as "at least 1". Empty if every value of the type is valid. */
+    String allowed();
+
+    /** The reason why a parsed value is invalid; null if it is valid. */
+    @Nullable
+    String problem(Object value);
+
+    static ValidValues any() {
+        return new Any();
+    }
+
+    static ValidValues atLeast(long min) {
+        return new Numbers(min, Long.MAX_VALUE, null);
+    }
+
+    static ValidValues between(long min, long max) {
+        return new Numbers(min, max, null);
+    }
+
+    /** At least 1, or -1 for no limit. */
+    static ValidValues positiveOrUnlimited() {
+        return new Numbers(1, Long.MAX_VALUE, -1L);
+    }
+
+    static ValidValues oneOf(String... values) {
+        return new OneOf(List.of(values));
+    }
+
+    static ValidValues oneOfAnyCase(String... values) {
+        return new OneOfAnyCase(List.of(values));
+    }
+
+    static ValidValues listOf(String... values) {
+        return new ListOf(List.of(values));
+    }
+
+    static ValidValues notEmpty() {
+        return new NotEmpty();
+    }
+
+    static ValidValues addressLimits() {
+        return new AddressLimits();
+    }
+
+    /** Every value of the type. */
+    record Any() implements ValidValues {
+        @Override
+        public String allowed() {
+            return "";
+        }
+
+        @Override
+        public @Nullable String problem(Object value) {
+            return null;
+        }
+    }
+
+    /**
+     * A range of whole numbers.
+     *
+     * @param exception a valid value outside the range, such as -1 for no limit
+     */
+    record Numbers(long min, long max, @Nullable Long exception) implements ValidValues {
+        @Override
+        public String allowed() {
+            String range = max == Long.MAX_VALUE ? "at least " + min : min + " to " + max;
+            return exception == null ? range : range + ", or " + exception;
+        }
+
+        @Override
+        public @Nullable String problem(Object value) {
+            long number = ((Number) value).longValue();
+            if ((exception != null && number == exception) || (number >= min && number <= max)) {
+                return null;
+            }
+            if (exception != null) {
+                return max == Long.MAX_VALUE
+                        ? "Value must be " + allowed()
+                        : "Value must be between " + min + " and " + max + " or equal to " + exception;
+            }
+            return number < min ? "Value must be at least " + min : "Value must be no more than " + max;
+        }
+    }
+
+    /** A number from 0 to 1. */
+    record Fraction() implements ValidValues {
+        @Override
+        public String allowed() {
+            return "0 to 1";
+        }
+
+        @Override
+        public @Nullable String problem(Object value) {
+            double number = ((Number) value).doubleValue();
+            if (number >= 0 && number <= 1) {
+                return null;
+            }
+            return number > 1 ? "Value must be no more than 1" : "Value must be at least 0";
+        }
+    }
+
+    /** One of several strings. */
+    record OneOf(List<String> values) implements ValidValues {
+        @Override
+        public String allowed() {
+            return String.join(", ", values);
+        }
+
+        @Override
+        public @Nullable String problem(Object value) {
+            return values.contains(value) ? null : "String must be one of: " + allowed();
+        }
+    }
+
+    /** One of several strings, in upper or lower case. */
+    record OneOfAnyCase(List<String> values) implements ValidValues {
+        @Override
+        public String allowed() {
+            return String.join(", ", values);
+        }
+
+        @Override
+        public @Nullable String problem(Object value) {
+            return values.stream().anyMatch(String.valueOf(value)::equalsIgnoreCase)
+                    ? null
+                    : "String must be one of (case insensitive): " + allowed();
+        }
+    }
+
+    /** A list of some of several strings. It can be empty. */
+    record ListOf(List<String> values) implements ValidValues {
+        @Override
+        public String allowed() {
+            return "any of " + String.join(", ", values);
+        }
+
+        @Override
+        public @Nullable String problem(Object value) {
+            return values.containsAll((List<?>) value) ? null : "String must be one of: " + String.join(", ", values);
+        }
+    }
+
+    /** A list with at least one element. */
+    record NotEmpty() implements ValidValues {
+        @Override
+        public String allowed() {
+            return "at least one";
+        }
+
+        @Override
+        public @Nullable String problem(Object value) {
+            return ((List<?>) value).isEmpty() ? "Value must be " + allowed() : null;
+        }
+    }
+
+    /** Replicas for replication throttles: {@code *}, or PARTITION:BROKER pairs. */
+    record ThrottledReplicas() implements ValidValues {
+        private static final Pattern REPLICAS = Pattern.compile("\\*|(\\d+:\\d+(,\\d+:\\d+)*)?");
+
+        @Override
+        public String allowed() {
+            return "'*', or PARTITION:BROKER,...";
+        }
+
+        @Override
+        public @Nullable String problem(Object value) {
+            String joined = String.join(
+                    ",", ((List<?>) value).stream().map(String::valueOf).toList());
+            return REPLICAS.matcher(joined).matches() ? null : "Value must be " + allowed();
+        }
+    }
+
+    /** Principals such as {@code User:ann}, separated by semicolons. */
+    record Principals() implements ValidValues {
+        private static final Pattern PRINCIPALS = Pattern.compile("(\\s*|[^:;]+:[^;]+)(;(\\s*|[^:;]+:[^;]+))*");
+
+        @Override
+        public String allowed() {
+            return "TYPE:NAME;...";
+        }
+
+        @Override
+        public @Nullable String problem(Object value) {
+            return PRINCIPALS.matcher((String) value).matches() ? null : "Value must be " + allowed();
+        }
+    }
+
+    /** The start of a share group in a partition. */
+    record OffsetReset() implements ValidValues {
+        private static final String DURATION = "by_duration:";
+
+        @Override
+        public String allowed() {
+            return "latest, earliest, by_duration:DURATION";
+        }
+
+        @Override
+        public @Nullable String problem(Object value) {
+            String text = ((String) value).toLowerCase(Locale.ROOT);
+            return text.equals("latest") || text.equals("earliest") || isDuration(text)
+                    ? null
+                    : "Value must be latest, earliest, or by_duration: with an ISO 8601 duration such as PT1H";
+        }
+
+        private static boolean isDuration(String text) {
+            try {
+                return text.startsWith(DURATION)
+                        && !Duration.parse(text.substring(DURATION.length())).isNegative();
+            } catch (DateTimeParseException e) {
+                return false;
+            }
+        }
+    }
+
+    /** Limits by host name or address, which {@link ConnectionOverrides} parses. */
+    record AddressLimits() implements ValidValues {
+        private static final Pattern LIMITS =
+                Pattern.compile("\\s*|\\s*[^\\s,]+:\\d{1,9}\\s*(,\\s*[^\\s,]+:\\d{1,9}\\s*)*");
+
+        @Override
+        public String allowed() {
+            return "HOST:COUNT,...";
+        }
+
+        @Override
+        public @Nullable String problem(Object value) {
+            return LIMITS.matcher((String) value).matches() ? null : "Value must be " + allowed();
+        }
+    }
+}

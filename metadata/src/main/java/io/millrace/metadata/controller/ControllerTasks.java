@@ -1,0 +1,231 @@
+package io.millrace.metadata.controller;
+
+import io.millrace.metadata.CommandResult;
+import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.MetadataCommand.AlterReassignments;
+import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.controller.BrokerLiveness.Heartbeat;
+import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tasks of the active controller: handles heartbeats, fences brokers, elects preferred leaders and repairs replica sets. {@link #activate} and
+ * {@link #deactivate} follow the leadership of the metadata quorum. A timer calls {@link #tick} several times a session. Thread-safe; nothing blocks.
+ */
+public final class ControllerTasks {
+    private static final Logger LOG = LoggerFactory.getLogger(ControllerTasks.class);
+    /** Partitions per election, because clients notice each change of a leader. */
+    private static final int MAX_ELECTIONS = 1_000;
+
+    private final MetadataLog log;
+    private final Settings settings;
+    private final LongSupplier nanoTime;
+    /** Guards everything below. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private final BrokerLiveness liveness;
+    private final ReplicaRepair repair;
+    private final Set<ChangeBrokerState> pendingFencing = new HashSet<>();
+    private boolean active;
+    private volatile long term;
+    private boolean isElectionPending;
+    private boolean isReassignmentPending;
+    private long nextElection;
+
+    /**
+     * @param sessionNanos broker.session.timeout.ms
+     * @param electPreferred auto.leader.rebalance.enable
+     * @param electionNanos leader.imbalance.check.interval.seconds
+     */
+    public record Settings(
+            long sessionNanos, boolean electPreferred, long electionNanos, ReplicaRepair.Settings replicas) {
+        /** Settings without repair of replica sets. */
+        public Settings(long sessionNanos, boolean electPreferred, long electionNanos) {
+            this(sessionNanos, electPreferred, electionNanos, ReplicaRepair.Settings.DISABLED);
+        }
+    }
+
+    /** @param nanoTime a monotonic clock */
+    public ControllerTasks(MetadataLog log, Settings settings, LongSupplier nanoTime) {
+        this.log = log;
+        this.settings = settings;
+        this.nanoTime = nanoTime;
+        liveness = new BrokerLiveness(settings.sessionNanos());
+        repair = new ReplicaRepair(settings.replicas());
+    }
+
+    /**
+     * Called when this broker has become the controller and its image is current.
+     *
+     * @param newTerm term of the leadership. Decisions have no effect in a later one
+     */
+    public void activate(long newTerm) {
+        lock.lock();
+        try {
+            long now = nanoTime.getAsLong();
+            active = true;
+            term = newTerm;
+            liveness.reset(log.image(), now);
+            repair.reset(now);
+            nextElection = now + settings.electionNanos();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Called when this broker is no longer the controller. */
+    public void deactivate() {
+        lock.lock();
+        try {
+            active = false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** See {@link BrokerLiveness#setRefusedSince}. */
+    public void setRefusedSince(Map<Integer, Long> since) {
+        lock.lock();
+        try {
+            liveness.setRefusedSince(since);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** See {@link BrokerLiveness#mayRegister}. NOT_CONTROLLER if another broker has to decide. */
+    public Errors mayRegister(int brokerId, Uuid incarnation) {
+        lock.lock();
+        try {
+            return active
+                    ? liveness.mayRegister(brokerId, incarnation, log.image(), nanoTime.getAsLong())
+                    : Errors.NOT_CONTROLLER;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Handles a heartbeat. The future completes when the resulting commands are applied, and never fails. */
+    public CompletableFuture<HeartbeatResponse> heartbeat(Heartbeat heartbeat) {
+        HeartbeatResponse response = decide(heartbeat);
+        CompletableFuture<HeartbeatResponse> applied = CompletableFuture.completedFuture(response);
+        for (MetadataCommand command : response.commands()) {
+            applied = applied.thenCombine(
+                    log.submit(command, term).thenApply(MetadataLog.Applied::result), ControllerTasks::withResult);
+        }
+        return applied.exceptionally(failure -> {
+            LOG.info("Cannot apply the changes after {}: {}", heartbeat, failure.toString());
+            return HeartbeatResponse.error(Errors.forException(cause(failure)));
+        });
+    }
+
+    private HeartbeatResponse decide(Heartbeat heartbeat) {
+        lock.lock();
+        try {
+            return active
+                    ? liveness.heartbeat(heartbeat, log.image(), nanoTime.getAsLong())
+                    : HeartbeatResponse.error(Errors.NOT_CONTROLLER);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static HeartbeatResponse withResult(HeartbeatResponse response, CommandResult result) {
+        return result instanceof CommandResult.Refused refused ? HeartbeatResponse.error(refused.error()) : response;
+    }
+
+    private static Throwable cause(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return cause == null ? failure : cause;
+    }
+
+    /** Fences brokers, elects preferred leaders and repairs replica sets where that is due. */
+    public void tick() {
+        for (ChangeBrokerState fencing : nextFencing()) {
+            LOG.warn("Fencing broker {}: no heartbeat within its session timeout", fencing.brokerId());
+            var _ = log.submit(fencing, term)
+                    .whenComplete((applied, failure) -> withLock(() -> pendingFencing.remove(fencing)));
+        }
+        if (isElectionDue()) {
+            electPreferredLeaders();
+        }
+        nextReassignment().ifPresent(this::reassign);
+    }
+
+    private List<ChangeBrokerState> nextFencing() {
+        lock.lock();
+        try {
+            return active
+                    ? liveness.fenceExpired(log.image(), nanoTime.getAsLong()).stream()
+                            .filter(pendingFencing::add)
+                            .toList()
+                    : List.of();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean isElectionDue() {
+        lock.lock();
+        try {
+            long now = nanoTime.getAsLong();
+            if (!active || !settings.electPreferred() || isElectionPending || now - nextElection < 0) {
+                return false;
+            }
+            nextElection = now + settings.electionNanos();
+            isElectionPending = true;
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void electPreferredLeaders() {
+        CompletableFuture<?> done = PreferredLeaderElection.plan(log.image(), MAX_ELECTIONS)
+                .<CompletableFuture<?>>map(election -> log.submit(election, term))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+        var _ = done.whenComplete((applied, failure) -> withLock(() -> isElectionPending = false));
+    }
+
+    private Optional<AlterReassignments> nextReassignment() {
+        lock.lock();
+        try {
+            Optional<AlterReassignments> next = active && !isReassignmentPending
+                    ? repair.next(log.image(), nanoTime.getAsLong())
+                    : Optional.empty();
+            isReassignmentPending |= next.isPresent();
+            return next;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void reassign(AlterReassignments next) {
+        LOG.info(
+                "Adding or replacing replicas of {} partition(s)",
+                next.targets().size());
+        var _ = log.submit(next, term)
+                .whenComplete((applied, failure) -> withLock(() -> isReassignmentPending = false));
+    }
+
+    private void withLock(Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.millrace.metadata.ratis;
+
+import io.millrace.metadata.ratis.peer.PeerPosition;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+
+/** The log appenders of Ratis: on the leader, each sends the log to one follower. Thread-safe. */
+final class LogAppenders {
+    private final List<LogAppender> all = new CopyOnWriteArrayList<>();
+
+    void add(LogAppender appender, Set<String> members) {
+        all.removeIf(known -> !known.isRunning());
+        all.add(appender);
+        markIfMember(appender, members);
+    }
+
+    /**
+     * Whether a new leader has an appender for the follower already. That happens while a change is in progress that makes a listener a voter or the
+     * other way round.
+     */
+    boolean isSecondOfNewLeader(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+        return !server.getInfo().isLeaderReady()
+                && all.stream()
+                        .anyMatch(known -> leader.equals(known.getLeaderState())
+                                && known.getFollowerId().equals(follower.getId()));
+    }
+
+    private List<LogAppender> running() {
+        return all.stream().filter(LogAppender::isRunning).toList();
+    }
+
+    /** Tells followers the commit index now, not with the next entry. */
+    void announceCommit() {
+        running().forEach(LogAppender::triggerHeartbeat);
+    }
+
+    /**
+     * Marks the followers that are members as caught up. Ratis 3.3.0 never does so for a listener that was added under the present leader, or
+     * after an appender was restarted. The leader would ignore newer terms of such a follower, and stop sending to all of them when a later
+     * addition fails.
+     */
+    void markMembersCaughtUp(Set<String> members) {
+        all.forEach(appender -> markIfMember(appender, members));
+    }
+
+    private static void markIfMember(LogAppender appender, Set<String> members) {
+        if (members.contains(appender.getFollowerId().toString())) {
+            markCaughtUp(appender.getFollower());
+        }
+    }
+
+    private static void markCaughtUp(FollowerInfo follower) {
+        try {
+            Method catchUp = follower.getClass().getDeclaredMethod("catchUp");
+            catchUp.setAccessible(true);
+            catchUp.invoke(follower);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Unsupported version of Ratis: FollowerInfo has no method catchUp", e);
+        }
+    }
+
+    /** Time since the last response of a follower in ms, or -1 if nothing is sent to it. */
+    long silentMs(String peer) {
+        return running().stream()
+                .filter(appender -> appender.getFollowerId().toString().equals(peer))
+                .mapToLong(appender ->
+                        appender.getFollower().getLastRpcResponseTime().elapsedTimeMs())
+                .min()
+                .orElse(-1);
+    }
+
+    /** The last committed entry that each follower has confirmed to this leader. */
+    Map<String, PeerPosition> confirmedPositions(long term, long committed) {
+        Map<String, PeerPosition> confirmed = new TreeMap<>();
+        for (LogAppender appender : running()) {
+            long matched = Math.min(appender.getFollower().getMatchIndex(), committed);
+            if (matched >= 0) {
+                confirmed.put(appender.getFollowerId().toString(), new PeerPosition(term, matched));
+            }
+        }
+        return confirmed;
+    }
+}

@@ -1,0 +1,93 @@
+package io.millrace.metadata.ratis;
+
+import io.millrace.metadata.local.DirectoryLock;
+import io.millrace.metadata.ratis.DurableFileNames.Flusher;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prepares the files of the Raft group for Ratis at startup. Truncates a torn write at the end of the log, which Ratis would reject. Flushes all
+ * files, because Ratis counts them as durable, but those of a killed process may be in the page cache only.
+ */
+final class QuorumLogRecovery {
+    /** File of the group that Ratis locks while it runs. */
+    static final String LOCK = "in_use.lock";
+
+    /** Ends messages about damaged files. */
+    static final String NEXT_STEP =
+            ". If other brokers of the cluster are running, remove this one with 'millrace cluster remove' and let it"
+                    + " join again with an empty data directory. Otherwise restore its metadata directory from a backup";
+
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumLogRecovery.class);
+    private static final int LOCK_ATTEMPTS = 50;
+    private static final Duration LOCK_PAUSE = Duration.ofMillis(100);
+
+    private QuorumLogRecovery() {}
+
+    /**
+     * Does nothing if there are no files of the group yet.
+     *
+     * @throws IOException if another process uses the files, or has damage that a torn write at the end cannot explain
+     */
+    static void run(Path metaDirectory, Path group, Flusher flusher) throws IOException {
+        if (QuorumRecovery.isIncomplete(metaDirectory)) {
+            throw new IOException("'millrace cluster recover' was interrupted in " + metaDirectory
+                    + ". Run it again with --execute, then start the broker");
+        }
+        if (!Files.isDirectory(group)) {
+            return;
+        }
+        try (FileChannel lock =
+                FileChannel.open(group.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            acquire(lock, metaDirectory);
+            truncateTornWrite(group);
+            DurableFileNames.flushTree(group, flusher);
+            flusher.flush(RatisProperties.storage(metaDirectory));
+            flusher.flush(metaDirectory);
+        }
+    }
+
+    /** Retries for a while, because the last process of this broker may still be shutting down. */
+    private static void acquire(FileChannel lock, Path metaDirectory) throws IOException {
+        for (int attempt = 1; !DirectoryLock.tryLock(lock); attempt++) {
+            if (attempt == LOCK_ATTEMPTS) {
+                throw new IOException("The metadata directory " + metaDirectory
+                        + " is in use by another process. Is a broker already running on this data directory?");
+            }
+            LockSupport.parkNanos(LOCK_PAUSE.toNanos());
+        }
+    }
+
+    private static void truncateTornWrite(Path group) throws IOException {
+        List<QuorumSegmentFile> segments = QuorumSegmentFile.list(group);
+        for (QuorumSegmentFile segment : segments) {
+            QuorumSegmentReader reader = new QuorumSegmentReader(segment, segment.equals(segments.getLast()));
+            while (reader.next() != null) {
+                // reads up to the end, and fails if an entry is damaged
+            }
+            if (segment.isOpen() && reader.tornBytes() > 0) {
+                truncate(segment.path(), reader);
+            }
+        }
+    }
+
+    private static void truncate(Path file, QuorumSegmentReader reader) throws IOException {
+        LOG.warn(
+                "Truncating {} to {} bytes: the {} bytes after them are an incomplete write",
+                file,
+                reader.position(),
+                reader.tornBytes());
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.truncate(reader.position());
+            channel.force(true);
+        }
+    }
+}

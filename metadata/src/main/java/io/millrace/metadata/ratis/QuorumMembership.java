@@ -1,0 +1,176 @@
+package io.millrace.metadata.ratis;
+
+import io.millrace.metadata.controller.QuorumState;
+import io.millrace.metadata.ratis.state.QuorumMember;
+import io.millrace.metadata.ratis.state.VoterPlan;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftConfiguration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The members of the metadata quorum as this broker knows them. Can change them from any broker. Thread-safe. */
+public final class QuorumMembership {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumMembership.class);
+
+    private final RaftNode node;
+    private final RatisSettings settings;
+    private final ClientId client = ClientId.randomId();
+    private final AtomicLong lastCall = new AtomicLong();
+
+    QuorumMembership(RaftNode node, RatisSettings settings) {
+        this.node = node;
+        this.settings = settings;
+    }
+
+    /** Voters first. Empty before this broker has become a member. */
+    public List<QuorumMember> members() throws IOException {
+        RaftConfiguration configuration = node.configuration();
+        List<QuorumMember> members = new ArrayList<>();
+        add(members, configuration.getCurrentPeers(RaftPeerRole.FOLLOWER), QuorumMember.Role.VOTER);
+        add(members, configuration.getCurrentPeers(RaftPeerRole.LISTENER), QuorumMember.Role.LISTENER);
+        return members;
+    }
+
+    /** Whether a change of the members is not committed yet. {@link #members()} shows its result already, but the earlier voters must agree. */
+    public boolean isChanging() throws IOException {
+        return !node.configuration().getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty();
+    }
+
+    private static void add(List<QuorumMember> members, Collection<RaftPeer> peers, QuorumMember.Role role) {
+        peers.stream()
+                .map(peer -> new QuorumMember(peer.getId().toString(), peer.getAddress(), role))
+                .sorted((first, second) -> first.peer().compareTo(second.peer()))
+                .forEach(members::add);
+    }
+
+    /** Sets the current address of a peer. The Raft configuration keeps the old one, because Ratis ignores changes of addresses. */
+    public void updateAddress(String peer, String address) {
+        node.updateAddress(peer, address);
+    }
+
+    /**
+     * The {@link System#nanoTime} since which connections to a peer are refused, which means that its process has ended. Always known on the
+     * leader, which connects to all members.
+     */
+    public OptionalLong refusedSince(String peer) {
+        return node.refusedSince(peer);
+    }
+
+    /** Whether this broker is connected to a peer. If not, starts to connect. */
+    public boolean isConnected(String peer) {
+        return node.isConnected(peer);
+    }
+
+    /** Peer id of the leader, if this broker knows one. */
+    public Optional<String> leader() {
+        return node.leader().map(RaftPeerId::toString);
+    }
+
+    /** State of the quorum. Only the leader knows the positions of other members. */
+    public QuorumState quorum() throws IOException {
+        return node.quorum(members());
+    }
+
+    /** The term in which this broker is the leader. Empty if it is not, or has not applied all earlier commits yet. */
+    public OptionalLong leaderTerm() {
+        return node.leaderTerm();
+    }
+
+    /** Whether this broker is the leader, and has applied all earlier commits. */
+    public boolean isLeader() {
+        return node.isLeader();
+    }
+
+    /**
+     * Replaces the members. The future completes when the change is committed. It fails if a new voter does not catch up, if another change is in
+     * progress, or if this broker does not know the current members.
+     */
+    public CompletableFuture<Void> change(List<QuorumMember> to) {
+        try {
+            return change(members(), to);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private CompletableFuture<Void> change(List<QuorumMember> from, List<QuorumMember> to) {
+        LOG.info("Changing the metadata quorum from {} to {}", from, to);
+        return node.sendToLeader(LeaderRequest.setConfiguration(
+                settings.timing().catchUp().multipliedBy(2), leader -> request(leader, from, to)));
+    }
+
+    private SetConfigurationRequest request(RaftPeerId leader, List<QuorumMember> from, List<QuorumMember> to) {
+        SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
+                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                .setServersInCurrentConf(raftPeers(from, QuorumMember.Role.VOTER))
+                .setListenersInCurrentConf(raftPeers(from, QuorumMember.Role.LISTENER))
+                .setServersInNewConf(raftPeers(to, QuorumMember.Role.VOTER))
+                .setListenersInNewConf(raftPeers(to, QuorumMember.Role.LISTENER))
+                .build();
+        return new SetConfigurationRequest(client, leader, node.groupId(), lastCall.incrementAndGet(), arguments);
+    }
+
+    private static List<RaftPeer> raftPeers(List<QuorumMember> members, QuorumMember.Role role) {
+        return members.stream()
+                .filter(member -> member.role() == role)
+                .map(QuorumMembership::raftPeer)
+                .toList();
+    }
+
+    static RaftPeer raftPeer(QuorumMember member) {
+        return RaftPeer.newBuilder()
+                .setId(member.peer())
+                .setAddress(member.address())
+                .setStartupRole(member.isVoter() ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER)
+                .build();
+    }
+
+    /** Makes a voter the leader. The future completes when it is. */
+    public CompletableFuture<Void> transferLeadership(String peer) {
+        Duration timeout = settings.timing().electionMax().multipliedBy(3);
+        return node.sendToLeader(LeaderRequest.transferLeadership(
+                timeout.plus(settings.timing().call()),
+                leader -> new TransferLeadershipRequest(
+                        client,
+                        leader,
+                        node.groupId(),
+                        lastCall.incrementAndGet(),
+                        RaftPeerId.valueOf(peer),
+                        timeout.toMillis())));
+    }
+
+    /**
+     * Makes one change that {@link VoterPlan} has chosen. Fails without effect if the members have changed in between. If the change removes the
+     * leader as a voter, this only transfers leadership, and the new leader makes the change.
+     */
+    public CompletableFuture<Void> step(List<QuorumMember> from, List<QuorumMember> to) {
+        if (leader().isEmpty() || to.stream().anyMatch(member -> member.isVoter() && isLeader(member))) {
+            return change(from, to);
+        }
+        List<QuorumMember> successors =
+                to.stream().filter(QuorumMember::isVoter).toList();
+        return transferLeadership(successors.stream()
+                .filter(member -> isConnected(member.peer()))
+                .findFirst()
+                .orElse(successors.getFirst())
+                .peer());
+    }
+
+    private boolean isLeader(QuorumMember member) {
+        return leader().filter(member.peer()::equals).isPresent();
+    }
+}

@@ -1,0 +1,173 @@
+package io.millrace.metadata.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.BrokerState;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand.AlterPartitions;
+import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
+import io.millrace.metadata.MetadataCommand.CreateCluster;
+import io.millrace.metadata.MetadataCommand.CreateTopic;
+import io.millrace.metadata.MetadataCommand.InSyncChange;
+import io.millrace.metadata.MetadataCommand.InSyncReplica;
+import io.millrace.metadata.MetadataCommand.RegisterBroker;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.RandomCommands;
+import io.millrace.metadata.controller.BrokerLiveness.Heartbeat;
+import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
+import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
+import io.millrace.metadata.local.LocalMetadataLog;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The tasks of the controller on a real log, with a simulated clock. */
+class ControllerTasksTest {
+    private static final long SESSION = 9_000;
+    private static final Uuid TOPIC = new Uuid(2, 2);
+
+    private final AtomicLong clock = new AtomicLong();
+    private LocalMetadataLog log;
+    private ControllerTasks tasks;
+
+    @BeforeEach
+    void open(@TempDir Path directory) throws Exception {
+        log = LocalMetadataLog.open(directory);
+        tasks = new ControllerTasks(log, new ControllerTasks.Settings(SESSION, true, 5 * SESSION), clock::get);
+        log.submit(new CreateCluster(new Uuid(1, 1), FeatureLevel.LATEST)).join();
+        for (int id = 0; id < 2; id++) {
+            log.submit(new RegisterBroker(RandomCommands.broker(id, null, true)))
+                    .join();
+        }
+        tasks.activate(1);
+    }
+
+    @AfterEach
+    void close() {
+        log.close();
+    }
+
+    private BrokerRegistration broker(int id) {
+        return Objects.requireNonNull(log.image().brokers().get(id));
+    }
+
+    private HeartbeatResponse heartbeat(int id) {
+        return tasks.heartbeat(new Heartbeat(id, broker(id).epoch(), log.image().version(), false, false, List.of()))
+                .join();
+    }
+
+    private PartitionImage partition() {
+        return log.image().topic("t").orElseThrow().partitions().getFirst();
+    }
+
+    /** Waits until all earlier commands are applied. */
+    private void awaitPending() {
+        log.submit(new ChangeBrokerState(99, 0, BrokerState.FENCED)).join();
+    }
+
+    @Test
+    void unfencesABrokerAndFencesItWithoutHeartbeats() {
+        assertThat(heartbeat(0).fenced()).isFalse();
+        assertThat(heartbeat(1).fenced()).isFalse();
+        log.submit(new CreateTopic("t", TOPIC, List.of(List.of(0, 1)), Map.of()))
+                .join();
+        assertThat(partition().leader()).isZero();
+        for (int i = 0; i < 12; i++) {
+            clock.addAndGet(SESSION / 9);
+            heartbeat(1);
+            tasks.tick();
+        }
+        awaitPending();
+        assertThat(broker(0).fenced()).isTrue();
+        assertThat(broker(1).fenced()).isFalse();
+        assertThat(partition().leader()).isEqualTo(1);
+        assertThat(partition().inSync()).containsExactly(1);
+    }
+
+    @Test
+    void electsThePreferredLeaderAtTheConfiguredInterval() {
+        heartbeat(0);
+        heartbeat(1);
+        log.submit(new CreateTopic("t", TOPIC, List.of(List.of(0, 1)), Map.of()))
+                .join();
+        log.submit(new ChangeBrokerState(0, broker(0).epoch(), BrokerState.FENCED))
+                .join();
+        assertThat(partition().leader()).isEqualTo(1);
+        heartbeat(0);
+        List<InSyncReplica> both = List.of(new InSyncReplica(1, -1), new InSyncReplica(0, -1));
+        log.submit(new AlterPartitions(
+                        1,
+                        broker(1).epoch(),
+                        List.of(new InSyncChange(
+                                TOPIC, 0, partition().leaderEpoch(), partition().partitionEpoch(), both, false))))
+                .join();
+        tasks.tick();
+        awaitPending();
+        assertThat(partition().leader()).as("not yet").isEqualTo(1);
+        clock.addAndGet(5 * SESSION);
+        tasks.tick();
+        awaitPending();
+        assertThat(partition().leader()).isZero();
+    }
+
+    @Test
+    void doesNothingWhenItIsNotTheController() {
+        heartbeat(0);
+        tasks.deactivate();
+        assertThat(heartbeat(0).error()).isEqualTo(Errors.NOT_CONTROLLER);
+        assertThat(tasks.mayRegister(0, new Uuid(7, 7))).isEqualTo(Errors.NOT_CONTROLLER);
+        for (int i = 0; i < 20; i++) {
+            clock.addAndGet(SESSION / 9);
+            tasks.tick();
+        }
+        awaitPending();
+        assertThat(broker(0).fenced()).isFalse();
+        tasks.activate(1);
+        assertThat(tasks.mayRegister(0, new Uuid(7, 7))).isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
+    }
+
+    @Test
+    void respondsWithAnErrorWhenTheLogIsClosed() {
+        Heartbeat heartbeat = new Heartbeat(0, broker(0).epoch(), log.image().version(), false, false, List.of());
+        log.close();
+        CompletableFuture<HeartbeatResponse> response = tasks.heartbeat(heartbeat);
+        assertThat(response.join().error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+        assertThat(response.join().fenced()).isTrue();
+    }
+
+    @Test
+    void addsReplicasOnNewBrokers() {
+        tasks = new ControllerTasks(
+                log,
+                new ControllerTasks.Settings(
+                        SESSION, false, SESSION, new ReplicaRepair.Settings(true, new Factors(3, 3), -1)),
+                clock::get);
+        tasks.activate(1);
+        heartbeat(0);
+        log.submit(new CreateTopic("t", TOPIC, List.of(List.of(0)), Map.of())).join();
+        tasks.tick();
+        awaitPending();
+        assertThat(partition().isReassigning()).as("no other active broker").isFalse();
+        heartbeat(1);
+        clock.addAndGet(1_000_000_000);
+        tasks.activate(1);
+        tasks.tick();
+        awaitPending();
+        assertThat(partition().replicas()).containsExactly(0, 1);
+        assertThat(partition().reassignment().adding()).containsExactly(1);
+        long version = log.image().version();
+        tasks.tick();
+        awaitPending();
+        assertThat(log.image().version()).as("only one reassignment").isEqualTo(version);
+    }
+}

@@ -1,0 +1,77 @@
+package io.millrace.metadata.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
+import io.millrace.metadata.RandomCommands;
+import io.millrace.metadata.ratis.state.QuorumMember;
+import io.millrace.metadata.ratis.state.QuorumMember.Role;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ListenerVotesTest {
+    /** Else the leader of term 6 could commit entries with this peer that the leader of term 7, for whom it voted, does not have. */
+    @Test
+    void refusesTheLeaderOfAnEarlierTermAlsoAfterARestart(@TempDir Path directory) throws IOException {
+        assertThat(new ListenerVotes(directory).refusal(entriesOf(1))).isEmpty();
+        Files.writeString(directory.resolve(ListenerVotes.FILE), "7 candidate\n");
+        var votes = new ListenerVotes(directory);
+        assertThat(votes.refusal(entriesOf(7))).isEmpty();
+        assertThat(votes.refusal(entriesOf(6)))
+                .hasValueSatisfying(reply -> assertThat(reply.getTerm()).isEqualTo(7))
+                .hasValueSatisfying(reply -> assertThat(reply.getResult()).isEqualTo(AppendResult.NOT_LEADER));
+        assertThat(votes.refusal(InstallSnapshotRequestProto.newBuilder()
+                        .setLeaderTerm(6)
+                        .build()))
+                .hasValueSatisfying(reply -> assertThat(reply.getTerm()).isEqualTo(7));
+    }
+
+    private static AppendEntriesRequestProto entriesOf(long leaderTerm) {
+        return AppendEntriesRequestProto.newBuilder().setLeaderTerm(leaderTerm).build();
+    }
+
+    /** The leader knows that the second broker is a voter. The second broker does not, and is the only one that can vote for the first. */
+    @Test
+    void electsTheLeaderAgainThatWasIsolatedWhileItPromotedAListener(@TempDir Path directory) throws Exception {
+        try (TestQuorum group = new TestQuorum(directory)) {
+            RatisMetadataLog first = group.create(0, ClusterImage.EMPTY);
+            for (MetadataCommand command : RandomCommands.newCluster()) {
+                TestQuorum.apply(first, command);
+            }
+            group.start(1);
+            List<QuorumMember> withListener = List.of(group.member(0, Role.VOTER), group.member(1, Role.LISTENER));
+            List<QuorumMember> withVoter = List.of(group.member(0, Role.VOTER), group.member(1, Role.VOTER));
+            first.membership().change(withListener).get(30, TimeUnit.SECONDS);
+
+            group.slowDown(
+                    Duration.ofMillis(100), TestQuorum.FAST); // the entry is still on its way when the network fails
+            var promotion = first.membership().change(withVoter);
+            await("the new voter in the leader's log")
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> first.membership().members().stream().allMatch(each -> each.role() == Role.VOTER));
+            group.isolate(1);
+            await("the end of its leadership").until(() -> !first.membership().isLeader());
+            group.slowDown(Duration.ZERO, TestQuorum.FAST);
+            group.heal();
+
+            assertThat(group.leader()).isBetween(0, 1);
+            assertThat(promotion.handle((done, failure) -> true).get(30, TimeUnit.SECONDS))
+                    .isTrue();
+            TestQuorum.apply(group.log(1), new AllocateProducerIds(0, 1));
+            assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(1);
+        }
+    }
+}

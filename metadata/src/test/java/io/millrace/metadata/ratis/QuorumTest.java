@@ -1,0 +1,326 @@
+package io.millrace.metadata.ratis;
+
+import static io.millrace.metadata.ratis.TestQuorum.apply;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommandResult;
+import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
+import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.RandomCommands;
+import io.millrace.metadata.ratis.RatisSettings.Timing;
+import io.millrace.metadata.ratis.state.QuorumMember;
+import io.millrace.metadata.ratis.state.QuorumMember.Role;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A quorum of several brokers: joining, elections, partitions, and changes of its members. */
+@Timeout(90)
+class QuorumTest {
+    private static final Timing SLOW = new Timing(
+            Duration.ofMillis(600),
+            Duration.ofMillis(1200),
+            Duration.ofMillis(50),
+            Duration.ofMillis(100),
+            Duration.ofSeconds(1),
+            Duration.ofSeconds(20),
+            Duration.ofMillis(500),
+            Duration.ofSeconds(4));
+
+    @TempDir
+    private Path directory;
+
+    private TestQuorum group = new TestQuorum(Path.of(""));
+
+    @BeforeEach
+    void createGroup() throws Exception {
+        group = new TestQuorum(directory);
+        RatisMetadataLog first = group.create(0, ClusterImage.EMPTY);
+        for (MetadataCommand command : RandomCommands.newCluster()) {
+            apply(first, command);
+        }
+    }
+
+    @AfterEach
+    void closeGroup() {
+        group.close();
+    }
+
+    private long allocate(int broker) throws Exception {
+        Applied applied = apply(group.log(broker), new AllocateProducerIds(0, 1));
+        return ((CommandResult.ProducerIds) applied.result()).first();
+    }
+
+    private List<Role> roles() throws Exception {
+        return group.log(group.leader()).membership().members().stream()
+                .map(QuorumMember::role)
+                .toList();
+    }
+
+    @Test
+    void appliesTheSameCommandsOnAllBrokersThatJoin() throws Exception {
+        group.join(1, 2);
+        assertThat(roles()).containsExactly(Role.VOTER, Role.VOTER, Role.VOTER);
+        for (int i = 0; i < 30; i++) {
+            assertThat(allocate(i % 3)).isEqualTo(i);
+        }
+        assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(30);
+        group.join(3);
+        assertThat(roles()).containsExactly(Role.VOTER, Role.VOTER, Role.VOTER, Role.LISTENER);
+        assertThat(allocate(3)).isEqualTo(30);
+        assertThat(group.awaitSameImage()).isEqualTo(group.log(3).image());
+    }
+
+    @Test
+    void demotesAVoterToAListenerAndPromotesItAgain() throws Exception {
+        group.join(1, 2);
+        int leader = group.leader();
+        int demoted = (leader + 1) % 3;
+        changeRole(demoted, Role.LISTENER);
+        assertThat(roles()).containsExactly(Role.VOTER, Role.VOTER, Role.LISTENER);
+        assertThat(allocate(demoted)).isZero();
+        assertThat(allocate(leader)).isEqualTo(1);
+        assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(2);
+        changeRole(demoted, Role.VOTER);
+        group.kill((leader + 2) % 3);
+        assertThat(allocate(demoted)).isEqualTo(2);
+    }
+
+    /** The isolated broker still considers itself a voter, and starts elections. */
+    @Test
+    void demotesAVoterWhileItIsIsolated() throws Exception {
+        group.join(1, 2);
+        int isolated = (group.leader() + 1) % 3;
+        group.isolate(isolated);
+        changeRole(isolated, Role.LISTENER);
+        await("an election of the isolated broker")
+                .until(() -> group.log(isolated).membership().leader().isEmpty());
+        group.heal();
+        assertThat(allocate(isolated)).isZero();
+        assertThat(group.log(isolated).failure()).isNotDone();
+        assertThat(group.awaitSameImage()).isEqualTo(group.log(isolated).image());
+    }
+
+    private void changeRole(int broker, Role role) throws Exception {
+        String peer = group.peer(broker);
+        QuorumMembership membership = group.log(group.leader()).membership();
+        List<QuorumMember> members = membership.members().stream()
+                .map(member -> member.peer().equals(peer) ? member.withRole(role) : member)
+                .toList();
+        membership.change(members).get(30, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void keepsAcknowledgedCommandsWhenTheLeaderIsKilled() throws Exception {
+        group.join(1, 2);
+        for (int i = 0; i < 10; i++) {
+            allocate(0);
+        }
+        int leader = group.leader();
+        group.kill(leader);
+        int other = (leader + 1) % 3;
+        assertThat(allocate(other)).isEqualTo(10);
+        group.restart(leader);
+        assertThat(allocate(leader)).isEqualTo(11);
+        assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(12);
+    }
+
+    @Test
+    void acknowledgesCommandsOnlyWithAMajority() throws Exception {
+        group.join(1, 2);
+        int leader = group.leader();
+        allocate(leader);
+        group.kill((leader + 1) % 3);
+        group.kill((leader + 2) % 3);
+        CompletableFuture<Applied> pending = group.log(leader).submit(new AllocateProducerIds(0, 1));
+        await().during(Duration.ofMillis(600)).until(() -> !pending.isDone());
+        group.restart((leader + 1) % 3);
+        assertThat(pending.get(30, TimeUnit.SECONDS).image().nextProducerId()).isEqualTo(2);
+        assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(2);
+    }
+
+    /** On a busy machine votes can take longer than a broker waits for a leader after startup. */
+    @Test
+    void electsALeaderWhenAllBrokersAreSlowAfterARestart() throws Exception {
+        group.join(1, 2);
+        group.kill(0);
+        group.kill(1);
+        group.kill(2);
+        group.slowDown(Duration.ofMillis(50), SLOW);
+        group.restart(0);
+        group.restart(1);
+        group.restart(2);
+        assertThat(allocate(group.leader())).isZero();
+    }
+
+    @Test
+    void replacesAnIsolatedLeader() throws Exception {
+        group.join(1, 2);
+        int old = group.leader();
+        group.isolate(old);
+        CompletableFuture<Applied> pendingOnOld = group.log(old).submit(new AllocateProducerIds(0, 1));
+        int other = (old + 1) % 3;
+        List<Long> producerIds = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            producerIds.add(allocate(other));
+        }
+        assertThat(producerIds).isSorted().doesNotHaveDuplicates();
+        assertThat(group.log(old).image().nextProducerId()).isZero();
+        group.heal();
+        assertThat(pendingOnOld.get(30, TimeUnit.SECONDS).image().nextProducerId())
+                .isEqualTo(6);
+        assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(6);
+    }
+
+    @Test
+    void keepsTheLeaderWhenAFollowerCanOnlyReceive() throws Exception {
+        group.join(1, 2);
+        int leader = group.leader();
+        int receiver = (leader + 1) % 3;
+        group.block(receiver, leader);
+        group.block(receiver, (leader + 2) % 3);
+        for (int i = 0; i < 10; i++) {
+            allocate(leader);
+        }
+        await().during(Duration.ofMillis(1500))
+                .until(() -> group.log(leader).membership().isLeader());
+        group.heal();
+        assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(10);
+    }
+
+    @Test
+    void sendsASnapshotToALaggingBrokerAndToANewOne() throws Exception {
+        group.join(1, 2);
+        int away = (group.leader() + 1) % 3;
+        group.kill(away);
+        int leader = group.leader();
+        List<Long> seen = Collections.synchronizedList(new ArrayList<>());
+        for (int i = 0; i < 700; i++) {
+            var _ = group.log(leader).submit(new AllocateProducerIds(0, 1));
+        }
+        group.log(leader).latest().get(30, TimeUnit.SECONDS);
+        await("a snapshot instead of the first entries")
+                .until(() -> group.log(leader).node().division().getRaftLog().getStartIndex() > 400);
+        group.restart(away);
+        group.log(away).subscribe((before, after, delta) -> seen.add(after.version()));
+        group.join(3);
+        assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(700);
+        assertThat(seen).isSorted();
+        assertThat(allocate(away)).isEqualTo(700);
+        assertThat(allocate(3)).isEqualTo(701);
+    }
+
+    @Test
+    void addsABrokerWithAnEmptyDirectoryWithoutNewCommands() throws Exception {
+        group.join(1, 2);
+        int empty = (group.leader() + 1) % 3;
+        List<QuorumMember> without = group.log(group.leader()).membership().members().stream()
+                .filter(member -> !member.peer().equals(peer(empty)))
+                .toList();
+        group.kill(empty);
+        group.log(group.leader()).membership().change(without).get(20, TimeUnit.SECONDS);
+        group.replaceDirectory(empty);
+        group.join(empty);
+        assertThat(roles()).containsExactly(Role.VOTER, Role.VOTER, Role.VOTER);
+        assertThat(group.log(empty).image()).isEqualTo(group.awaitSameImage());
+    }
+
+    private String peer(int broker) {
+        try {
+            return group.peer(broker);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void replacesARemovedLeaderAndPromotesAListener() throws Exception {
+        group.join(1, 2, 3);
+        int leaving = group.leader();
+        Set<String> before = Set.copyOf(group.log(leaving).membership().members().stream()
+                .map(QuorumMember::peer)
+                .toList());
+        assertThat(before).hasSize(4);
+        RatisMetadataLog excluded = group.exclude(leaving);
+        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            group.reconcile();
+            List<QuorumMember> members = group.log(group.leader()).membership().members();
+            assertThat(members).hasSize(3).allMatch(QuorumMember::isVoter);
+            assertThat(members).noneMatch(member -> member.peer().equals(peer(leaving)));
+        });
+        excluded.close();
+        assertThat(allocate(group.leader())).isZero();
+        group.awaitSameImage();
+    }
+
+    @Test
+    void transfersLeadership() throws Exception {
+        group.join(1, 2);
+        int leader = group.leader();
+        int next = (leader + 1) % 3;
+        group.log((leader + 2) % 3).membership().transferLeadership(peer(next)).get(20, TimeUnit.SECONDS);
+        assertThat(group.leader()).isEqualTo(next);
+        allocate(leader);
+        group.awaitSameImage();
+    }
+
+    @Test
+    void rejectsABrokerWithAnOlderCopyOfItsDirectory() throws Exception {
+        group.join(1, 2);
+        int outdated = (group.leader() + 1) % 3;
+        Path backup = directory.resolve("backup");
+        TestQuorum.copy(group.metaDirectory(outdated), backup);
+        for (int i = 0; i < 20; i++) {
+            allocate(group.leader());
+        }
+        await().atMost(Duration.ofSeconds(20))
+                .until(() -> LongStream.of(0, 1, 2).allMatch(broker -> confirmed((int) broker, outdated) > 20));
+        group.kill(outdated);
+        group.useDirectory(outdated, backup);
+        group.restart(outdated);
+        assertThat(group.log(outdated).failure().get(30, TimeUnit.SECONDS))
+                .hasMessageContaining("is an older copy")
+                .hasMessageContaining(peer(outdated));
+        assertThat(allocate(group.leader())).isEqualTo(20);
+        group.exclude(outdated);
+    }
+
+    /** The last entry that a broker knows another one to have confirmed. */
+    private long confirmed(int broker, int of) {
+        var position = group.log(broker).node().state().positions().get(peer(of));
+        return position == null ? -1 : position.index();
+    }
+
+    @Test
+    void rejectsAPeerOfAnotherCluster() throws Exception {
+        try (TestQuorum other = new TestQuorum(directory.resolve("other"), new Uuid(8, 8))) {
+            RatisMetadataLog otherLog = other.start(1);
+            List<QuorumMember> withOther =
+                    new ArrayList<>(group.log(0).membership().members());
+            withOther.add(other.member(1, Role.VOTER));
+            assertThatThrownBy(() -> group.log(0).membership().change(withOther).get(30, TimeUnit.SECONDS))
+                    .isNotNull();
+            assertThat(group.log(0).membership().members()).hasSize(1);
+            assertThat(otherLog.image()).isEqualTo(ClusterImage.EMPTY);
+            assertThat(allocate(0)).isZero();
+        }
+    }
+}

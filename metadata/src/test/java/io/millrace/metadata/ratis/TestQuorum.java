@@ -1,0 +1,340 @@
+package io.millrace.metadata.ratis;
+
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.local.ClusterFile;
+import io.millrace.metadata.local.NodeIdentity;
+import io.millrace.metadata.ratis.RatisSettings.Limits;
+import io.millrace.metadata.ratis.RatisSettings.Timing;
+import io.millrace.metadata.ratis.peer.PeerSettings;
+import io.millrace.metadata.ratis.state.QuorumMember;
+import io.millrace.metadata.ratis.state.VoterPlan;
+import io.millrace.metadata.ratis.state.VoterPlan.Availability;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import javax.net.ServerSocketFactory;
+import javax.net.SocketFactory;
+import org.apache.kafka.common.Uuid;
+import org.awaitility.Awaitility;
+
+/** A metadata quorum of several brokers in this JVM, over loopback. Can kill brokers and partition their network. */
+final class TestQuorum implements AutoCloseable {
+    static final Timing FAST = new Timing(
+            Duration.ofMillis(250),
+            Duration.ofMillis(500),
+            Duration.ofMillis(50),
+            Duration.ofMillis(150),
+            Duration.ofSeconds(1),
+            Duration.ofSeconds(20),
+            Duration.ofMillis(500),
+            Duration.ofSeconds(4));
+    static final Limits SMALL = new Limits(100, 20, 16 << 10, 10_000, 64 << 20);
+    private static final Uuid CLUSTER = new Uuid(7, 7);
+
+    static {
+        // threads of a closed Ratis server may end with exceptions, which would fail any test that waits at that time
+        Awaitility.doNotCatchUncaughtExceptionsByDefault();
+    }
+
+    private final Path directory;
+    private final Uuid cluster;
+    private final Map<Integer, Integer> ports = new TreeMap<>();
+    private final Map<Integer, Path> metaDirectories = new TreeMap<>();
+    private final Map<Integer, RatisMetadataLog> logs = new TreeMap<>();
+    private final List<RatisMetadataLog> killed = new ArrayList<>();
+    private final Set<String> blocked = ConcurrentHashMap.newKeySet();
+    private Timing timing = FAST;
+    private volatile Duration delay = Duration.ZERO;
+    private int copies;
+
+    TestQuorum(Path directory) {
+        this(directory, CLUSTER);
+    }
+
+    TestQuorum(Path directory, Uuid cluster) {
+        this.directory = directory;
+        this.cluster = cluster;
+    }
+
+    RatisMetadataLog log(int broker) {
+        RatisMetadataLog log = logs.get(broker);
+        if (log == null) {
+            throw new IllegalStateException("Broker " + broker + " is not running");
+        }
+        return log;
+    }
+
+    List<RatisMetadataLog> running() {
+        return List.copyOf(logs.values());
+    }
+
+    Path metaDirectory(int broker) {
+        return metaDirectories.computeIfAbsent(broker, id -> directory.resolve("broker-" + id));
+    }
+
+    RatisSettings settings(int broker) throws IOException {
+        return settings(broker, timing, SMALL);
+    }
+
+    RatisSettings settings(int broker, Timing timing, Limits limits) throws IOException {
+        NodeIdentity identity = NodeIdentity.readOrCreateUnassigned(metaDirectory(broker))
+                .assign(metaDirectory(broker), broker, cluster);
+        int port = ports.computeIfAbsent(broker, id -> freePort());
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        PeerSettings peers = new PeerSettings(
+                cluster,
+                RatisSettings.peerId(identity),
+                address,
+                timing.call(),
+                SocketFactory.getDefault(),
+                ServerSocketFactory.getDefault(),
+                this::passes);
+        return new RatisSettings(metaDirectory(broker), identity, peers, "127.0.0.1:" + port, timing, limits);
+    }
+
+    private boolean passes(String from, String to) {
+        LockSupport.parkNanos(delay.toNanos());
+        return !blocked.contains(from + ">" + to) && !blocked.contains(from) && !blocked.contains(to);
+    }
+
+    /** Delays each frame from now on. The timing counts from the next start of each broker. */
+    void slowDown(Duration frameDelay, Timing newTiming) {
+        delay = frameDelay;
+        timing = newTiming;
+    }
+
+    private static int freePort() {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Creates a group with one broker. */
+    RatisMetadataLog create(int broker, ClusterImage image) throws IOException {
+        RatisSettings settings = settings(broker);
+        QuorumBootstrap.write(settings, image, step -> {});
+        ClusterFile.create(settings.metaDirectory(), cluster, image.version());
+        return start(broker);
+    }
+
+    RatisMetadataLog start(int broker) throws IOException {
+        RatisMetadataLog log = RatisMetadataLog.open(settings(broker));
+        logs.put(broker, log);
+        return log;
+    }
+
+    QuorumMember member(int broker, QuorumMember.Role role) throws IOException {
+        RatisSettings settings = settings(broker);
+        return new QuorumMember(settings.self(), settings.advertised(), role);
+    }
+
+    VoterPlan.Candidate candidate(int broker) throws IOException {
+        RatisSettings settings = settings(broker);
+        return new VoterPlan.Candidate(settings.self(), settings.advertised(), "", Availability.REACHABLE, true);
+    }
+
+    /** Starts brokers and adds them to the group. */
+    void join(int... brokers) throws Exception {
+        for (int broker : brokers) {
+            start(broker);
+        }
+        reconcile();
+    }
+
+    /** Makes the running brokers the members of the group. */
+    void reconcile() throws Exception {
+        List<VoterPlan.Candidate> candidates = new ArrayList<>();
+        for (int broker : logs.keySet()) {
+            candidates.add(candidate(broker));
+        }
+        reconcile(running().getFirst().membership(), candidates);
+    }
+
+    /** Follows {@link VoterPlan} until it has no further change. A change that fails, for example because the leader changes, is planned again. */
+    static void reconcile(QuorumMembership membership, List<VoterPlan.Candidate> candidates) {
+        await("the planned members")
+                .atMost(Duration.ofMinutes(1))
+                .pollDelay(Duration.ZERO)
+                .until(() -> {
+                    List<QuorumMember> members = membership.members();
+                    Optional<List<QuorumMember>> next = VoterPlan.next(members, candidates);
+                    if (next.isPresent()) {
+                        membership
+                                .step(members, next.get())
+                                .exceptionally(failure -> null)
+                                .get(30, TimeUnit.SECONDS);
+                    }
+                    return next.isEmpty();
+                });
+    }
+
+    /** Waits for a leader. */
+    int leader() {
+        return await("a leader")
+                .atMost(Duration.ofSeconds(20))
+                .until(this::findLeader, Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private Optional<Integer> findLeader() {
+        return logs.entrySet().stream()
+                .filter(entry -> entry.getValue().membership().isLeader())
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    static Applied apply(RatisMetadataLog log, MetadataCommand command) throws Exception {
+        return log.submit(command).get(30, TimeUnit.SECONDS);
+    }
+
+    String peer(int broker) throws IOException {
+        return settings(broker).self();
+    }
+
+    void isolate(int broker) throws IOException {
+        blocked.add(peer(broker));
+    }
+
+    /** Blocks frames in one direction. */
+    void block(int from, int to) throws IOException {
+        blocked.add(peer(from) + ">" + peer(to));
+    }
+
+    void heal() {
+        blocked.clear();
+    }
+
+    /**
+     * Simulates a killed process: blocks all its frames, and copies the present contents of its directory for the next start. The old server is
+     * closed in the background.
+     */
+    void kill(int broker) throws IOException {
+        RatisMetadataLog victim = log(broker);
+        isolate(broker);
+        logs.remove(broker);
+        Path copy = directory.resolve("broker-" + broker + "-copy-" + ++copies);
+        copy(metaDirectory(broker), copy);
+        metaDirectories.put(broker, copy);
+        killed.add(victim);
+        Thread.ofVirtual().start(victim::close);
+    }
+
+    /** Makes {@link #reconcile()} remove the broker from the group. Its log stays open. */
+    RatisMetadataLog exclude(int broker) {
+        RatisMetadataLog excluded = log(broker);
+        logs.remove(broker);
+        killed.add(excluded);
+        return excluded;
+    }
+
+    /** Gives a killed broker an empty directory, so that it restarts as another peer. */
+    void replaceDirectory(int broker) {
+        metaDirectories.put(broker, directory.resolve("broker-" + broker + "-new-" + ++copies));
+    }
+
+    /** Makes the broker use an existing directory. */
+    void useDirectory(int broker, Path directory) {
+        metaDirectories.put(broker, directory);
+    }
+
+    /** Restarts a killed broker, as soon as its port is free. */
+    void restart(int broker) throws IOException {
+        await("a free port").until(() -> {
+            try (ServerSocket socket = new ServerSocket()) {
+                socket.setReuseAddress(true);
+                socket.bind(settings(broker).peers().listen());
+                return true;
+            } catch (IOException e) {
+                return false;
+            }
+        });
+        blocked.remove(peer(broker));
+        start(broker);
+    }
+
+    /** Copies a directory that is in use, as a crash would leave it. Files may change or disappear meanwhile. */
+    static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                copyOne(file, to.resolve(from.relativize(file).toString()));
+            }
+        }
+    }
+
+    private static void copyOne(Path file, Path to) throws IOException {
+        try {
+            if (Files.isDirectory(file)) {
+                Files.createDirectories(to);
+            } else if (!file.endsWith("in_use.lock")) {
+                Files.copy(file, to);
+            }
+        } catch (NoSuchFileException e) {
+            // deleted since it was listed
+        }
+    }
+
+    /** Simulates a power loss during a write to the log, which leaves only the beginning of an entry. */
+    static void tearLastWrite(Path metaDirectory) throws IOException {
+        try (Stream<Path> files = Files.walk(metaDirectory)) {
+            Path open = files.filter(file -> file.toString().contains("log_inprogress_"))
+                    .findFirst()
+                    .orElseThrow();
+            byte[] entry = new byte[64 << 10];
+            Arrays.fill(entry, 0, 100, (byte) 0x60);
+            Files.write(open, entry, StandardOpenOption.APPEND);
+        }
+    }
+
+    /** Returns the image that all running brokers have, with everything that was committed before the call. */
+    ClusterImage awaitSameImage() throws Exception {
+        long committed = log(leader()).latest().get(30, TimeUnit.SECONDS).version();
+        // a command that is still under way, such as a new broker's right to vote, may follow
+        return await("all images alike")
+                .atMost(Duration.ofSeconds(60))
+                .until(
+                        () -> logs.values().stream()
+                                .map(RatisMetadataLog::image)
+                                .distinct()
+                                .toList(),
+                        images -> images.size() == 1 && images.getFirst().version() >= committed)
+                .getFirst();
+    }
+
+    @Override
+    public void close() {
+        List<Thread> closing = new ArrayList<>();
+        logs.values().forEach(log -> closing.add(Thread.ofVirtual().start(log::close)));
+        for (Thread thread : closing) {
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        killed.forEach(RatisMetadataLog::close);
+    }
+}

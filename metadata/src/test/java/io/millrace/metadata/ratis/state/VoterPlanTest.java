@@ -1,0 +1,205 @@
+package io.millrace.metadata.ratis.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.TestSeed;
+import io.millrace.metadata.ratis.state.QuorumMember.Role;
+import io.millrace.metadata.ratis.state.VoterPlan.Availability;
+import io.millrace.metadata.ratis.state.VoterPlan.Candidate;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class VoterPlanTest {
+    private static final List<QuorumMember> SINGLE = List.of(new QuorumMember("1", "host-1", Role.VOTER));
+
+    private static Candidate candidate(int id, String rack, boolean isReachable) {
+        return candidate(id, rack, isReachable ? Availability.REACHABLE : Availability.LOST);
+    }
+
+    private static Candidate candidate(int id, String rack, Availability availability) {
+        return new Candidate("" + id, "host-" + id, rack, availability, true);
+    }
+
+    private static List<Candidate> brokers(int... ids) {
+        return IntStream.of(ids).mapToObj(id -> candidate(id, "", true)).toList();
+    }
+
+    private static List<Candidate> brokersUpTo(int count) {
+        return brokers(IntStream.rangeClosed(1, count).toArray());
+    }
+
+    /** The members after all changes of the plan. */
+    private static List<QuorumMember> planned(List<QuorumMember> from, List<Candidate> candidates) {
+        List<QuorumMember> members = from;
+        Optional<List<QuorumMember>> next = VoterPlan.next(members, candidates);
+        for (int steps = 0; next.isPresent(); steps++) {
+            assertThat(steps).isLessThan(50);
+            members = next.get();
+            next = VoterPlan.next(members, candidates);
+        }
+        return members;
+    }
+
+    private static Set<String> voters(List<QuorumMember> members) {
+        return members.stream()
+                .filter(QuorumMember::isVoter)
+                .map(QuorumMember::peer)
+                .collect(Collectors.toSet());
+    }
+
+    @Test
+    void choosesUpToFiveVoters() {
+        int[] expected = {1, 2, 3, 3, 5, 5, 5, 5};
+        for (int brokers = 1; brokers <= expected.length; brokers++) {
+            List<QuorumMember> members = planned(SINGLE, brokersUpTo(brokers));
+            assertThat(voters(members)).as("voters of %d", brokers).hasSize(expected[brokers - 1]);
+            assertThat(members).hasSize(brokers);
+        }
+    }
+
+    @Test
+    void addsABrokerAsAListenerFirst() {
+        List<QuorumMember> first = VoterPlan.next(SINGLE, brokersUpTo(2)).orElseThrow();
+        assertThat(first).containsExactly(SINGLE.getFirst(), new QuorumMember("2", "host-2", Role.LISTENER));
+        assertThat(voters(VoterPlan.next(first, brokersUpTo(2)).orElseThrow())).containsExactlyInAnyOrder("1", "2");
+    }
+
+    @Test
+    void skipsAnUnreachableNewBroker() {
+        List<Candidate> candidates = new ArrayList<>(brokers(1, 3, 4));
+        candidates.add(candidate(2, "", Availability.UNREACHABLE));
+        List<QuorumMember> members = planned(SINGLE, candidates);
+        assertThat(voters(members)).containsExactlyInAnyOrder("1", "3", "4");
+        assertThat(members).extracting(QuorumMember::peer).doesNotContain("2");
+    }
+
+    @Test
+    void addsOneBrokerAtATime() {
+        assertThat(VoterPlan.next(SINGLE, brokersUpTo(4)).orElseThrow()).hasSize(2);
+    }
+
+    @Test
+    void keepsTheRolesOfUnreachableBrokers() {
+        List<QuorumMember> four = planned(SINGLE, brokersUpTo(4));
+        List<Candidate> candidates = List.of(
+                candidate(1, "", Availability.REACHABLE),
+                candidate(2, "", Availability.UNREACHABLE),
+                candidate(3, "", Availability.LOST),
+                candidate(4, "", Availability.UNREACHABLE));
+        assertThat(VoterPlan.next(four, candidates)).isEmpty();
+    }
+
+    @Test
+    void keepsVotersWhenBrokersAreAdded() {
+        List<QuorumMember> three = planned(SINGLE, brokersUpTo(3));
+        assertThat(voters(planned(three, brokersUpTo(5)))).containsAll(voters(three));
+    }
+
+    @Test
+    void replacesAVoterBeforeItIsRemoved() {
+        List<QuorumMember> four = planned(SINGLE, brokersUpTo(4));
+        List<Candidate> candidates = brokers(2, 3, 4);
+        List<QuorumMember> withReplacement = VoterPlan.next(four, candidates).orElseThrow();
+        assertThat(voters(withReplacement)).containsExactlyInAnyOrder("1", "2", "3", "4");
+        assertThat(voters(planned(four, candidates))).containsExactlyInAnyOrder("2", "3", "4");
+    }
+
+    @Test
+    void replacesALostVoterWhichReturnsAsAListener() {
+        List<QuorumMember> four = planned(SINGLE, brokersUpTo(4));
+        List<Candidate> oneLost = new ArrayList<>(brokers(1, 2, 4));
+        oneLost.add(candidate(3, "", false));
+        List<QuorumMember> replaced = planned(four, oneLost);
+        assertThat(voters(replaced)).containsExactlyInAnyOrder("1", "2", "4");
+        assertThat(replaced).contains(new QuorumMember("3", "host-3", Role.LISTENER));
+        assertThat(planned(replaced, brokersUpTo(4))).isEqualTo(replaced);
+    }
+
+    @Test
+    void keepsALostVoterWithoutAReplacement() {
+        List<QuorumMember> three = planned(SINGLE, brokersUpTo(3));
+        List<Candidate> oneLost = List.of(candidate(1, "", true), candidate(2, "", true), candidate(3, "", false));
+        assertThat(voters(three)).hasSize(3);
+        assertThat(VoterPlan.next(three, oneLost).map(VoterPlanTest::voters).orElse(Set.of("1", "2", "3")))
+                .contains("3");
+    }
+
+    @Test
+    void demotesTheLostOneOfTwoVoters() {
+        List<QuorumMember> two = planned(SINGLE, brokersUpTo(2));
+        List<Candidate> oneLost = List.of(candidate(1, "", false), candidate(2, "", true));
+        assertThat(voters(planned(two, oneLost))).containsExactly("2");
+        assertThat(voters(planned(planned(two, oneLost), brokersUpTo(2)))).containsExactlyInAnyOrder("1", "2");
+    }
+
+    @Test
+    void demotesAVoterThatMayNotVote() {
+        List<QuorumMember> three = planned(SINGLE, brokersUpTo(3));
+        List<Candidate> candidates = List.of(
+                candidate(1, "", true),
+                candidate(2, "", true),
+                new Candidate("3", "host-3", "", Availability.REACHABLE, false));
+        List<QuorumMember> members = planned(three, candidates);
+        assertThat(voters(members)).containsExactlyInAnyOrder("1", "2");
+        assertThat(members).contains(new QuorumMember("3", "host-3", Role.LISTENER));
+    }
+
+    @Test
+    void spreadsVotersOverRacks() {
+        List<Candidate> candidates = List.of(
+                candidate(1, "x", true),
+                candidate(2, "x", true),
+                candidate(3, "x", true),
+                candidate(4, "y", true),
+                candidate(5, "z", true),
+                candidate(6, "z", true));
+        List<Candidate> four = List.of(candidates.get(0), candidates.get(1), candidates.get(3), candidates.get(4));
+        assertThat(voters(planned(SINGLE, four))).containsExactlyInAnyOrder("1", "4", "5");
+        assertThat(voters(planned(SINGLE, candidates))).contains("1", "4", "5");
+    }
+
+    @Test
+    void changesAtMostOneVoterAtATimeAndKeepsTheLast() {
+        long seed = TestSeed.next();
+        Random random = new Random(seed);
+        List<QuorumMember> members = SINGLE;
+        for (int round = 0; round < 500; round++) {
+            List<Candidate> candidates = randomBrokers(random);
+            Optional<List<QuorumMember>> next = VoterPlan.next(members, candidates);
+            for (int steps = 0; next.isPresent(); steps++) {
+                checkChange(members, next.get(), seed);
+                assertThat(steps).as("-Dseed=%d round %d", seed, round).isLessThan(50);
+                members = next.get();
+                next = VoterPlan.next(members, candidates);
+            }
+        }
+    }
+
+    private static List<Candidate> randomBrokers(Random random) {
+        List<Candidate> candidates = new ArrayList<>();
+        for (int id = 1; id <= 8; id++) {
+            if (random.nextInt(3) > 0) {
+                candidates.add(candidate(id, "" + random.nextInt(3), random.nextInt(5) > 0));
+            }
+        }
+        return candidates;
+    }
+
+    private static void checkChange(List<QuorumMember> before, List<QuorumMember> after, long seed) {
+        Set<String> changed = new HashSet<>(voters(before));
+        changed.addAll(voters(after));
+        Set<String> kept = new HashSet<>(voters(before));
+        kept.retainAll(voters(after));
+        changed.removeAll(kept);
+        assertThat(changed).as("-Dseed=%d, from %s to %s", seed, before, after).hasSizeLessThan(2);
+        assertThat(voters(after)).as("-Dseed=%d", seed).isNotEmpty();
+        assertThat(after.stream().map(QuorumMember::peer).distinct().count()).isEqualTo(after.size());
+    }
+}

@@ -1,0 +1,45 @@
+package io.millrace.replication.follower;
+
+import io.millrace.protocol.RecordBatchFormat;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.errors.CorruptRecordException;
+
+/**
+ * Checks the batches that a leader has sent, so that damage on its disk or on the network does not spread to this
+ * replica.
+ */
+final class FetchedBatchValidation {
+    private FetchedBatchValidation() {}
+
+    /**
+     * Returns the complete batches from the fetch offset on. A response starts with the batch that contains this
+     * offset, and its last batch may be incomplete.
+     *
+     * @param records not changed
+     * @throws CorruptRecordException if a batch has another format or a wrong checksum
+     */
+    static ByteBuffer newBatches(ByteBuffer records, long fetchOffset) {
+        int at = records.position();
+        int first = -1;
+        while (records.limit() - at >= RecordBatchFormat.HEADER_SIZE) {
+            int size = RecordBatchFormat.sizeInBytes(records, at);
+            byte magic = RecordBatchFormat.magic(records, at);
+            if (size < RecordBatchFormat.HEADER_SIZE || magic != RecordBatchFormat.MAGIC_V2) {
+                throw new CorruptRecordException("No valid batch header at byte " + (at - records.position())
+                        + ": the size is " + size + " bytes, the magic " + magic);
+            }
+            if (size > records.limit() - at) {
+                break;
+            }
+            if (RecordBatchFormat.computeCrc(records, at) != RecordBatchFormat.crc(records, at)) {
+                throw new CorruptRecordException(
+                        "Wrong checksum of the batch at offset " + RecordBatchFormat.baseOffset(records, at));
+            }
+            if (first < 0 && RecordBatchFormat.lastOffset(records, at) >= fetchOffset) {
+                first = at;
+            }
+            at += size;
+        }
+        return first < 0 ? records.slice(at, 0) : records.slice(first, at - first);
+    }
+}

@@ -1,0 +1,280 @@
+package io.millrace.replication.follower;
+
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.replication.partition.FollowerPosition;
+import io.millrace.replication.partition.Partition;
+import io.millrace.storage.LogPosition;
+import io.millrace.storage.PartitionLog;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A partition that this broker follows under one leader epoch. Reacts to the leader's responses, one at a time, on the
+ * fetcher's threads; the log reports the progress of appends on its own.
+ */
+final class FollowerPartition {
+    private static final Logger LOG = LoggerFactory.getLogger(FollowerPartition.class);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
+    private static final long NOT_FETCHED = -1;
+
+    private final Partition partition;
+    private final int leaderEpoch;
+    private final Fetcher fetcher;
+    /** Offset that the last request named. */
+    private volatile long fetchOffset = NOT_FETCHED;
+
+    private volatile boolean writing;
+    private volatile boolean throttled;
+    private final AtomicInteger failures = new AtomicInteger();
+    /** The leader's log start offset that is being applied here. */
+    private volatile long pendingLogStart;
+
+    /** Fetches partitions on their request. Safe for any thread. */
+    interface Fetcher {
+        /** The next fetch includes the partition, with its present position. */
+        void positionChanged(FollowerPartition partition);
+
+        /**
+         * Like {@link #positionChanged}, and sends that fetch now if no response or append is awaited that would cause
+         * one.
+         */
+        void fetch(FollowerPartition partition);
+
+        /** Leaves the partition out of fetches until {@link #fetch} is called for it. */
+        void pause(FollowerPartition partition);
+
+        /**
+         * Counts fetched bytes towards the quota that applies to the partition.
+         *
+         * @return whether there is a quota. The partition is then paused until the quota allows more, which ends with
+         *     {@link FollowerPartition#throttlingEnded}
+         */
+        boolean throttle(FollowerPartition partition, int bytes);
+
+        /** Pauses the partition, for longer the more often it has failed in a row. */
+        void retryLater(FollowerPartition partition, int earlierFailures);
+    }
+
+    FollowerPartition(Partition partition, int leaderEpoch, Fetcher fetcher) {
+        this.partition = partition;
+        this.leaderEpoch = leaderEpoch;
+        this.fetcher = fetcher;
+    }
+
+    ReplicaId id() {
+        return new ReplicaId(partition.id().topicId(), partition.id().partition());
+    }
+
+    Partition partition() {
+        return partition;
+    }
+
+    int leaderEpoch() {
+        return leaderEpoch;
+    }
+
+    /** Whether fetched records are not in the log yet. */
+    boolean isWriting() {
+        return writing;
+    }
+
+    private PartitionLog log() {
+        return Objects.requireNonNull(partition.logIfOpen(), "the log must be open before the partition is fetched");
+    }
+
+    /** Log end offset if some records are not durable yet; otherwise empty. */
+    OptionalLong unflushedEnd() {
+        long end = log().end().offset();
+        return isDurable(end) ? OptionalLong.empty() : OptionalLong.of(end);
+    }
+
+    /** Whether the records before an offset are durable. Records that were truncated since do not count. */
+    boolean isDurable(long endOffset) {
+        PartitionLog log = log();
+        return log.durableEnd().offset() >= Math.min(endOffset, log.end().offset());
+    }
+
+    /** Position for the next request. */
+    FetchPosition position() {
+        PartitionLog log = log();
+        while (true) {
+            long end = log.end().offset();
+            long durable = log.durableEnd().offset();
+            int lastEpoch = log.latestEpoch().orElse(-1);
+            if (end == log.end().offset()) { // otherwise the values may not belong together
+                fetchOffset = end;
+                return new FetchPosition(
+                        new FollowerPosition(leaderEpoch, partition.durableLogStart(log), end, durable), lastEpoch);
+            }
+        }
+    }
+
+    void handleResponse(PartitionData response, FetchResponseAppends appends) {
+        PartitionLog log = log();
+        if (log.end().offset() != fetchOffset) {
+            fetcher.positionChanged(this); // the log has changed since the request: the response does not continue it
+            return;
+        }
+        switch (FollowerAction.of(response, log, leaderEpoch)) {
+            case FollowerAction.Append _ -> append(response, appends);
+            case FollowerAction.Truncate(long offset) -> {
+                LOG.info(
+                        "{}: truncating to offset {}, where the log diverges from its leader's",
+                        partition.id(),
+                        offset);
+                truncate(ownLog -> ownLog.truncate(offset));
+            }
+            case FollowerAction.Restart(long offset) -> {
+                LOG.info(
+                        "{}: deleting all records, since the leader has none of them any more; continuing at offset {}",
+                        partition.id(),
+                        offset);
+                truncate(ownLog -> ownLog.restart(offset));
+            }
+            case FollowerAction.Retry(Errors cause) -> retryLater(cause.name());
+        }
+    }
+
+    private void append(PartitionData response, FetchResponseAppends appends) {
+        ByteBuffer batches = EMPTY;
+        if (response.records() instanceof MemoryRecords records) {
+            try {
+                batches = FetchedBatchValidation.newBatches(records.buffer(), fetchOffset);
+            } catch (CorruptRecordException corrupt) {
+                LOG.warn(
+                        "{}: the leader sent corrupt records; fetching again. {}",
+                        partition.id(),
+                        corrupt.getMessage());
+                retryLater("corrupt records");
+                return;
+            }
+        }
+        failures.setPlain(0);
+        long first = batches.hasRemaining() ? RecordBatchFormat.baseOffset(batches, 0) : fetchOffset;
+        if (first < fetchOffset) {
+            restartAtBatch(first, batches, response.highWatermark(), appends);
+            return;
+        }
+        if (batches.hasRemaining()) {
+            writing = true;
+            throttled = true; // set before the call: the fetcher may end the throttling at once, on another thread
+            if (!fetcher.throttle(this, batches.remaining())) {
+                throttled = false;
+            }
+            partition.append(new FollowerAppend(this, batches, fetchOffset, response.highWatermark(), appends));
+        } else {
+            partition.followHighWatermark(leaderEpoch, response.highWatermark());
+        }
+        advanceLogStart(response.logStartOffset());
+    }
+
+    /**
+     * Appends a batch that begins before the log's end. This happens when the leader's log starts within a batch, and
+     * this empty log started at the same offset: the leader sends the whole batch. So the log restarts at the batch's
+     * base offset, and later advances its start to the leader's.
+     */
+    private void restartAtBatch(long baseOffset, ByteBuffer batches, long highWatermark, FetchResponseAppends appends) {
+        writing = true;
+        appends.add();
+        var _ = partition
+                .truncate(
+                        leaderEpoch,
+                        log -> baseOffset < log.logStartOffset() ? log.restart(baseOffset) : log.truncate(baseOffset))
+                .whenComplete((_, failure) -> {
+                    if (failure == null) {
+                        partition.append(new FollowerAppend(this, batches, baseOffset, highWatermark, appends));
+                    } else {
+                        writing = false;
+                        retryLater(failure.toString());
+                    }
+                    appends.written();
+                    appends.completed();
+                });
+    }
+
+    /**
+     * The log has written or rejected an append.
+     *
+     * @param highWatermark the leader's, from the same response
+     */
+    void written(long highWatermark, FetchResponseAppends appends) {
+        writing = false;
+        partition.followHighWatermark(leaderEpoch, highWatermark);
+        if (highWatermark > log().end().offset()) {
+            appends.leaderHasMore();
+        }
+        reportPosition();
+    }
+
+    /** An append is durable or has failed. */
+    void completed(Errors error, @Nullable String message) {
+        if (error == Errors.NONE) {
+            reportPosition();
+        } else {
+            retryLater(error + ": " + message);
+        }
+    }
+
+    /** The quota allows more bytes. From now on new durable offsets are reported again, also if no records follow. */
+    void throttlingEnded() {
+        throttled = false;
+    }
+
+    private void reportPosition() {
+        if (!throttled) {
+            fetcher.positionChanged(this);
+        }
+    }
+
+    /**
+     * Deletes the records that the leader has deleted, and reports the new start offset: a DeleteRecords request may
+     * wait for it.
+     */
+    private void advanceLogStart(long leaderLogStart) {
+        PartitionLog log = log();
+        if (leaderLogStart > log.logStartOffset()
+                && leaderLogStart > pendingLogStart
+                && leaderLogStart <= log.end().offset()) {
+            pendingLogStart = leaderLogStart;
+            var _ = partition.advanceLogStart(log, leaderLogStart).whenComplete((_, failure) -> {
+                if (failure == null) {
+                    fetcher.fetch(this);
+                } else {
+                    LOG.warn(
+                            "{}: cannot advance the log start offset to the leader's, {}; retrying",
+                            partition.id(),
+                            leaderLogStart,
+                            failure);
+                    pendingLogStart = 0;
+                }
+            });
+        }
+    }
+
+    private void truncate(Function<PartitionLog, CompletableFuture<LogPosition>> truncation) {
+        fetcher.pause(this);
+        var _ = partition.truncate(leaderEpoch, truncation).whenComplete((_, failure) -> {
+            if (failure == null) {
+                fetcher.fetch(this);
+            } else {
+                retryLater(failure.toString());
+            }
+        });
+    }
+
+    private void retryLater(String cause) {
+        LOG.debug("{}: fetching from the leader failed; retrying. {}", partition.id(), cause);
+        fetcher.retryLater(this, failures.getAndIncrement());
+    }
+}

@@ -1,0 +1,362 @@
+package io.millrace.replication.follower;
+
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.throttle.ByteRate;
+import io.millrace.replication.throttle.ReplicationThrottle;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches partitions from one leader, many with each request. The next fetch is sent when the records of the last
+ * response are durable, so that it can report them, or as soon as they are written if the leader has more.
+ *
+ * <p>Positions that changed meanwhile are reported after at most 10 ms, with a fetch that overtakes what is still in
+ * progress. It leaves out the partitions whose records are not written yet. If the leader holds the last fetch back
+ * because it has no records, the response to that fetch is ignored.
+ *
+ * <p>Has no thread of its own: runs on those that complete fetches, appends and timers. Holds no lock while it calls
+ * others.
+ */
+final class ReplicaFetcher implements FollowerPartition.Fetcher {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaFetcher.class);
+
+    /** Time after which a fetch may overtake the one before it. */
+    private static final long OVERTAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private static final long BACKOFF_MS_MIN = 10;
+    /** Failures after which the backoff has certainly reached its maximum. */
+    private static final int MANY_FAILURES = 16;
+
+    private final int leaderId;
+    private final ReplicationEnvironment environment;
+    private final ReplicationConfig config;
+    private final ReplicationThrottle throttle;
+    private final Supplier<ReplicaState> replicaState;
+    private final Map<ReplicaId, FollowerPartition> partitions = new HashMap<>();
+    private final FollowerFetchSession session;
+    /** Number of the latest fetch. Responses to earlier ones are ignored. */
+    private long latestFetch;
+
+    private boolean fetching;
+    private @Nullable CompletableFuture<FetchedRecords> response;
+    /** Appends of the last response, while the next fetch waits for them. */
+    private @Nullable FetchResponseAppends appends;
+    /** Start of the fetch or of the appends that are in progress. */
+    private long busySinceNanos;
+
+    private boolean retryScheduled;
+    private boolean backingOff;
+    private int failures;
+    private boolean closed;
+
+    /** @param replicaState this broker's id and current broker epoch */
+    ReplicaFetcher(
+            int leaderId,
+            ReplicationEnvironment environment,
+            ReplicationConfig config,
+            ReplicationThrottle throttle,
+            Supplier<ReplicaState> replicaState) {
+        this.throttle = throttle;
+        this.leaderId = leaderId;
+        this.environment = environment;
+        this.config = config;
+        this.replicaState = replicaState;
+        this.session = new FollowerFetchSession(config.fetch());
+    }
+
+    /** Fetches this partition as soon as its log is open. */
+    void follow(Partition partition, int leaderEpoch) {
+        FollowerPartition follower = new FollowerPartition(partition, leaderEpoch, this);
+        synchronized (this) {
+            partitions.put(follower.id(), follower);
+            session.remove(follower.id());
+        }
+        start(follower);
+    }
+
+    private void start(FollowerPartition follower) {
+        var _ = follower.partition().logAfterTruncation().whenComplete((_, failure) -> {
+            if (failure == null) {
+                fetch(follower);
+                follower.unflushedEnd().ifPresent(end -> reportWhenDurable(follower, end));
+            } else {
+                retryLater(follower, MANY_FAILURES);
+            }
+        });
+    }
+
+    /**
+     * Polls until records from an earlier leader are durable: only the appends of this fetcher report that by
+     * themselves.
+     */
+    private void reportWhenDurable(FollowerPartition follower, long endOffset) {
+        schedule(BACKOFF_MS_MIN, () -> {
+            if (!isCurrent(follower)) {
+                return;
+            }
+            if (follower.isDurable(endOffset)) {
+                fetch(follower);
+            } else {
+                reportWhenDurable(follower, endOffset);
+            }
+        });
+    }
+
+    synchronized void unfollow(ReplicaId partition) {
+        partitions.remove(partition);
+        session.remove(partition);
+    }
+
+    synchronized void close() {
+        closed = true;
+        partitions.clear();
+    }
+
+    /** Reports the partition's position to the leader, unless the partition is paused. */
+    void reportPosition(ReplicaId partition) {
+        FollowerPartition follower;
+        synchronized (this) {
+            follower = session.contains(partition) ? partitions.get(partition) : null;
+        }
+        if (follower != null) {
+            fetch(follower);
+        }
+    }
+
+    // ---- called by partitions
+
+    @Override
+    public synchronized void positionChanged(FollowerPartition partition) {
+        if (isCurrent(partition)) {
+            session.put(partition.id(), partition::position);
+        }
+    }
+
+    @Override
+    public void fetch(FollowerPartition partition) {
+        positionChanged(partition);
+        fetchIfReady();
+    }
+
+    @Override
+    public synchronized void pause(FollowerPartition partition) {
+        if (isCurrent(partition)) {
+            session.remove(partition.id());
+        }
+    }
+
+    @Override
+    public boolean throttle(FollowerPartition partition, int bytes) {
+        ByteRate rate = throttle.atFollower(partition.partition());
+        if (rate == null) {
+            return false;
+        }
+        long nowNanos = environment.nanoTime().getAsLong();
+        rate.take(bytes, nowNanos);
+        pause(partition);
+        schedule(TimeUnit.NANOSECONDS.toMillis(rate.waitNanos(nowNanos)), () -> {
+            partition.throttlingEnded();
+            fetch(partition);
+        });
+        return true;
+    }
+
+    @Override
+    public void retryLater(FollowerPartition partition, int earlierFailures) {
+        pause(partition);
+        schedule(backoffMs(earlierFailures), () -> {
+            if (isCurrent(partition)) {
+                start(partition);
+            }
+        });
+    }
+
+    /** False if the partition has got another leader epoch or fetcher since. */
+    private synchronized boolean isCurrent(FollowerPartition partition) {
+        return partition.equals(partitions.get(partition.id()));
+    }
+
+    private long backoffMs(int earlierFailures) {
+        return Math.min(config.backoffMs(), BACKOFF_MS_MIN << Math.min(earlierFailures, MANY_FAILURES));
+    }
+
+    private void schedule(long delayMs, Runnable task) {
+        try {
+            var _ = environment.scheduler().schedule(task, delayMs, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException shutdown) {
+            LOG.debug("The broker is shutting down: fetching from broker {} ends", leaderId);
+        }
+    }
+
+    // ---- fetches
+
+    private void fetchIfReady() {
+        FetchRequestData request;
+        long fetch;
+        synchronized (this) {
+            if (!isReady()) {
+                return;
+            }
+            detachAppends();
+            request = session.nextRequest().setReplicaState(replicaState.get());
+            fetching = true;
+            busySinceNanos = environment.nanoTime().getAsLong();
+            fetch = ++latestFetch;
+        }
+        CompletableFuture<FetchedRecords> sent = environment.leaders().fetch(leaderId, request);
+        synchronized (this) {
+            if (fetch == latestFetch) {
+                response = sent;
+            }
+        }
+        var _ = sent.whenComplete((fetched, failure) -> {
+            if (fetched == null) {
+                fetchFailed(fetch, String.valueOf(failure));
+            } else {
+                handleResponse(fetch, fetched);
+            }
+        });
+    }
+
+    /** Whether the next fetch may be sent. If it has to wait only for time to pass, this schedules the next attempt. */
+    private boolean isReady() {
+        if (closed || backingOff || session.isEmpty()) {
+            return false;
+        }
+        if (!fetching && appends == null) {
+            return true;
+        }
+        if (!session.hasChanges() || session.isStarting() || isResponseArriving()) {
+            return false;
+        }
+        long remainingNanos = OVERTAKE_NANOS - (environment.nanoTime().getAsLong() - busySinceNanos);
+        if (remainingNanos > 0) {
+            scheduleFetch(remainingNanos);
+        }
+        return remainingNanos <= 0;
+    }
+
+    /** Whether overtaking the last fetch would transfer its records a second time. */
+    private boolean isResponseArriving() {
+        return fetching && response != null && environment.leaders().isArriving(response);
+    }
+
+    /**
+     * Stops waiting for the appends of the last response. Partitions that are still being written are left out of the
+     * next fetch.
+     */
+    private void detachAppends() {
+        if (appends != null) {
+            appends.detach();
+            appends = null;
+            partitions.values().stream()
+                    .filter(FollowerPartition::isWriting)
+                    .forEach(writing -> session.remove(writing.id()));
+        }
+    }
+
+    private void scheduleFetch(long delayNanos) {
+        if (!retryScheduled) {
+            retryScheduled = true;
+            schedule(TimeUnit.NANOSECONDS.toMillis(delayNanos) + 1, () -> {
+                synchronized (this) {
+                    retryScheduled = false;
+                }
+                fetchIfReady();
+            });
+        }
+    }
+
+    private void fetchFailed(long fetch, String cause) {
+        long backoffMs;
+        synchronized (this) {
+            if (fetch != latestFetch || closed) {
+                return;
+            }
+            fetching = false;
+            backingOff = true;
+            backoffMs = backoffMs(failures++);
+            session.restart();
+        }
+        LOG.debug("Fetching from broker {} failed; retrying in {} ms. {}", leaderId, backoffMs, cause);
+        schedule(backoffMs, () -> {
+            synchronized (this) {
+                backingOff = false;
+            }
+            fetchIfReady();
+        });
+    }
+
+    private void handleResponse(long fetch, FetchedRecords fetched) {
+        FetchResponseAppends newAppends = new FetchResponseAppends(fetched, this::appendsReady);
+        if (!accept(fetch, fetched, newAppends)) {
+            fetched.release();
+            return;
+        }
+        for (FetchableTopicResponse topic : fetched.response().responses()) {
+            for (PartitionData data : topic.partitions()) {
+                FollowerPartition partition = partition(new ReplicaId(topic.topicId(), data.partitionIndex()));
+                if (partition != null) {
+                    handleResponse(partition, data, newAppends);
+                }
+            }
+        }
+        newAppends.allAdded();
+        fetchIfReady();
+    }
+
+    /** Returns false if the response is outdated or has an error. */
+    private boolean accept(long fetch, FetchedRecords fetched, FetchResponseAppends newAppends) {
+        synchronized (this) {
+            if (fetch != latestFetch || closed) {
+                return false;
+            }
+            if (session.handleResponse(fetched.response())) {
+                fetching = false;
+                failures = 0;
+                appends = newAppends;
+                busySinceNanos = environment.nanoTime().getAsLong();
+                return true;
+            }
+        }
+        fetchFailed(fetch, "Error code " + fetched.response().errorCode());
+        return false;
+    }
+
+    private synchronized @Nullable FollowerPartition partition(ReplicaId id) {
+        return partitions.get(id);
+    }
+
+    /** An unexpected failure of one partition does not stop the others. */
+    private void handleResponse(FollowerPartition partition, PartitionData data, FetchResponseAppends newAppends) {
+        try {
+            partition.handleResponse(data, newAppends);
+        } catch (RuntimeException bug) {
+            LOG.error(
+                    "{}: unexpected failure while handling the leader's response; retrying",
+                    partition.partition().id(),
+                    bug);
+            retryLater(partition, MANY_FAILURES);
+        }
+    }
+
+    private void appendsReady(FetchResponseAppends ready) {
+        synchronized (this) {
+            if (ready.equals(appends)) {
+                appends = null;
+            }
+        }
+        fetchIfReady();
+    }
+}

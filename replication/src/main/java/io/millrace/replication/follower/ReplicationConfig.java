@@ -1,0 +1,23 @@
+package io.millrace.replication.follower;
+
+/**
+ * Configuration of replication. Names, units and defaults are those of Kafka's broker configurations.
+ *
+ * @param lagTimeMaxMs replica.lag.time.max.ms
+ * @param fetchers num.replica.fetchers: concurrent fetches for each leader
+ * @param fetch limits of one fetch
+ * @param backoffMs replica.fetch.backoff.ms
+ * @param rackAware whether consumers are sent to a replica in their rack (replica.selector.class, KIP-392)
+ */
+public record ReplicationConfig(long lagTimeMaxMs, int fetchers, FetchLimits fetch, long backoffMs, boolean rackAware) {
+    public static final ReplicationConfig DEFAULTS =
+            new ReplicationConfig(30_000, 1, new FetchLimits(500, 1, 1 << 20, 10 << 20), 1_000, false);
+
+    /**
+     * @param waitMaxMs replica.fetch.wait.max.ms
+     * @param minBytes replica.fetch.min.bytes
+     * @param partitionMaxBytes replica.fetch.max.bytes
+     * @param responseMaxBytes replica.fetch.response.max.bytes
+     */
+    public record FetchLimits(int waitMaxMs, int minBytes, int partitionMaxBytes, int responseMaxBytes) {}
+}

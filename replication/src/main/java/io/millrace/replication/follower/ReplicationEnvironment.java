@@ -1,0 +1,16 @@
+package io.millrace.replication.follower;
+
+import io.millrace.metadata.MetadataLog;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongSupplier;
+
+/**
+ * Network, timer, clock and metadata log that replication uses. Tests replace them to run a whole cluster in one
+ * thread.
+ *
+ * @param scheduler runs delayed tasks, which are short and never block
+ * @param nanoTime as {@link System#nanoTime()}
+ * @param metadata receives the changes of in-sync sets
+ */
+public record ReplicationEnvironment(
+        LeaderEndpoints leaders, ScheduledExecutorService scheduler, LongSupplier nanoTime, MetadataLog metadata) {}

@@ -1,0 +1,250 @@
+package io.millrace.replication.partition;
+
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.MetadataCommand.InSyncReplica;
+import io.millrace.metadata.PartitionImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's view of a partition during one leader epoch: the positions of its followers, from which it computes the
+ * high watermark and the next in-sync set. Uses no clock and no log. Guarded by the partition's lock.
+ *
+ * <p>A record is committed when every in-sync replica has it durably, and also every replica that was proposed for the
+ * in-sync set: the controller may have added it before this broker learns of it. With fewer than min.insync.replicas in
+ * sync the high watermark does not advance (KIP-966), so the replicas that left last still have every committed record,
+ * and may lead.
+ */
+final class LeaderState {
+    /** How long the high watermark waits for a follower that is about to join the in-sync set. */
+    private static final long JOIN_NANOS = 500_000_000;
+
+    private static final int NO_PROPOSAL = -1;
+    private static final long UNKNOWN = Long.MAX_VALUE;
+
+    private final int brokerId;
+    private PartitionImage image;
+    private List<FollowerProgress> followers = List.of();
+    private long epochStartOffset = UNKNOWN;
+    private long logStartOffset;
+    /** Partition epoch for which another in-sync set was proposed and neither accepted nor rejected yet. */
+    private int proposalEpoch = NO_PROPOSAL;
+
+    private boolean inSyncSetComplete;
+
+    LeaderState(LeaderAndEpoch leaderAndEpoch) {
+        this.brokerId = leaderAndEpoch.brokerId();
+        this.image = leaderAndEpoch.image();
+        apply(image);
+    }
+
+    int leaderEpoch() {
+        return image.leaderEpoch();
+    }
+
+    int partitionEpoch() {
+        return image.partitionEpoch();
+    }
+
+    /** Sets the offsets with which this leader epoch starts. Only the first log end offset counts. */
+    void startsAt(long logEndOffset, long newLogStartOffset) {
+        epochStartOffset = epochStartOffset == UNKNOWN ? logEndOffset : epochStartOffset;
+        logStartAdvanced(newLogStartOffset);
+    }
+
+    /** Log end offset at the start of this leader epoch. An earlier leader may have committed records up to it. */
+    long epochStartOffset() {
+        return epochStartOffset;
+    }
+
+    /**
+     * Replicas that still have records before this offset may not join the in-sync set: as leaders they would restore
+     * them.
+     */
+    void logStartAdvanced(long offset) {
+        logStartOffset = Math.max(logStartOffset, offset);
+    }
+
+    /**
+     * Ends a truncation that started while this broker was a follower. The truncated records can neither be committed
+     * nor be required of followers.
+     */
+    void truncatedTo(long offset) {
+        epochStartOffset = Math.min(epochStartOffset, offset);
+    }
+
+    /** Takes over a newer state of the partition with the same leader epoch. */
+    void update(PartitionImage next) {
+        if (next.partitionEpoch() > image.partitionEpoch()) {
+            proposalEpoch = NO_PROPOSAL;
+            apply(next);
+        }
+    }
+
+    private void apply(PartitionImage next) {
+        image = next;
+        List<FollowerProgress> assigned = new ArrayList<>();
+        for (int replica : next.replicas()) {
+            if (replica != brokerId) {
+                FollowerProgress existing = follower(replica);
+                FollowerProgress follower = existing == null ? new FollowerProgress(replica) : existing;
+                follower.inSync(next.inSync().contains(replica));
+                assigned.add(follower);
+            }
+        }
+        followers = List.copyOf(assigned);
+        inSyncSetComplete = next.inSync().size() == next.replicas().size()
+                && !next.recovery().recovering();
+    }
+
+    private @Nullable FollowerProgress follower(int replica) {
+        for (FollowerProgress follower : followers) {
+            if (follower.brokerId() == replica) {
+                return follower;
+            }
+        }
+        return null;
+    }
+
+    boolean hasFollowers() {
+        return !followers.isEmpty();
+    }
+
+    /**
+     * Takes in the position of a follower whose log matches the leader's up to there.
+     *
+     * @return false if the fetch has another leader epoch, or comes from a broker that is no replica or has restarted
+     *     since
+     */
+    boolean fetched(FollowerFetch fetch, long logEndOffset, long highWatermark, long nowNanos) {
+        FollowerProgress follower = follower(fetch.brokerId());
+        if (follower == null
+                || fetch.position().leaderEpoch() != leaderEpoch()
+                || fetch.brokerEpoch() < follower.brokerEpoch()) {
+            return false;
+        }
+        follower.fetched(fetch, logEndOffset, highWatermark, nowNanos);
+        return true;
+    }
+
+    /**
+     * Computes the next high watermark.
+     *
+     * @param current the present high watermark, which never decreases
+     * @param durableOffset end of the durable records in the leader's own log
+     */
+    long highWatermark(long current, long durableOffset, int minInSyncReplicas) {
+        if (!LeaderAndEpoch.hasEnoughInSync(image, minInSyncReplicas)) {
+            return current;
+        }
+        long lowest = durableOffset;
+        for (int i = 0; i < followers.size(); i++) {
+            FollowerProgress follower = followers.get(i);
+            if (follower.limitsHighWatermark()) {
+                lowest = Math.min(lowest, follower.durableOffset());
+            }
+        }
+        return Math.max(current, lowest);
+    }
+
+    /**
+     * Lowest log start offset of the replicas that may become leader; -1 while it is unknown.
+     *
+     * @param ownLogStartOffset the leader's
+     */
+    long lowWatermark(long ownLogStartOffset, int minInSyncReplicas) {
+        if (!LeaderAndEpoch.hasEnoughInSync(image, minInSyncReplicas)) {
+            return -1;
+        }
+        return followers.stream()
+                .filter(FollowerProgress::limitsHighWatermark)
+                .mapToLong(FollowerProgress::logStartOffset)
+                .reduce(ownLogStartOffset, Math::min);
+    }
+
+    /**
+     * In-sync followers from which a consumer can read on at this offset. Each replica applies retention by itself, so
+     * one may have deleted what another still has.
+     */
+    List<Integer> followersWith(long offset) {
+        return followers.stream()
+                .filter(follower ->
+                        follower.inSync() && follower.logStartOffset() <= offset && follower.durableOffset() >= offset)
+                .map(FollowerProgress::brokerId)
+                .toList();
+    }
+
+    /**
+     * Whether all replicas are in sync, and no recovery is under way. Only elapsed time can change the in-sync set
+     * then.
+     */
+    boolean isInSyncSetComplete() {
+        return inSyncSetComplete;
+    }
+
+    /**
+     * The in-sync set to propose to the controller; null if it stays as it is, or an earlier proposal is undecided.
+     *
+     * @param logEndOffset the leader's
+     * @param requiredOffset offset up to which a follower needs all records to join
+     * @param brokers all brokers of the cluster
+     */
+    @Nullable
+    List<InSyncReplica> nextInSyncSet(
+            long logEndOffset,
+            long requiredOffset,
+            long nowNanos,
+            long lagMaxNanos,
+            Map<Integer, BrokerRegistration> brokers) {
+        followers.forEach(follower -> follower.expireExpectedJoin(nowNanos, JOIN_NANOS));
+        if (proposalEpoch != NO_PROPOSAL) {
+            return null;
+        }
+        boolean differs = image.recovery().recovering();
+        List<InSyncReplica> next = new ArrayList<>();
+        for (int replica : image.replicas()) {
+            FollowerProgress follower = follower(replica);
+            if (follower == null) {
+                BrokerRegistration self = brokers.get(replica);
+                next.add(new InSyncReplica(replica, self == null ? -1 : self.epoch()));
+                continue;
+            }
+            boolean shouldBeInSync = follower.inSync()
+                    ? !follower.isLagging(logEndOffset, nowNanos, lagMaxNanos)
+                    : follower.isCaughtUpTo(requiredOffset, nowNanos, lagMaxNanos)
+                            && follower.logStartOffset() >= logStartOffset
+                            && isActive(follower, brokers);
+            differs |= shouldBeInSync != follower.inSync();
+            if (shouldBeInSync) {
+                next.add(new InSyncReplica(replica, follower.brokerEpoch()));
+            }
+        }
+        return differs ? next : null;
+    }
+
+    private static boolean isActive(FollowerProgress follower, Map<Integer, BrokerRegistration> brokers) {
+        BrokerRegistration broker = brokers.get(follower.brokerId());
+        return broker != null && broker.active() && broker.epoch() == follower.brokerEpoch();
+    }
+
+    /** This set is sent to the controller. From here on, the high watermark also waits for the replicas to be added. */
+    void proposed(List<InSyncReplica> inSync) {
+        proposalEpoch = image.partitionEpoch();
+        for (InSyncReplica replica : inSync) {
+            FollowerProgress follower = follower(replica.brokerId());
+            if (follower != null && !follower.inSync()) {
+                follower.joining(true);
+            }
+        }
+    }
+
+    /** The controller has rejected the proposal for this partition epoch for good. */
+    void rejected(int partitionEpoch) {
+        if (proposalEpoch == partitionEpoch) {
+            proposalEpoch = NO_PROPOSAL;
+            followers.forEach(follower -> follower.joining(false));
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.millrace.replication.partition;
+
+import io.millrace.storage.LogPosition;
+import io.millrace.storage.PartitionLog;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Changes the role of this broker for one partition, and runs what only a follower may do: truncating the log and
+ * taking over the leader's high watermark. Safe for any thread.
+ */
+final class RoleChanges {
+    private final ReentrantLock lock;
+    private final PartitionRole role;
+    private final HighWatermarkTracker offsets;
+    private final DelayedRequests requests;
+
+    /** @param lock the partition's */
+    RoleChanges(ReentrantLock lock, PartitionRole role, HighWatermarkTracker offsets, DelayedRequests requests) {
+        this.lock = lock;
+        this.role = role;
+        this.offsets = offsets;
+        this.requests = requests;
+    }
+
+    /** Takes over a new state of the partition. Appends that wait fail if this broker no longer leads. */
+    void change(LeaderAndEpoch next, int minInSyncReplicas) {
+        List<PartitionAppend> failed = List.of();
+        lock.lock();
+        try {
+            boolean wasLeader = role.leaderAndEpoch().isLeader();
+            if (role.change(next, minInSyncReplicas)) {
+                requests.completeFetches();
+            }
+            LeaderState leader = role.leader();
+            PartitionLog open = offsets.log();
+            if (leader != null) {
+                leader.update(next.image());
+                if (open != null) {
+                    leader.startsAt(open.end().offset(), open.logStartOffset());
+                }
+            } else if (wasLeader) {
+                failed = requests.removeProduces();
+            }
+            offsets.advance();
+        } finally {
+            lock.unlock();
+        }
+        failed.forEach(append -> append.fail(Errors.NOT_LEADER_OR_FOLLOWER));
+        requests.acknowledgeReached();
+    }
+
+    /** Ends every role: waiting and later appends fail with this error. */
+    void stop(Errors error) {
+        List<PartitionAppend> failed;
+        lock.lock();
+        try {
+            role.stop(error);
+            failed = requests.removeProduces();
+            requests.completeFetches();
+        } finally {
+            lock.unlock();
+        }
+        failed.forEach(append -> append.fail(error));
+    }
+
+    /**
+     * Runs an action before the log is truncated, if this broker follows under this leader epoch; otherwise returns
+     * false. Should this broker be elected before {@link #endTruncation}, it commits nothing and accepts no follower's
+     * offset until then: the followers could count records that it is about to lose.
+     */
+    boolean beginTruncation(int leaderEpoch, Runnable action) {
+        lock.lock();
+        try {
+            boolean follows = role.isFollowing(leaderEpoch);
+            if (follows) {
+                role.truncationStarted();
+                action.run();
+            }
+            return follows;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void endTruncation() {
+        lock.lock();
+        try {
+            role.truncationEnded();
+            offsets.advance();
+        } finally {
+            lock.unlock();
+        }
+        requests.acknowledgeReached();
+    }
+
+    /** Fails all waiting appends, since their records may be among those that the log has lost. */
+    void truncated(LogPosition end) {
+        List<PartitionAppend> failed;
+        lock.lock();
+        try {
+            LeaderState leader = role.leader();
+            if (leader != null) {
+                leader.truncatedTo(end.offset());
+            }
+            offsets.truncated(end);
+            failed = requests.removeProduces();
+        } finally {
+            lock.unlock();
+        }
+        failed.forEach(append -> append.fail(Errors.NOT_LEADER_OR_FOLLOWER));
+    }
+
+    /** Takes over the leader's high watermark, if this broker still follows under this leader epoch. */
+    void follow(int leaderEpoch, long leaderHighWatermark) {
+        lock.lock();
+        try {
+            if (role.isFollowing(leaderEpoch)) {
+                offsets.follow(leaderHighWatermark);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.millrace.replication.partition;
+
+import io.millrace.storage.LogConfig;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Configuration of a topic, as its partitions use it. Names, units and defaults are those of Kafka's topic
+ * configurations.
+ *
+ * @param log configuration of the partitions' logs
+ * @param minInSyncReplicas min.insync.replicas
+ * @param timestampBeforeMaxMs message.timestamp.before.max.ms
+ * @param timestampAfterMaxMs message.timestamp.after.max.ms
+ * @param compression compression.type; null for {@code producer}, which keeps the batches as they were sent
+ * @param compressionLevel compression.(gzip|lz4|zstd).level of that type; unused by the others
+ * @param maxDecompressedBytes max.decompressed.message.bytes: size limit of a record in a compressed batch
+ */
+public record TopicSettings(
+        LogConfig log,
+        int minInSyncReplicas,
+        long timestampBeforeMaxMs,
+        long timestampAfterMaxMs,
+        @Nullable CompressionType compression,
+        int compressionLevel,
+        int maxDecompressedBytes) {
+
+    /** No limit: the largest size that a record can have. */
+    public static final int ANY_DECOMPRESSED_BYTES = Integer.MAX_VALUE - 8;
+
+    public static final TopicSettings DEFAULTS =
+            new TopicSettings(LogConfig.DEFAULTS, 1, Long.MAX_VALUE, 3_600_000L, null, 0, ANY_DECOMPRESSED_BYTES);
+
+    public boolean compacted() {
+        return log.cleanup().compacts();
+    }
+}

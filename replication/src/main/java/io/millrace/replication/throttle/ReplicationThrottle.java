@@ -1,0 +1,93 @@
+package io.millrace.replication.throttle;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ImageDelta;
+import io.millrace.replication.partition.LeaderAndEpoch;
+import io.millrace.replication.partition.Partition;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replication quotas (KIP-73), which protect client traffic while replicas are copied. The replicas that topics list in
+ * their configuration share one rate for what this broker sends as leader, and one for what it fetches as follower.
+ * Other replicas that a reassignment adds to this broker have a third rate. Replicas in sync are never throttled.
+ *
+ * <p>{@link #changed} runs on the metadata log's thread, everything else on any thread.
+ */
+public final class ReplicationThrottle {
+    private static final String AT_LEADER = "leader.replication.throttled.replicas";
+    private static final String AT_FOLLOWER = "follower.replication.throttled.replicas";
+
+    private final ByteRate sent = new ByteRate();
+    private final ByteRate fetched = new ByteRate();
+    private final ByteRate added = new ByteRate();
+    /** By topic name; without the topics that throttle nothing. */
+    private final Map<String, TopicThrottle> topics = new ConcurrentHashMap<>();
+
+    private record TopicThrottle(ThrottledReplicas atLeader, ThrottledReplicas atFollower) {
+        static final TopicThrottle NONE = new TopicThrottle(ThrottledReplicas.NONE, ThrottledReplicas.NONE);
+    }
+
+    /** Sets the three rates, in bytes per second. */
+    public void limit(long leaderRate, long followerRate, long addedRate) {
+        sent.limit(leaderRate);
+        fetched.limit(followerRate);
+        added.limit(addedRate);
+    }
+
+    public void changed(ClusterImage image, ImageDelta delta) {
+        for (ConfigResource resource : delta.configs()) {
+            if (resource.type() == ConfigResource.Type.TOPIC) {
+                Map<String, String> configs = image.configs(resource);
+                TopicThrottle throttle = new TopicThrottle(
+                        ThrottledReplicas.of(configs.get(AT_LEADER)), ThrottledReplicas.of(configs.get(AT_FOLLOWER)));
+                if (throttle.equals(TopicThrottle.NONE)) {
+                    topics.remove(resource.name());
+                } else {
+                    topics.put(resource.name(), throttle);
+                }
+            }
+        }
+    }
+
+    /**
+     * Whether records sent to this follower count towards the leader's rate. As in Kafka, the configuration lists the
+     * leader's replica for that, not the follower's.
+     */
+    public boolean isThrottledAtLeader(Partition partition, int follower) {
+        TopicThrottle throttle = topicThrottle(partition);
+        return throttle != null
+                && throttle.atLeader.contains(
+                        partition.id().partition(), partition.leaderAndEpoch().brokerId())
+                && !isInSync(partition, follower);
+    }
+
+    /** Rate that limits this broker's fetches of a partition; null if there is none. */
+    public @Nullable ByteRate atFollower(Partition partition) {
+        LeaderAndEpoch current = partition.leaderAndEpoch();
+        int self = current.brokerId();
+        TopicThrottle throttle = topicThrottle(partition);
+        ByteRate rate = null;
+        if (throttle != null && throttle.atFollower.contains(partition.id().partition(), self)) {
+            rate = fetched;
+        } else if (added.isLimited() && current.image().reassignment().adding().contains(self)) {
+            rate = added;
+        }
+        return rate == null || isInSync(partition, self) ? null : rate;
+    }
+
+    private @Nullable TopicThrottle topicThrottle(Partition partition) {
+        return topics.isEmpty() ? null : topics.get(partition.id().topic());
+    }
+
+    private static boolean isInSync(Partition partition, int brokerId) {
+        return partition.leaderAndEpoch().image().inSync().contains(brokerId);
+    }
+
+    /** The leader's rate. */
+    public ByteRate sent() {
+        return sent;
+    }
+}

@@ -1,0 +1,93 @@
+package io.millrace.replication.validation;
+
+import io.millrace.replication.partition.TopicSettings;
+import io.millrace.replication.validation.RejectedBatch.RecordError;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.TimestampType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the records of one batch against the topic's configuration: records of compacted topics need a key, and
+ * timestamps must lie within the configured range. Collects the errors of invalid records. Not thread-safe.
+ */
+final class RecordValidation {
+    static final long NO_TIMESTAMP = -1;
+    /** Limits the response: a batch can have a million invalid records. */
+    private static final int ERRORS_MAX = 100;
+
+    private final TopicSettings settings;
+    private final long nowMs;
+    private final boolean logAppendTime;
+    private List<RecordError> errors = List.of();
+    private int invalidRecords;
+    private boolean invalidTimestamp;
+    private long maxTimestamp = NO_TIMESTAMP;
+
+    /** @param logAppendTime whether the batch's timestamp type is LogAppendTime, although a producer sent it */
+    RecordValidation(TopicSettings settings, long nowMs, boolean logAppendTime) {
+        this.settings = settings;
+        this.nowMs = nowMs;
+        this.logAppendTime = logAppendTime;
+    }
+
+    void check(int batchIndex, long timestamp, boolean hasKey) {
+        maxTimestamp = Math.max(maxTimestamp, timestamp);
+        if (settings.compacted() && !hasKey) {
+            reject(batchIndex, "Compacted topic cannot accept message without key.");
+        } else if (!isInRange(settings, timestamp, nowMs)) {
+            invalidTimestamp = true;
+            long oldest = nowMs - settings.timestampBeforeMaxMs();
+            long newest = nowMs + settings.timestampAfterMaxMs();
+            reject(batchIndex, "Timestamp " + timestamp + " is out of range [" + oldest + ", " + newest + "].");
+        } else if (logAppendTime && !isRangeChecked(settings, timestamp)) {
+            // Like Kafka, accept this type where the timestamp itself was checked: the broker then resets it to
+            // CreateTime.
+            invalidTimestamp = true;
+            reject(batchIndex, "A producer cannot set the timestamp type LogAppendTime.");
+        }
+    }
+
+    /** Whether message.timestamp.before.max.ms and message.timestamp.after.max.ms allow this timestamp. */
+    static boolean isInRange(TopicSettings settings, long timestamp, long nowMs) {
+        if (!isRangeChecked(settings, timestamp)) {
+            return true;
+        }
+        long ageMs = nowMs - timestamp;
+        return ageMs <= settings.timestampBeforeMaxMs() && -ageMs <= settings.timestampAfterMaxMs();
+    }
+
+    private static boolean isRangeChecked(TopicSettings settings, long timestamp) {
+        return settings.log().timestampType() == TimestampType.CREATE_TIME && timestamp != NO_TIMESTAMP;
+    }
+
+    private void reject(int batchIndex, String message) {
+        if (invalidRecords++ == 0) {
+            errors = new ArrayList<>();
+        }
+        if (errors.size() < ERRORS_MAX) {
+            errors.add(new RecordError(batchIndex, message));
+        }
+    }
+
+    /** Largest timestamp of the checked records; -1 if none has one. */
+    long maxTimestamp() {
+        return maxTimestamp;
+    }
+
+    /** Null if all records are valid. */
+    @Nullable
+    RejectedBatch result() {
+        if (invalidRecords == 0) {
+            return null;
+        }
+        Errors error = invalidTimestamp ? Errors.INVALID_TIMESTAMP : Errors.INVALID_RECORD;
+        String message = "One or more records have been rejected due to "
+                + (invalidTimestamp ? "invalid timestamp" : invalidRecords + " record errors in total")
+                + "; the first, at index "
+                + errors.getFirst().batchIndex() + " of the batch: "
+                + errors.getFirst().message();
+        return new RejectedBatch(error, message, errors);
+    }
+}

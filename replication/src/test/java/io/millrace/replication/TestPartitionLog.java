@@ -1,0 +1,61 @@
+package io.millrace.replication;
+
+import io.millrace.storage.AbortedRecords;
+import io.millrace.storage.LogProducer;
+import io.millrace.storage.PartitionLog;
+import io.millrace.storage.verification.Verifications;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Base class of test logs. Implements what replication does not use, as a log without timestamps, transactions and
+ * producers.
+ */
+public abstract class TestPartitionLog implements PartitionLog {
+    @Override
+    public boolean isRecent(long offset) {
+        return true;
+    }
+
+    @Override
+    public Optional<TimestampedOffset> firstAtOrAfter(long timestampMs, long limitOffset) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<TimestampedOffset> maxTimestamp(long limitOffset) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Integer> epochAt(long offset) {
+        return Optional.empty();
+    }
+
+    @Override
+    public CompletableFuture<Long> advanceStart(long offset) {
+        return CompletableFuture.completedFuture(offset);
+    }
+
+    @Override
+    public OptionalLong firstUnstableOffset() {
+        return OptionalLong.empty();
+    }
+
+    @Override
+    public List<AbortedRecords> abortedTransactions(long fromOffset, long toOffset) {
+        return List.of();
+    }
+
+    @Override
+    public Verifications verifications() {
+        return new Verifications();
+    }
+
+    @Override
+    public CompletableFuture<List<LogProducer>> producers() {
+        return CompletableFuture.completedFuture(List.of());
+    }
+}

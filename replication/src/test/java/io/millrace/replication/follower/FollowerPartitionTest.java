@@ -1,0 +1,143 @@
+package io.millrace.replication.follower;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.PartitionImage;
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.replication.ModelLog;
+import io.millrace.replication.VirtualTime;
+import io.millrace.replication.partition.FollowerPosition;
+import io.millrace.replication.partition.LeaderAndEpoch;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.TopicSettings;
+import io.millrace.replication.validation.TestBatches;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Broker 2 follows broker 1 under leader epoch 5. */
+class FollowerPartitionTest implements FollowerPartition.Fetcher {
+    private static final TopicIdPartition ID = new TopicIdPartition(new Uuid(1, 1), 0, "t");
+
+    private final VirtualTime time = new VirtualTime();
+    private final ModelLog log = new ModelLog(ID, time, () -> 1);
+    private final Partition partition = new Partition(
+            ID,
+            new SingleLogStore(log),
+            new LeaderAndEpoch(2, new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 5, 0)),
+            TopicSettings.DEFAULTS);
+    private final FollowerPartition follower = new FollowerPartition(partition, 5, this);
+    private final List<String> calls = new ArrayList<>();
+
+    @BeforeEach
+    void open() {
+        assertThat(partition.log()).isCompleted();
+    }
+
+    @Test
+    void appendsRecordsAndAdvancesHighWatermark() {
+        respond(records(0, 3).setHighWatermark(2));
+
+        assertThat(log.end().offset()).isEqualTo(3);
+        assertThat(partition.highWatermark().offset()).isEqualTo(2);
+        assertThat(follower.position().replica()).isEqualTo(new FollowerPosition(5, 0, 3, 3));
+        assertThat(follower.position().lastFetchedEpoch()).isEqualTo(4);
+    }
+
+    @Test
+    void truncatesWhereLogsDiverge() {
+        respond(records(0, 3));
+        respond(records(3, 2));
+        respond(new PartitionData()
+                .setDivergingEpoch(new EpochEndOffset().setEpoch(4).setEndOffset(3)));
+
+        assertThat(log.end().offset()).isEqualTo(3);
+        assertThat(calls).endsWith("pause", "fetch");
+    }
+
+    @Test
+    void restartsWhenLeaderHasDeletedNextRecordsEvenWithinBatch() {
+        respond(records(0, 3));
+        respond(new PartitionData()
+                .setErrorCode(Errors.OFFSET_OUT_OF_RANGE.code())
+                .setLogStartOffset(102));
+        assertThat(follower.position().replica().fetchOffset()).isEqualTo(102);
+        respond(records(100, 5).setLogStartOffset(102));
+
+        assertThat(log.end().offset()).isEqualTo(105);
+        assertThat(log.batches()).hasSize(1);
+    }
+
+    @Test
+    void ignoresResponseToRequestBeforeLogHasChanged() {
+        follower.position();
+        var _ = log.restart(7);
+        time.run(10);
+        follower.handleResponse(records(0, 3), newAppends());
+
+        assertThat(log.batches()).isEmpty();
+    }
+
+    private void respond(PartitionData response) {
+        follower.position();
+        FetchResponseAppends appends = newAppends();
+        follower.handleResponse(response, appends);
+        appends.allAdded();
+        time.run(10);
+    }
+
+    private static FetchResponseAppends newAppends() {
+        FetchedRecords empty = new FetchedRecords() {
+            @Override
+            public FetchResponseData response() {
+                return new FetchResponseData();
+            }
+
+            @Override
+            public void release() {
+                // no buffer
+            }
+        };
+        return new FetchResponseAppends(empty, _ -> {});
+    }
+
+    private static PartitionData records(long offset, int count) {
+        ByteBuffer batch = TestBatches.batch(count, 1);
+        RecordBatchFormat.assign(batch, 0, offset, 4);
+        return new PartitionData().setRecords(MemoryRecords.readableRecords(batch));
+    }
+
+    @Override
+    public void positionChanged(FollowerPartition partition) {
+        calls.add("positionChanged");
+    }
+
+    @Override
+    public void fetch(FollowerPartition partition) {
+        calls.add("fetch");
+    }
+
+    @Override
+    public void pause(FollowerPartition partition) {
+        calls.add("pause");
+    }
+
+    @Override
+    public boolean throttle(FollowerPartition partition, int bytes) {
+        return false;
+    }
+
+    @Override
+    public void retryLater(FollowerPartition partition, int earlierFailures) {
+        calls.add("retryLater");
+    }
+}

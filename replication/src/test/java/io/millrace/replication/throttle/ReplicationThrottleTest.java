@@ -1,0 +1,74 @@
+package io.millrace.replication.throttle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.PartitionImage.Reassignment;
+import io.millrace.metadata.PartitionImage.Recovery;
+import io.millrace.replication.ModelLog;
+import io.millrace.replication.VirtualTime;
+import io.millrace.replication.follower.SingleLogStore;
+import io.millrace.replication.partition.LeaderAndEpoch;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.TopicSettings;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+
+class ReplicationThrottleTest {
+    @Test
+    void parsesThrottledReplicas() {
+        ThrottledReplicas listed = ThrottledReplicas.of("0:1,2:3");
+
+        assertThat(listed.contains(0, 1)).isTrue();
+        assertThat(listed.contains(0, 3)).isFalse();
+        assertThat(ThrottledReplicas.of("*").contains(7, 7)).isTrue();
+        assertThat(ThrottledReplicas.of("").contains(0, 1)).isFalse();
+        assertThat(ThrottledReplicas.of(null)).isEqualTo(ThrottledReplicas.NONE);
+    }
+
+    @Test
+    void limitsAddedReplicasUntilTheyAreInSync() {
+        ReplicationThrottle throttle = new ReplicationThrottle();
+        Partition added = partition(List.of(1), new Reassignment(List.of(2), List.of()));
+        assertThat(throttle.atFollower(added)).as("no limit").isNull();
+        throttle.limit(Long.MAX_VALUE, Long.MAX_VALUE, 1_000);
+
+        assertThat(throttle.atFollower(added)).isNotNull();
+        assertThat(throttle.atFollower(partition(List.of(1, 2), new Reassignment(List.of(2), List.of()))))
+                .isNull();
+        assertThat(throttle.atFollower(partition(List.of(1), Reassignment.NONE)))
+                .isNull();
+    }
+
+    @Test
+    void delaysNextTransferAccordingToRate() {
+        ByteRate rate = new ByteRate();
+        rate.limit(1_000);
+        assertThat(rate.waitNanos(0)).isZero();
+        rate.take(500, 0);
+        rate.take(500, 0);
+        assertThat(rate.waitNanos(0)).isEqualTo(TimeUnit.SECONDS.toNanos(1));
+        assertThat(rate.waitNanos(TimeUnit.SECONDS.toNanos(2))).isZero();
+        rate.take(500, TimeUnit.SECONDS.toNanos(2));
+        assertThat(rate.waitNanos(TimeUnit.SECONDS.toNanos(2))).isEqualTo(TimeUnit.MILLISECONDS.toNanos(500));
+        rate.limit(Long.MAX_VALUE);
+        rate.take(1 << 30, 0);
+        assertThat(rate.waitNanos(0)).isZero();
+    }
+
+    /** A partition that broker 2 follows. */
+    private static Partition partition(List<Integer> inSync, Reassignment reassignment) {
+        TopicIdPartition id = new TopicIdPartition(new Uuid(1, 1), 0, "t");
+        VirtualTime time = new VirtualTime();
+        PartitionImage image =
+                new PartitionImage(List.of(1, 2), inSync, 1, 5, 0, Recovery.NONE, reassignment, List.of());
+        return new Partition(
+                id,
+                new SingleLogStore(new ModelLog(id, time, () -> 1)),
+                new LeaderAndEpoch(2, image),
+                TopicSettings.DEFAULTS);
+    }
+}

@@ -1,0 +1,123 @@
+package io.millrace.security;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Key with which brokers authenticate each other if they use no TLS among each other. They agree on it through the
+ * cluster metadata. Each broker keeps a copy in {@code meta/broker.key}, for its next start and for brokers that join
+ * later.
+ *
+ * <p>The connecting broker sends the magic, the other one a random challenge, and the connecting broker the proof. Its
+ * requests follow on the same connection.
+ *
+ * <pre>
+ *  magic      8 bytes of ASCII: MRPEkey2
+ *  challenge  32 bytes
+ *  proof      32 bytes: HMAC of the challenge; see {@link ClusterKey}
+ * </pre>
+ *
+ * <p>This keeps out clients that can reach the port. Whoever can read or change the traffic between brokers can still
+ * act as one: only TLS prevents that. Safe for any thread.
+ */
+public final class BrokerKey {
+    public static final long MAGIC = 0x4d525045_6b657932L;
+    public static final int CHALLENGE_BYTES = 32;
+    public static final int PROOF_BYTES = ClusterKey.PROOF_BYTES;
+
+    private static final String NAME = "broker.key";
+
+    private final Path file;
+    private volatile @Nullable ClusterKey key;
+    private volatile boolean agreed;
+
+    private BrokerKey(Path file, @Nullable ClusterKey key) {
+        this.file = file;
+        this.key = key;
+    }
+
+    /**
+     * Reads the key of this broker, if it has one.
+     *
+     * @param given key from the operator, to join a cluster. Members have got theirs from the cluster
+     * @throws IOException if the file cannot be read or written
+     */
+    public static BrokerKey open(Path metaDirectory, Optional<ClusterKey> given, boolean isMember) throws IOException {
+        Path file = metaDirectory.resolve(NAME);
+        boolean exists = Files.exists(file);
+        if (given.isPresent() && !isMember) {
+            BrokerKey replaced = new BrokerKey(file, given.get());
+            replaced.store();
+            return replaced;
+        }
+        return new BrokerKey(file, exists ? read(file) : null);
+    }
+
+    private static ClusterKey read(Path file) throws IOException {
+        try {
+            return ClusterKey.parse(Files.readString(file));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + " is invalid. Replace it by a copy of another broker's file", e);
+        }
+    }
+
+    /** Whether this broker can prove that it is one. */
+    public boolean isKnown() {
+        return key != null;
+    }
+
+    /** Whether the brokers have agreed on the key, so that all of them support it. */
+    public boolean isAgreed() {
+        return agreed;
+    }
+
+    /** Returns the key, and creates it if there is none. */
+    public synchronized ClusterKey getOrCreate() throws IOException {
+        ClusterKey present = key;
+        if (present == null) {
+            present = ClusterKey.random();
+            key = present;
+            store();
+        }
+        return present;
+    }
+
+    /** Uses the key that the brokers have agreed on. {@link #store} has to follow, which blocks on the disk. */
+    public synchronized void agreeOn(ClusterKey common) {
+        key = common;
+        agreed = true;
+    }
+
+    /** Writes the key to its file. */
+    public synchronized void store() throws IOException {
+        ClusterKey present = key;
+        if (present != null && !(Files.exists(file) && present.equals(read(file)))) {
+            OwnerOnlyFile.write(file, present.text() + '\n');
+        }
+    }
+
+    public static byte[] newChallenge() {
+        byte[] challenge = new byte[CHALLENGE_BYTES];
+        new SecureRandom().nextBytes(challenge);
+        return challenge;
+    }
+
+    /** @throws IllegalStateException if the key is not known */
+    public byte[] proof(byte[] challenge) {
+        ClusterKey present = key;
+        if (present == null) {
+            throw new IllegalStateException("This broker has no key");
+        }
+        return present.proof(ClusterKey.End.CLIENT, challenge);
+    }
+
+    /** Whether the proof is that of a broker with the same key. */
+    public boolean isProof(byte[] proof, byte[] challenge) {
+        ClusterKey present = key;
+        return present != null && present.isProof(proof, ClusterKey.End.CLIENT, challenge);
+    }
+}

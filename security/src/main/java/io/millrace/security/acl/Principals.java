@@ -1,0 +1,18 @@
+package io.millrace.security.acl;
+
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/** Reads principals in Kafka's notation, such as {@code User:ann}. */
+public final class Principals {
+    private Principals() {}
+
+    /** @throws IllegalArgumentException if the text is not a type, a colon and a name */
+    public static KafkaPrincipal parse(String text) {
+        int colon = text.indexOf(':');
+        if (colon <= 0) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a principal: write its type and its name, such as User:ann");
+        }
+        return new KafkaPrincipal(text.substring(0, colon), text.substring(colon + 1));
+    }
+}

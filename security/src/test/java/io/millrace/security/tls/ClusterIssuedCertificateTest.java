@@ -1,0 +1,60 @@
+package io.millrace.security.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterIssuedCertificateTest {
+    /**
+     * A client that reads the file at the same time, or a broker that restarts after a crash, finds the old file or the
+     * new one.
+     */
+    @Test
+    void replacesAuthorityFileAtomically(@TempDir Path meta) throws Exception {
+        String authority = ClusterIssuedCertificate.authority();
+        Path file = Files.writeString(meta.resolve("ca.pem"), "-----BEGIN CERT");
+        Path opened = Files.createLink(meta.resolve("opened"), file);
+        ClusterIssuedCertificate.of(meta, authority, List.of("127.0.0.1"));
+        assertThat(Pem.certificates(Files.readString(file))).isEqualTo(Pem.certificates(authority));
+        assertThat(opened).hasContent("-----BEGIN CERT");
+    }
+
+    @Test
+    void omitsInvalidHostNames(@TempDir Path meta) throws Exception {
+        Path file = ClusterIssuedCertificate.of(
+                meta,
+                ClusterIssuedCertificate.authority(),
+                List.of("kafka_1", "a-1.example", "127.0.0.1", "-", "b..c", "1a"));
+
+        X509Certificate certificate =
+                (X509Certificate) Pem.certificates(Files.readString(file)).getFirst();
+        assertThat(certificate.getSubjectAlternativeNames())
+                .extracting(name -> String.valueOf(name.get(1)))
+                .containsExactlyInAnyOrder("a-1.example", "127.0.0.1", "1a");
+        assertThat(AlternativeName.of("dns").orElseThrow().in(certificate).orElseThrow())
+                .isIn("a-1.example", "1a");
+        assertThat(AlternativeName.of("uri").orElseThrow().in(certificate)).isEmpty();
+    }
+
+    @Test
+    void certificatesAreValidForClientsWithSlowClocks(@TempDir Path meta) throws Exception {
+        Path file = ClusterIssuedCertificate.of(meta, ClusterIssuedCertificate.authority(), List.of("localhost"));
+
+        Instant slowClock = Instant.now().minus(Duration.ofHours(23));
+        Instant later = Instant.now().plus(Duration.ofDays(3_649));
+        for (Path each : List.of(file, meta.resolve("ca.pem"))) {
+            X509Certificate certificate =
+                    (X509Certificate) Pem.certificates(Files.readString(each)).getFirst();
+            certificate.checkValidity(Date.from(slowClock));
+            certificate.checkValidity(Date.from(later));
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package io.millrace.simulation;
+
+import io.millrace.metadata.MetadataCommand.AlterReassignments;
+import io.millrace.metadata.MetadataCommand.DataLoss;
+import io.millrace.metadata.MetadataCommand.ReplicaTarget;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.TopicImage;
+import io.millrace.simulation.check.OneTimeActions;
+import io.millrace.simulation.check.RecordChecker;
+import io.millrace.simulation.cluster.Broker;
+import io.millrace.simulation.cluster.Cluster;
+import io.millrace.simulation.cluster.SimulatedHost;
+import io.millrace.simulation.cluster.SimulatedHost.Termination;
+import io.millrace.simulation.cluster.WorkloadTopics;
+import io.millrace.simulation.runtime.Timeline;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Injects random faults, often several at the same time, until all of them are repaired at the end. */
+final class FaultInjector {
+    private static final long MAX_OUTAGE_NANOS = 3 * Timeline.SECONDS;
+
+    private final Cluster cluster;
+    private final RecordChecker checker;
+    private final Timeline timeline;
+    private final Random random;
+    private final boolean isDurableOnDisk;
+    private final List<Runnable> faults;
+    private boolean ended;
+
+    /** @param isDurableOnDisk whether acknowledged records survive a power failure of all hosts */
+    FaultInjector(Cluster cluster, RecordChecker checker, boolean isDurableOnDisk) {
+        this.checker = checker;
+        this.cluster = cluster;
+        this.isDurableOnDisk = isDurableOnDisk;
+        timeline = cluster.timeline();
+        random = timeline.random();
+        faults = List.of(
+                this::killBroker,
+                this::killBrokerThenFailPower,
+                this::failPowerOfOneHost,
+                this::failPowerOfAllHosts,
+                this::crashDuringWrite,
+                this::stopBroker,
+                this::restartAllBrokersInTurn,
+                this::failDisk,
+                this::cutOneDirection,
+                this::isolateBroker,
+                this::slowDownNetwork,
+                this::changeController,
+                this::reassignReplicas);
+    }
+
+    /** Injects a fault, and schedules the next one. */
+    void start() {
+        if (!ended) {
+            faults.get(random.nextInt(faults.size())).run();
+            timeline.after(timeline.between(20 * Timeline.MILLIS, 1_200 * Timeline.MILLIS), this::start);
+        }
+    }
+
+    /** Repairs everything, and injects no more faults. */
+    void repairAll() {
+        ended = true;
+        cluster.trace().add("all faults are repaired");
+        cluster.network().repair();
+        cluster.hosts().forEach(host -> {
+            host.disk().crashAtChange(Integer.MAX_VALUE);
+            host.disk().repair();
+        });
+        startAllBrokers();
+    }
+
+    /** Repeats itself, because a broker may still be shutting down. */
+    private void startAllBrokers() {
+        cluster.hosts().forEach(SimulatedHost::start);
+        timeline.after(Timeline.SECONDS, this::startAllBrokers);
+    }
+
+    private SimulatedHost randomHost() {
+        return cluster.hosts().get(random.nextInt(cluster.hosts().size()));
+    }
+
+    private void startLater(SimulatedHost host) {
+        timeline.after(timeline.between(10 * Timeline.MILLIS, MAX_OUTAGE_NANOS), host::start);
+    }
+
+    private void killBroker() {
+        SimulatedHost host = randomHost();
+        host.terminate(Termination.KILL);
+        startLater(host);
+    }
+
+    /** The next run finds unflushed data of the killed one in the page cache, and must not take it for durable. */
+    private void killBrokerThenFailPower() {
+        SimulatedHost host = randomHost();
+        host.terminate(Termination.KILL);
+        timeline.after(timeline.between(10 * Timeline.MILLIS, 500 * Timeline.MILLIS), host::start);
+        timeline.after(timeline.between(500 * Timeline.MILLIS, MAX_OUTAGE_NANOS), () -> {
+            if (!ended) {
+                failPower(host);
+            }
+        });
+    }
+
+    private void failPowerOfOneHost() {
+        failPower(randomHost());
+    }
+
+    private void failPower(SimulatedHost host) {
+        boolean isAllowed = isDurableOnDisk || othersHaveAllRecords(host);
+        host.terminate(isAllowed ? Termination.POWER_FAILURE : Termination.KILL);
+        startLater(host);
+    }
+
+    /** At the worst moment: right after a client got an acknowledgement, or learnt that its transaction is committed. */
+    private void failPowerOfAllHosts() {
+        OneTimeActions moment = random.nextBoolean() ? checker.onAcknowledgement() : checker.onTransactionCommit();
+        moment.add(() -> {
+            if (!ended) {
+                cluster.hosts().forEach(this::failPower);
+            }
+        });
+    }
+
+    /**
+     * Topics with {@code durability=memory} survive the power failure of one host at a time, if other replicas have all records. A broker
+     * that has lost records reports it, leaves the in-sync replicas, and must catch up before the next host may fail.
+     */
+    private boolean othersHaveAllRecords(SimulatedHost host) {
+        return cluster.hosts().stream().allMatch(other -> other.equals(host) || other.loss() == DataLoss.NONE)
+                && cluster.quorum().latest().topics().values().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .noneMatch(partition -> isOnlyCompleteReplica(host.id(), partition));
+    }
+
+    private static boolean isOnlyCompleteReplica(int id, PartitionImage partition) {
+        return Stream.concat(partition.inSync().stream(), partition.recovery().eligible().stream())
+                .allMatch(complete -> complete == id);
+    }
+
+    private void crashDuringWrite() {
+        SimulatedHost host = randomHost();
+        if (isDurableOnDisk && host.broker() != null) {
+            cluster.trace().add("broker %d will crash during a write", host.id());
+            host.disk().crashAtChange(1 + random.nextInt(40));
+            timeline.after(MAX_OUTAGE_NANOS, host::start);
+        }
+    }
+
+    private void stopBroker() {
+        SimulatedHost host = randomHost();
+        @Nullable Broker broker = host.broker();
+        if (broker != null) {
+            broker.stop();
+            timeline.after(timeline.between(Timeline.SECONDS, 3 * MAX_OUTAGE_NANOS), host::start);
+        }
+    }
+
+    private void restartAllBrokersInTurn() {
+        long pause = timeline.between(Timeline.SECONDS, 3 * Timeline.SECONDS);
+        for (SimulatedHost host : cluster.hosts()) {
+            timeline.after(pause * (1 + host.id()), () -> {
+                Broker broker = host.broker();
+                if (broker != null && !ended) {
+                    broker.stop();
+                }
+            });
+            timeline.after(pause * (3 + host.id()), host::start);
+        }
+    }
+
+    private void failDisk() {
+        SimulatedHost host = randomHost();
+        if (isDurableOnDisk && host.broker() != null) {
+            cluster.trace().add("the disk of broker %d will fail", host.id());
+            host.disk().failAtChange(1 + random.nextInt(40));
+        }
+    }
+
+    private void cutOneDirection() {
+        int from = randomHost().id();
+        int to = randomHost().id();
+        cluster.trace().add("broker %d cannot reach broker %d", from, to);
+        cluster.network().cut(from, to);
+        timeline.after(
+                timeline.between(0, MAX_OUTAGE_NANOS), () -> cluster.network().repair(from, to));
+    }
+
+    private void isolateBroker() {
+        int isolated = randomHost().id();
+        cluster.trace().add("broker %d is isolated from the other brokers", isolated);
+        for (SimulatedHost other : cluster.hosts()) {
+            if (other.id() != isolated) {
+                cluster.network().cut(isolated, other.id());
+                cluster.network().cut(other.id(), isolated);
+            }
+        }
+        timeline.after(timeline.between(0, 2 * MAX_OUTAGE_NANOS), () -> {
+            for (SimulatedHost other : cluster.hosts()) {
+                cluster.network().repair(isolated, other.id());
+                cluster.network().repair(other.id(), isolated);
+            }
+        });
+    }
+
+    private void slowDownNetwork() {
+        long maxDelayNanos = timeline.between(Timeline.MILLIS, 100 * Timeline.MILLIS);
+        cluster.trace().add("messages take up to %d ms", maxDelayNanos / Timeline.MILLIS);
+        cluster.network().setMaxDelay(maxDelayNanos);
+    }
+
+    private void reassignReplicas() {
+        List<Integer> brokers =
+                new ArrayList<>(cluster.hosts().stream().map(SimulatedHost::id).toList());
+        Collections.shuffle(brokers, random);
+        TopicImage topic = cluster.quorum().latest().topics().get(WorkloadTopics.PLAIN);
+        if (topic != null) {
+            int partition = random.nextInt(topic.partitions().size());
+            ReplicaTarget target = new ReplicaTarget(WorkloadTopics.PLAIN, partition, brokers.subList(0, 3));
+            cluster.quorum().append(new AlterReassignments(List.of(target), true));
+        }
+    }
+
+    private void changeController() {
+        cluster.quorum().changeLeader();
+    }
+}

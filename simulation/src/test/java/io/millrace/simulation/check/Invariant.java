@@ -1,0 +1,31 @@
+package io.millrace.simulation.check;
+
+/** What must be true at any time, whatever fails. */
+public enum Invariant {
+    /** Every consumer reads an acknowledged record, at the offset that its producer was told. */
+    NO_ACKNOWLEDGED_RECORD_LOST,
+    /** Deleted records do not return after another replica has become the leader. */
+    DELETED_RECORDS_STAY_DELETED,
+    /** The records of an idempotent producer are in the log once and in order, however often they were sent. */
+    IDEMPOTENT_RECORDS_ARE_WRITTEN_ONCE,
+    /** All replicas have the same records for a leader epoch. */
+    ONE_LEADER_PER_EPOCH,
+    /** Neither on a broker, nor for clients of one leader. */
+    HIGH_WATERMARK_NEVER_DECREASES,
+    /** Committed records are the same on all replicas, and are never truncated. */
+    COMMITTED_RECORDS_NEVER_CHANGE,
+    /** A group finds its committed offsets, or later ones. */
+    COMMITTED_OFFSETS_NEVER_DECREASE,
+    /** No partition has two owners in one generation of a group. */
+    ONE_OWNER_PER_GENERATION,
+    /** Consumers with {@code read_committed} get no record of an open or aborted transaction. */
+    NO_UNCOMMITTED_RECORD_READ,
+    /** Consumers get all records of a committed transaction. */
+    COMMITTED_TRANSACTIONS_ARE_COMPLETE,
+    /** Once a new producer has taken over a transactional id, requests of earlier ones have no effect. */
+    FENCED_PRODUCERS_HAVE_NO_EFFECT,
+    /** Offsets that were sent in a transaction are committed if and only if the transaction is. */
+    OFFSETS_ARE_COMMITTED_WITH_THEIR_TRANSACTION,
+    /** After all faults are repaired, all replicas get in sync, and all records are written and read, within a bounded time. */
+    CLUSTER_RECOVERS
+}

@@ -1,0 +1,213 @@
+package io.millrace.simulation.check;
+
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.replication.partition.Partition;
+import io.millrace.simulation.check.SimulatedRecords.ReadRecord;
+import io.millrace.simulation.cluster.Broker;
+import io.millrace.simulation.cluster.Cluster;
+import io.millrace.simulation.cluster.SimulatedHost;
+import io.millrace.storage.LogPosition;
+import io.millrace.storage.LogSlice;
+import io.millrace.storage.PartitionLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the logs of all brokers after each event. Only looks at what has changed. */
+public final class LogChecker {
+    /** Larger than any segment. A read returns at most one segment, so it always returns whole batches. */
+    private static final int MAX_SEGMENT_BYTES = 8_192;
+
+    private final Cluster cluster;
+    private final RecordChecker records;
+    private final Violations violations;
+    private final String topic;
+    private final int partitions;
+    private final BatchListener listener;
+    private final Map<Replica, CheckedLog> checked = new HashMap<>();
+    private final Map<BatchId, Long> checksums = new HashMap<>();
+
+    /** The highest log start offset of each partition. Records before it are deleted, so replicas may differ there. */
+    private final Map<Integer, Long> logStartOffsets = new HashMap<>();
+
+    private record Replica(int host, int partition) {}
+
+    /** Identifies a batch: a leader writes each offset once in an epoch. */
+    private record BatchId(int partition, int leaderEpoch, long baseOffset) {}
+
+    /** The part of a log that was already checked. */
+    private static final class CheckedLog {
+        private final PartitionLog log;
+        private long endOffset;
+        private long highWatermark;
+        private boolean isEmpty;
+
+        CheckedLog(PartitionLog log) {
+            this.log = log;
+            this.endOffset = log.logStartOffset();
+            this.highWatermark = endOffset;
+        }
+    }
+
+    /** Receives each batch once, when the first replica has it. */
+    public interface BatchListener {
+        /** @param position start of the batch in the buffer */
+        void onBatch(int broker, ByteBuffer batches, int position);
+    }
+
+    public LogChecker(Cluster cluster, String topic, int partitions, RecordChecker records, BatchListener listener) {
+        this.cluster = cluster;
+        this.records = records;
+        this.violations = records.violations();
+        this.topic = topic;
+        this.partitions = partitions;
+        this.listener = listener;
+    }
+
+    public void check() {
+        for (SimulatedHost host : cluster.hosts()) {
+            Broker broker = host.broker();
+            if (broker != null
+                    && broker.process().wasActive()
+                    && !broker.process().hasEnded()) {
+                for (int index = 0; index < partitions; index++) {
+                    Partition partition = broker.replicas().partition(topic, index);
+                    PartitionLog log = partition == null ? null : partition.logIfOpen();
+                    if (partition != null && log != null) {
+                        check(new Replica(host.id(), index), partition, log);
+                    }
+                }
+            }
+        }
+    }
+
+    private void check(Replica replica, Partition partition, PartitionLog log) {
+        CheckedLog before = checked.get(replica);
+        boolean hasMovedWhileEmpty =
+                before != null && before.isEmpty && log.end().offset() < before.endOffset;
+        if (before == null || !before.log.equals(log) || hasMovedWhileEmpty) {
+            before = new CheckedLog(log);
+            checked.put(replica, before);
+        }
+        before.isEmpty = log.end().offset() == log.logStartOffset();
+        logStartOffsets.merge(replica.partition(), log.logStartOffset(), Math::max);
+        long endOffset = log.end().offset();
+        long highWatermark = Math.min(endOffset, partition.highWatermark().offset());
+        if (endOffset != before.endOffset) {
+            checkEndOffset(replica, log, before, endOffset);
+        }
+        if (highWatermark != before.highWatermark) {
+            checkHighWatermark(replica, partition, before, highWatermark);
+        }
+    }
+
+    private void checkEndOffset(Replica replica, PartitionLog log, CheckedLog before, long endOffset) {
+        if (endOffset < before.highWatermark) {
+            violations.add(
+                    Invariant.COMMITTED_RECORDS_NEVER_CHANGE,
+                    "broker %d has truncated partition %d to %d, below its high watermark %d",
+                    replica.host(),
+                    replica.partition(),
+                    endOffset,
+                    before.highWatermark);
+        }
+        if (endOffset > before.endOffset) {
+            checkNewBatches(replica, read(log, before.endOffset, log.end()));
+        }
+        before.endOffset = endOffset;
+    }
+
+    private void checkNewBatches(Replica replica, ByteBuffer batches) {
+        for (int position = 0;
+                position < batches.limit();
+                position += RecordBatchFormat.sizeInBytes(batches, position)) {
+            BatchId id = new BatchId(
+                    replica.partition(),
+                    RecordBatchFormat.leaderEpoch(batches, position),
+                    RecordBatchFormat.baseOffset(batches, position));
+            long checksum = RecordBatchFormat.crc(batches, position);
+            Long known = checksums.putIfAbsent(id, checksum);
+            if (known == null) {
+                listener.onBatch(replica.host(), batches, position);
+            } else if (known != checksum) {
+                violations.add(
+                        Invariant.ONE_LEADER_PER_EPOCH,
+                        "broker %d has other records than another replica in %s",
+                        replica.host(),
+                        id);
+            }
+        }
+    }
+
+    private void checkHighWatermark(Replica replica, Partition partition, CheckedLog before, long highWatermark) {
+        if (highWatermark < before.highWatermark) {
+            violations.add(
+                    Invariant.HIGH_WATERMARK_NEVER_DECREASES,
+                    "broker %d, partition %d: from %d to %d",
+                    replica.host(),
+                    replica.partition(),
+                    before.highWatermark,
+                    highWatermark);
+        }
+        ByteBuffer batches = read(before.log, before.highWatermark, partition.highWatermark());
+        if (!batches.hasRemaining()) {
+            records.onUnreadable(replica.partition(), highWatermark);
+        }
+        long logStartOffset = logStartOffsets.getOrDefault(replica.partition(), 0L);
+        for (ReadRecord record : SimulatedRecords.read(MemoryRecords.readableRecords(batches), before.highWatermark)) {
+            if (record.offset() < highWatermark && record.offset() >= logStartOffset) {
+                records.onCommit(replica.partition(), replica.host(), record);
+            }
+        }
+        before.highWatermark = highWatermark;
+    }
+
+    /** Reads whole batches; none if the disk has failed. */
+    private static ByteBuffer read(PartitionLog log, long fromOffset, LogPosition to) {
+        ByteBuffer all = ByteBuffer.allocate(2 * MAX_SEGMENT_BYTES);
+        long offset = Math.max(fromOffset, log.logStartOffset());
+        while (offset < to.offset()) {
+            if (all.remaining() < MAX_SEGMENT_BYTES) {
+                all = ByteBuffer.allocate(2 * all.capacity()).put(all.flip());
+            }
+            @Nullable ByteBuffer next = readSegment(log, offset, to, all);
+            if (next == null) {
+                break;
+            }
+            offset = RecordBatchFormat.lastOffset(next, lastBatch(next)) + 1;
+        }
+        return all.flip();
+    }
+
+    private static int lastBatch(ByteBuffer batches) {
+        int last = batches.position();
+        for (int position = last;
+                position < batches.limit();
+                position += RecordBatchFormat.sizeInBytes(batches, position)) {
+            last = position;
+        }
+        return last;
+    }
+
+    private static @Nullable ByteBuffer readSegment(PartitionLog log, long offset, LogPosition to, ByteBuffer into) {
+        int start = into.position();
+        try {
+            LogSlice slice = log.read(offset, MAX_SEGMENT_BYTES, to, true);
+            try {
+                if (slice.isEmpty()) {
+                    return null;
+                }
+                slice.copyTo(into, 0);
+            } finally {
+                slice.release();
+            }
+        } catch (ApiException | IOException diskFailure) {
+            return null;
+        }
+        return into.duplicate().flip().position(start);
+    }
+}

@@ -1,0 +1,81 @@
+package io.millrace.simulation.check;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/** Creates the batches of simulated producers, and reads batches back. The value of a record names its producer and its number. */
+public final class SimulatedRecords {
+    private SimulatedRecords() {}
+
+    /**
+     * A batch of a producer without transactions.
+     *
+     * @param first number of the first record, which is also the batch's sequence number
+     * @param producerId -1 if the producer is not idempotent
+     */
+    public static MemoryRecords batch(String producer, int first, int count, long producerId, long timestampMs) {
+        SimpleRecord[] records = new SimpleRecord[count];
+        for (int i = 0; i < count; i++) {
+            records[i] =
+                    new SimpleRecord(timestampMs, value(producer, first + i).getBytes(StandardCharsets.UTF_8));
+        }
+        return producerId < 0
+                ? MemoryRecords.withRecords(Compression.NONE, records)
+                : MemoryRecords.withIdempotentRecords(Compression.NONE, producerId, (short) 0, first, records);
+    }
+
+    public static MemoryRecords transactionalBatch(
+            List<String> values, ProducerIdentity producer, int sequence, long timestampMs) {
+        SimpleRecord[] records = values.stream()
+                .map(value -> new SimpleRecord(timestampMs, value.getBytes(StandardCharsets.UTF_8)))
+                .toArray(SimpleRecord[]::new);
+        return MemoryRecords.withTransactionalRecords(
+                Compression.NONE, producer.producerId(), producer.epoch(), sequence, records);
+    }
+
+    static String value(String producer, int number) {
+        return producer + ":" + number;
+    }
+
+    /** A record as read from a partition. */
+    public record ReadRecord(long offset, int leaderEpoch, String value) {}
+
+    /** The records from this offset on. */
+    public static List<ReadRecord> read(MemoryRecords records, long fromOffset) {
+        return read(records, fromOffset, batch -> true);
+    }
+
+    /** The records from this offset on, of the selected batches. */
+    static List<ReadRecord> read(MemoryRecords records, long fromOffset, Predicate<RecordBatch> filter) {
+        List<ReadRecord> found = new ArrayList<>();
+        for (RecordBatch batch : records.batches()) {
+            if (filter.test(batch)) {
+                for (Record record : batch) {
+                    if (record.offset() >= fromOffset) {
+                        found.add(new ReadRecord(record.offset(), batch.partitionLeaderEpoch(), text(batch, record)));
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    private static String text(RecordBatch batch, Record record) {
+        if (batch.isControlBatch()) {
+            return "%s of producer %d, epoch %d"
+                    .formatted(ControlRecordType.parse(record.key()), batch.producerId(), batch.producerEpoch());
+        }
+        ByteBuffer value = Objects.requireNonNull(record.value());
+        return StandardCharsets.UTF_8.decode(value.duplicate()).toString();
+    }
+}

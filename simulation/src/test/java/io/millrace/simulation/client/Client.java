@@ -1,0 +1,106 @@
+package io.millrace.simulation.client;
+
+import io.millrace.simulation.check.KnownLeader;
+import io.millrace.simulation.cluster.Cluster;
+import io.millrace.simulation.cluster.ConnectionPool;
+import io.millrace.simulation.runtime.HostClock;
+import io.millrace.simulation.runtime.SimulatedProcess;
+import io.millrace.simulation.runtime.Timeline;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** The part that all simulated clients share: a process on a host of its own, its connections, and the leaders of one topic. */
+public final class Client {
+    private static final short METADATA_VERSION = 12;
+    private static final long TIMEOUT_NANOS = 1_500 * Timeline.MILLIS;
+
+    private final Cluster cluster;
+    private final String name;
+    private final String topic;
+    private final SimulatedProcess process;
+    private final ConnectionPool connections;
+    private final Map<Integer, KnownLeader> leaders = new HashMap<>();
+
+    /** @param host id of a host without a broker */
+    public Client(Cluster cluster, String name, int host, String topic) {
+        this.cluster = cluster;
+        this.name = name;
+        this.topic = topic;
+        process = new SimulatedProcess(
+                name, cluster.timeline(), HostClock.random(cluster.timeline()), () -> false, () -> {});
+        connections = new ConnectionPool(cluster, process, name, host);
+    }
+
+    SimulatedProcess process() {
+        return process;
+    }
+
+    String name() {
+        return name;
+    }
+
+    String topic() {
+        return topic;
+    }
+
+    Cluster cluster() {
+        return cluster;
+    }
+
+    int randomBroker() {
+        return cluster.timeline().random().nextInt(cluster.hosts().size());
+    }
+
+    /** Completes with the response, or with a DisconnectException. */
+    CompletableFuture<ApiMessage> send(int broker, ApiKeys key, int version, ApiMessage request) {
+        return connections.send(broker, key, (short) version, request, TIMEOUT_NANOS);
+    }
+
+    KnownLeader leader(int partition) {
+        return leaders.getOrDefault(partition, KnownLeader.NONE);
+    }
+
+    BrokerLookup leaderLookup(int partition) {
+        return new BrokerLookup() {
+            @Override
+            public int broker() {
+                return leader(partition).id();
+            }
+
+            @Override
+            public void refresh(Runnable next) {
+                refreshLeaders(next);
+            }
+        };
+    }
+
+    /** Asks a random broker for the topic's leaders. Continues with {@code next}, whether it gets a response or not. */
+    void refreshLeaders(Runnable next) {
+        MetadataRequestData request = new MetadataRequestData();
+        request.topics().add(new MetadataRequestTopic().setName(topic));
+        var _ = send(randomBroker(), ApiKeys.METADATA, METADATA_VERSION, request)
+                .whenComplete((received, failure) -> {
+                    if (received instanceof MetadataResponseData response) {
+                        response.topics().forEach(this::updateLeaders);
+                    }
+                    next.run();
+                });
+    }
+
+    private void updateLeaders(MetadataResponseTopic response) {
+        for (MetadataResponsePartition partition : response.partitions()) {
+            int epoch = partition.leaderEpoch();
+            if (epoch >= leader(partition.partitionIndex()).epoch()) {
+                leaders.put(partition.partitionIndex(), new KnownLeader(partition.leaderId(), epoch));
+            }
+        }
+    }
+}

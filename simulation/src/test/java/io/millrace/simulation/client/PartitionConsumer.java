@@ -1,0 +1,133 @@
+package io.millrace.simulation.client;
+
+import io.millrace.simulation.check.Invariant;
+import io.millrace.simulation.check.KnownLeader;
+import io.millrace.simulation.check.ReadCommittedFilter;
+import io.millrace.simulation.check.RecordChecker;
+import io.millrace.simulation.check.RecordChecker.DeletedRecords;
+import io.millrace.simulation.check.SimulatedRecords;
+import io.millrace.simulation.check.SimulatedRecords.ReadRecord;
+import io.millrace.simulation.runtime.Timeline;
+import java.util.function.Consumer;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one partition from its start, and reports everything to the {@link RecordChecker}. */
+public final class PartitionConsumer {
+    private static final short VERSION = 12;
+    private static final int NO_SESSION = -1;
+
+    private final Client client;
+    private final int partition;
+    private final RecordChecker checker;
+    private final @Nullable Consumer<String> committedValues;
+    private long offset;
+    private int lastEpoch = -1;
+
+    /** Creates a consumer with {@code read_uncommitted}. */
+    public PartitionConsumer(Client client, int partition, RecordChecker checker) {
+        this(client, partition, checker, null);
+    }
+
+    /** @param committedValues receives the values that an application would get; if null, the consumer reads uncommitted records, too */
+    PartitionConsumer(Client client, int partition, RecordChecker checker, @Nullable Consumer<String> committedValues) {
+        this.client = client;
+        this.partition = partition;
+        this.checker = checker;
+        this.committedValues = committedValues;
+    }
+
+    public void start() {
+        client.refreshLeaders(this::fetch);
+    }
+
+    /** The next offset to read. */
+    public long offset() {
+        return offset;
+    }
+
+    public int partition() {
+        return partition;
+    }
+
+    private void fetch() {
+        KnownLeader leader = client.leader(partition);
+        if (leader.id() < 0) {
+            fetchLater();
+            return;
+        }
+        IsolationLevel isolation =
+                committedValues == null ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED;
+        FetchRequestData request = new FetchRequestData()
+                .setReplicaId(-1)
+                .setMaxWaitMs(500)
+                .setMinBytes(1)
+                .setMaxBytes(1 << 16)
+                .setSessionEpoch(NO_SESSION)
+                .setIsolationLevel(isolation.id());
+        FetchTopic topic = new FetchTopic().setTopic(client.topic());
+        topic.partitions()
+                .add(new FetchPartition()
+                        .setPartition(partition)
+                        .setCurrentLeaderEpoch(leader.epoch())
+                        .setFetchOffset(offset)
+                        .setLastFetchedEpoch(lastEpoch)
+                        .setPartitionMaxBytes(1 << 14));
+        request.topics().add(topic);
+        DeletedRecords deleted = checker.deleted(partition);
+        var _ = client.send(leader.id(), ApiKeys.FETCH, VERSION, request)
+                .whenComplete((response, failure) -> onResponse(leader, deleted, response));
+    }
+
+    private void fetchLater() {
+        client.process().after(100 * Timeline.MILLIS, () -> client.refreshLeaders(this::fetch));
+    }
+
+    private void onResponse(KnownLeader leader, DeletedRecords deleted, @Nullable ApiMessage received) {
+        if (!(received instanceof FetchResponseData response)) {
+            fetchLater();
+            return;
+        }
+        PartitionData data = response.responses().getFirst().partitions().getFirst();
+        Errors error = Errors.forCode(data.errorCode());
+        if (error == Errors.OFFSET_OUT_OF_RANGE || data.divergingEpoch().endOffset() >= 0) {
+            checker.violations()
+                    .add(
+                            Invariant.NO_ACKNOWLEDGED_RECORD_LOST,
+                            "%s has read up to offset %d, which the leader does not have: %s",
+                            client.name(),
+                            offset,
+                            data);
+            return;
+        }
+        if (error != Errors.NONE) {
+            fetchLater();
+            return;
+        }
+        checker.onHighWatermark(partition, leader, data.highWatermark());
+        checker.onLogStartOffset(partition, leader, deleted, data.logStartOffset());
+        if (committedValues != null) {
+            ReadCommittedFilter.committedValues(data, offset).forEach(committedValues);
+        }
+        for (ReadRecord record : SimulatedRecords.read((MemoryRecords) data.records(), offset)) {
+            checker.onRead(partition, client.name(), offset, record);
+            offset = record.offset() + 1;
+            lastEpoch = record.leaderEpoch();
+        }
+        fetch();
+    }
+
+    @Override
+    public String toString() {
+        return client.name() + " (at offset " + offset + ")";
+    }
+}

@@ -1,0 +1,81 @@
+package io.millrace.simulation.client;
+
+import io.millrace.simulation.check.LogChecker;
+import io.millrace.simulation.check.RecordChecker;
+import io.millrace.simulation.check.TransactionChecker;
+import io.millrace.simulation.cluster.Cluster;
+import io.millrace.simulation.cluster.WorkloadTopics;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** {@link TransactionalJob}s, the {@code read_committed} consumers of their topic, and the checks of both. */
+public final class TransactionalWorkload {
+    private static final int FIRST_JOB_HOST = 400;
+    private static final int FIRST_CONSUMER_HOST = 410;
+
+    private final RecordChecker records;
+    private final TransactionChecker transactions;
+    private final LogChecker logs;
+    private final List<TransactionalJob> jobs = new ArrayList<>();
+    private final List<PartitionConsumer> consumers = new ArrayList<>();
+
+    /**
+     * @param jobCount number of jobs; may be 0
+     * @param plainRecords checker of the records outside of transactions, whose actions run when a transaction is committed
+     */
+    public TransactionalWorkload(Cluster cluster, int jobCount, RecordChecker plainRecords) {
+        records = new RecordChecker(plainRecords.violations());
+        transactions = new TransactionChecker(plainRecords.violations());
+        logs = new LogChecker(
+                cluster,
+                WorkloadTopics.TRANSACTIONAL,
+                WorkloadTopics.TRANSACTIONAL_PARTITIONS,
+                records,
+                transactions::onBatch);
+        for (int i = 0; i < jobCount; i++) {
+            jobs.add(new TransactionalJob(
+                    cluster,
+                    "job" + i,
+                    FIRST_JOB_HOST + i,
+                    cluster.timeline().oneIn(2),
+                    transactions,
+                    plainRecords.onTransactionCommit()::run));
+        }
+        for (int i = 0; jobCount > 0 && i < WorkloadTopics.TRANSACTIONAL_PARTITIONS; i++) {
+            Client client = new Client(cluster, "committed" + i, FIRST_CONSUMER_HOST + i, WorkloadTopics.TRANSACTIONAL);
+            consumers.add(new PartitionConsumer(client, i, records, transactions::onRead));
+        }
+    }
+
+    public void start() {
+        jobs.forEach(TransactionalJob::start);
+        consumers.forEach(PartitionConsumer::start);
+    }
+
+    /** Checks the logs after an event. */
+    public void checkLogs() {
+        logs.check();
+    }
+
+    public void stop() {
+        jobs.forEach(TransactionalJob::stop);
+    }
+
+    /** Describes the clients that are not done. */
+    public List<String> unfinished() {
+        return Stream.concat(
+                        jobs.stream().filter(job -> !job.isDone()).map(job -> job + " has not ended"),
+                        consumers.stream()
+                                .filter(consumer -> consumer.offset()
+                                        < records.committed(consumer.partition())
+                                                .size())
+                                .map(consumer -> consumer + " has not read all records"))
+                .toList();
+    }
+
+    /** At the end of a run. */
+    public void checkTransactions() {
+        transactions.checkComplete();
+    }
+}

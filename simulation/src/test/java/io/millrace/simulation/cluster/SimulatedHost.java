@@ -1,0 +1,111 @@
+package io.millrace.simulation.cluster;
+
+import io.millrace.metadata.MetadataCommand.DataLoss;
+import io.millrace.simulation.runtime.HostClock;
+import io.millrace.simulation.runtime.Timeline;
+import io.millrace.storage.sim.SimDisk;
+import java.util.Random;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/** A machine on which a broker runs. Its disk and clocks survive the broker's process. */
+public final class SimulatedHost {
+    private final Cluster cluster;
+    private final int id;
+    private final Uuid directoryId;
+    private final HostClock clock;
+    private SimDisk disk;
+    private DataLoss loss = DataLoss.NONE;
+    private int persistedEntries;
+    private @Nullable Broker broker;
+
+    SimulatedHost(Cluster cluster, int id) {
+        this.cluster = cluster;
+        this.id = id;
+        this.directoryId = new Uuid(7, id + 1L);
+        this.clock = HostClock.random(cluster.timeline());
+        this.disk =
+                new SimDisk(clock::nowMs, new Random(cluster.timeline().random().nextLong()));
+    }
+
+    public int id() {
+        return id;
+    }
+
+    Uuid directoryId() {
+        return directoryId;
+    }
+
+    HostClock clock() {
+        return clock;
+    }
+
+    public SimDisk disk() {
+        return disk;
+    }
+
+    /** The data that the next run of the broker reports as possibly lost. */
+    public DataLoss loss() {
+        return loss;
+    }
+
+    /** Number of metadata entries on the disk. */
+    int persistedEntries() {
+        return persistedEntries;
+    }
+
+    /** The running broker; null if there is none. */
+    public @Nullable Broker broker() {
+        return broker;
+    }
+
+    /** Starts the broker unless it is running. */
+    public void start() {
+        if (broker == null) {
+            cluster.trace().add("broker %d starts, possible loss: %s", id, loss);
+            broker = new Broker(cluster, this);
+            broker.start();
+        }
+    }
+
+    /** The ways in which a run of the broker ends. */
+    public enum Termination {
+        SHUTDOWN,
+        /** The process is killed; the page cache survives. */
+        KILL,
+        /** Any data that was not flushed may be lost. */
+        POWER_FAILURE
+    }
+
+    public void terminate(Termination termination) {
+        Broker running = broker;
+        if (running == null) {
+            return;
+        }
+        cluster.trace().add("broker %d ends: %s", id, termination);
+        running.kill();
+        broker = null;
+        int applied = running.metadata().applied();
+        persistedEntries = termination == Termination.SHUTDOWN
+                ? applied
+                : cluster.timeline().random().nextInt(applied + 1);
+        if (termination == Termination.POWER_FAILURE) {
+            loss = DataLoss.MEMORY_TOPICS;
+            disk = disk.afterPowerFailure();
+        } else {
+            disk = disk.afterKill();
+        }
+    }
+
+    /** The broker has no other disk, so it ends, and starts again after the disk was repaired. */
+    void onDiskFailure() {
+        cluster.trace().add("the disk of broker %d has failed", id);
+        terminate(Termination.KILL);
+        cluster.timeline().after(cluster.timeline().between(0, 3 * Timeline.SECONDS), this::start);
+    }
+
+    /** The broker has reported its loss to the controller. */
+    void clearLoss() {
+        loss = DataLoss.NONE;
+    }
+}

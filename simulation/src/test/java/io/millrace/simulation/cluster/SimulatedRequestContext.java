@@ -1,0 +1,66 @@
+package io.millrace.simulation.cluster;
+
+import io.millrace.broker.api.RequestContext;
+import io.millrace.protocol.RequestHeader;
+import io.millrace.simulation.runtime.SimulatedEventLoop;
+import java.net.InetAddress;
+import java.util.concurrent.Executor;
+
+/** The context of a request on a {@link ServerConnection}. */
+record SimulatedRequestContext(Broker broker, SimulatedEventLoop eventLoop, RequestHeader header)
+        implements RequestContext {
+    @Override
+    public short apiVersion() {
+        return header.apiVersion();
+    }
+
+    @Override
+    public String clientId() {
+        return header.clientId();
+    }
+
+    @Override
+    public InetAddress clientAddress() {
+        return InetAddress.getLoopbackAddress();
+    }
+
+    @Override
+    public String listenerName() {
+        return Broker.LISTENER;
+    }
+
+    @Override
+    public String connectionId() {
+        return Integer.toString(System.identityHashCode(eventLoop));
+    }
+
+    @Override
+    public boolean connected() {
+        return !broker.process().hasEnded();
+    }
+
+    @Override
+    public Executor blocking() {
+        return broker.process().blocking();
+    }
+
+    @Override
+    public long nowMs() {
+        return broker.process().clock().nowMs();
+    }
+
+    @Override
+    public long nanoTime() {
+        return broker.process().clock().nanoTime();
+    }
+
+    @Override
+    public void retainBody() {
+        // The body is on the heap.
+    }
+
+    @Override
+    public void releaseBody() {
+        // The body is on the heap.
+    }
+}

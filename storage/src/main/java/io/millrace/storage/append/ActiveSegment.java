@@ -1,0 +1,108 @@
+package io.millrace.storage.append;
+
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.storage.LogAppend.Origin;
+import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogPosition;
+import io.millrace.storage.flush.LogFlush;
+import io.millrace.storage.log.LogState;
+import io.millrace.storage.log.PartitionMetadata;
+import io.millrace.storage.log.Volume;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentWriter;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** The last segment of a log, which appends go to. Used by the thread that holds the log's writer role. */
+final class ActiveSegment {
+    private final LogWriter log;
+    private final LogDirWorkers directory;
+    private final Volume volume;
+    private final LogFlush flush;
+    private final LogState state;
+    private @Nullable SegmentWriter writer;
+
+    /** @param writer null for a log without files */
+    ActiveSegment(LogWriter log, LogDirWorkers directory, LogFlush flush, @Nullable SegmentWriter writer) {
+        this.log = log;
+        this.directory = directory;
+        this.volume = directory.volume();
+        this.flush = flush;
+        this.state = flush.state();
+        this.writer = writer;
+    }
+
+    /** Null for a log without files. */
+    @Nullable
+    SegmentWriter writer() {
+        return writer;
+    }
+
+    /** Starts a new segment, and with the first one the log's directory. The log then ends at the segment's base offset. */
+    SegmentWriter start(long baseOffset) throws IOException {
+        if (writer == null) {
+            volume.disk().createDirectories(state.path());
+            PartitionMetadata.write(
+                    volume.disk(), state.path(), state.partition().topicId());
+            state.createdDirectory();
+        }
+        Segment segment = new Segment(
+                volume.openFiles(),
+                state.path(),
+                baseOffset,
+                0,
+                false,
+                state.config().indexIntervalBytes());
+        SegmentWriter started = SegmentWriter.create(volume.disk(), segment, volume.nowMs());
+        writer = started;
+        flush.started(started);
+        directory.openWriters().opened(started, log);
+        state.segments(state.segments().with(segment));
+        state.rolledTo(new LogPosition(baseOffset, baseOffset, 0));
+        return started;
+    }
+
+    /** Whether an append needs a new segment: by size, by age, or because an index is full. */
+    static boolean isFullFor(SegmentWriter segment, AppendTask task, long nextOffset, LogConfig config, long nowMs)
+            throws IOException {
+        if (segment.segment().isSealed()) {
+            return true; // the next segment could not be created
+        }
+        if (segment.isEmpty()) {
+            return false;
+        }
+        long timestamp =
+                task.getsAppendTime(config) ? nowMs : RecordBatchFormat.maxTimestamp(task.batches(), task.start());
+        return segment.position() > config.segmentBytes() - task.sizeInBytes()
+                || segment.isIndexFull(config.segmentIndexBytes())
+                || !segment.canHold(lastOffset(task, nextOffset))
+                || segment.ageMs(nowMs, timestamp) > rollMs(config, segment.stableHash());
+    }
+
+    private static long lastOffset(AppendTask task, long nextOffset) {
+        long last = nextOffset - 1;
+        ByteBuffer batches = task.batches();
+        for (int at = task.start(); at < task.limit(); at += RecordBatchFormat.sizeInBytes(batches, at)) {
+            last = task.append().origin() == Origin.REPLICATION
+                    ? RecordBatchFormat.lastOffset(batches, at)
+                    : last + 1 + RecordBatchFormat.lastOffsetDelta(batches, at);
+        }
+        return last;
+    }
+
+    /**
+     * Returns the age at which a segment is full: segment.ms less a part of segment.jitter.ms, so that logs that were created
+     * together do not roll together. The active segment cannot be compacted, so max.compaction.lag.ms is a limit too.
+     *
+     * @param stableHash a number that differs between segments
+     */
+    static long rollMs(LogConfig config, long stableHash) {
+        LogConfig.Cleanup cleanup = config.cleanup();
+        long longest = cleanup.compacts()
+                ? Math.min(config.segmentMs(), cleanup.compaction().maxLagMs())
+                : config.segmentMs();
+        long jitter = Math.min(config.segmentJitterMs(), config.segmentMs());
+        return jitter <= 0 ? longest : longest - Long.remainderUnsigned(stableHash, jitter);
+    }
+}

@@ -1,0 +1,84 @@
+package io.millrace.storage.append;
+
+import io.millrace.storage.log.Volume;
+import io.millrace.storage.work.Inbox;
+import io.millrace.storage.work.Worker;
+import io.millrace.storage.work.Workers;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the queued tasks of a directory's logs that no other thread runs. Runs on the appender thread. */
+public final class Appender implements Worker.Step {
+    private static final int MAX_ROUND = 1024;
+
+    private final Volume volume;
+    private final Inbox<Ready> inbox = new Inbox<>(Ready.class);
+    private final Worker worker;
+    private volatile boolean ended;
+
+    private static final class Ready extends Inbox.Item {
+        private final LogTasks tasks;
+
+        Ready(LogTasks tasks) {
+            this.tasks = tasks;
+        }
+    }
+
+    /** Starts the thread. */
+    public Appender(Volume volume, Workers threads) {
+        this.volume = volume;
+        this.worker = threads.start("log-appender " + volume.path(), this);
+    }
+
+    /** Passes the writer role of a log to the appender. Safe for any thread. */
+    void ready(LogTasks tasks) {
+        inbox.put(new Ready(tasks));
+        if (ended) {
+            runLate();
+        } else {
+            worker.wake();
+        }
+    }
+
+    @Override
+    public boolean isIdle() {
+        return inbox.isEmpty();
+    }
+
+    @Override
+    public void died(Throwable cause) {
+        volume.fail(cause);
+        end();
+    }
+
+    @Override
+    public boolean run() {
+        int taken = 0;
+        @Nullable Ready log;
+        while (taken < MAX_ROUND && (log = inbox.take()) != null) {
+            taken++;
+            log.tasks.run();
+        }
+        return taken > 0;
+    }
+
+    /** Stops the thread after it has processed everything queued before. Tasks that arrive later are refused. */
+    public void stop() {
+        worker.stop();
+        end();
+    }
+
+    private void end() {
+        ended = true;
+        runLate();
+    }
+
+    boolean hasEnded() {
+        return ended;
+    }
+
+    private synchronized void runLate() {
+        while (run() || !isIdle()) {
+            Thread.onSpinWait();
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package io.millrace.storage.append;
+
+import io.millrace.storage.log.LogState.Refusal;
+import io.millrace.storage.log.Volume;
+import io.millrace.storage.work.Inbox;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The queue of tasks for one log. They run in the order in which they were queued, on one thread at a time: the thread that holds
+ * the log's writer role. A thread takes the role by changing {@link #role} from IDLE to BUSY. It runs one round of tasks, and
+ * passes the role to the directory's appender if tasks are left.
+ */
+public final class LogTasks {
+    private static final int MAX_TASKS_PER_ROUND = 1024;
+
+    private static final int IDLE = 0;
+    private static final int BUSY = 1;
+    /** A thread holds the role, and a task may have been queued that it has not seen. */
+    private static final int BUSY_WITH_NEW_TASKS = 2;
+
+    private final LogWriter log;
+    private final Volume volume;
+    private final Appender appender;
+    private final Inbox<LogTask> inbox = new Inbox<>(LogTask.class);
+    private final AtomicInteger role = new AtomicInteger(IDLE);
+
+    LogTasks(LogWriter log, LogDirWorkers directory) {
+        this.log = log;
+        this.volume = directory.volume();
+        this.appender = directory.appender();
+    }
+
+    /** Queues a task for the appender. Safe for any thread. Never blocks. */
+    public void put(LogTask task) {
+        inbox.put(task);
+        if (takeRole()) {
+            appender.ready(this);
+        }
+    }
+
+    /**
+     * Queues a task, and runs it on the calling thread if no other thread holds the writer role. The caller must hold no lock.
+     */
+    public void putAndRun(LogTask task) {
+        inbox.put(task);
+        if (takeRole()) {
+            runRound();
+        }
+    }
+
+    /** Runs a round on the appender thread, which the writer role was passed to. */
+    void run() {
+        role.set(BUSY);
+        runRound();
+    }
+
+    /**
+     * Waits until no thread holds the writer role. Called after the appender has ended: tasks that are queued later are rejected.
+     */
+    public void awaitEnd() {
+        while (role.get() != IDLE) {
+            Thread.onSpinWait();
+        }
+    }
+
+    /** Returns whether the caller holds the role now. If not, the thread that holds it will look for tasks once more. */
+    private boolean takeRole() {
+        while (true) {
+            int now = role.get();
+            if (now == BUSY_WITH_NEW_TASKS) {
+                return false;
+            }
+            if (role.compareAndSet(now, now == IDLE ? BUSY : BUSY_WITH_NEW_TASKS)) {
+                return now == IDLE;
+            }
+        }
+    }
+
+    private void runRound() {
+        try {
+            @Nullable LogTask task;
+            for (int taken = 0; taken < MAX_TASKS_PER_ROUND && (task = inbox.take()) != null; taken++) {
+                run(task);
+            }
+            writeAppends();
+        } catch (RuntimeException e) {
+            volume.fail(e);
+        } catch (Error e) {
+            volume.fail(e);
+            throw e;
+        } finally {
+            returnRole();
+        }
+    }
+
+    private void returnRole() {
+        if (!inbox.isEmpty() || !role.compareAndSet(BUSY, IDLE)) {
+            appender.ready(this);
+        }
+    }
+
+    private void run(LogTask task) {
+        boolean paused = log.isPaused();
+        Refusal why = paused ? null : refusal();
+        if (why != null) {
+            task.refuse(why);
+            return;
+        }
+        try {
+            if (paused) {
+                task.runPaused();
+            } else {
+                task.run();
+            }
+        } catch (IOException e) {
+            task.refuse(volume.failed(e));
+        } catch (RuntimeException e) {
+            volume.fail(e);
+            task.refuse(offline());
+        }
+    }
+
+    private void writeAppends() {
+        Refusal why = refusal();
+        if (why == null) {
+            try {
+                log.write();
+            } catch (IOException | RuntimeException e) {
+                volume.fail(e);
+                why = offline();
+            }
+        }
+        if (why != null) {
+            log.refuseAppends(why);
+        }
+    }
+
+    private @Nullable Refusal refusal() {
+        if (appender.hasEnded()) {
+            return new Refusal(Errors.KAFKA_STORAGE_ERROR, "the log store is closed");
+        }
+        return volume.isOnline() ? log.state().refusal() : offline();
+    }
+
+    private Refusal offline() {
+        return new Refusal(Errors.KAFKA_STORAGE_ERROR, "the log directory " + volume.path() + " is offline");
+    }
+}

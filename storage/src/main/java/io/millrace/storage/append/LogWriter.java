@@ -1,0 +1,319 @@
+package io.millrace.storage.append;
+
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.storage.AppendOutcome;
+import io.millrace.storage.LogAppend.Origin;
+import io.millrace.storage.LogConfig;
+import io.millrace.storage.flush.LogFlush;
+import io.millrace.storage.log.LogState;
+import io.millrace.storage.log.LogState.Refusal;
+import io.millrace.storage.log.SegmentList;
+import io.millrace.storage.log.Volume;
+import io.millrace.storage.maintenance.MaintenanceTask;
+import io.millrace.storage.producer.ProducerSnapshot;
+import io.millrace.storage.producer.ProducerStates;
+import io.millrace.storage.recovery.RecoveredLog;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentWriter;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes all changes to a log: appends, new segments, a new start offset, compacted segments. Used by the thread that holds the
+ * log's writer role (see {@link LogTasks}). Appends are collected in an {@link AppendGroup}, which is written when the round of
+ * tasks ends, when it is full or before anything else changes the log.
+ */
+public final class LogWriter {
+    /** A log whose appends request no flush is flushed after this much, to limit what recovery has to check. */
+    private static final int MAX_UNFLUSHED_BYTES = 64 << 20;
+
+    /** With less than this behind the last producer snapshot, a stop writes none: the next start reads the batches instead. */
+    private static final int MIN_FINAL_SNAPSHOT_BYTES = 256 * 1024;
+
+    private final LogTasks tasks;
+    private final LogDirWorkers directory;
+    private final Volume volume;
+    private final LogState state;
+    private final LogFlush flush;
+    private final ProducerStates producers;
+    private final AppendGroup appends;
+    private final ActiveSegment active;
+    private volatile long producersExpiredMs;
+    private boolean paused;
+
+    /** @param active the segment that the log continues in, null for a log without files */
+    public LogWriter(LogDirWorkers directory, LogFlush flush, RecoveredLog recovered, @Nullable SegmentWriter active) {
+        this.directory = directory;
+        this.volume = directory.volume();
+        this.tasks = new LogTasks(this, directory);
+        this.flush = flush;
+        this.state = flush.state();
+        this.producers = recovered.producers();
+        this.appends = new AppendGroup(volume, recovered);
+        this.active = new ActiveSegment(this, directory, flush, active);
+        this.producersExpiredMs = volume.nowMs();
+    }
+
+    /** The queue of everything that uses this writer. Safe for any thread. */
+    public LogTasks tasks() {
+        return tasks;
+    }
+
+    public LogState state() {
+        return state;
+    }
+
+    /** Requests a flush of everything written so far. Safe for any thread. */
+    void requestFlush() {
+        directory.flusher().request(flush);
+    }
+
+    public ProducerStates producers() {
+        return producers;
+    }
+
+    /** Adds an append to those of the next write, or completes it at once if it is rejected or a duplicate. */
+    void append(AppendTask task) throws IOException {
+        LogConfig config = state.config();
+        if (!volume.takesSpace(task.sizeInBytes()) && task.append().origin() == Origin.CLIENT) {
+            task.refuse(Errors.KAFKA_STORAGE_ERROR, "the volume of " + volume.path() + " is nearly full");
+            return;
+        }
+        if (task.append().leaderEpoch() < state.leaderEpoch()) {
+            task.refuse(
+                    Errors.NOT_LEADER_OR_FOLLOWER,
+                    "leader epoch " + task.append().leaderEpoch() + " is older than " + state.leaderEpoch());
+            return;
+        }
+        AppendOutcome outcome = AppendCheck.check(task, config, producers, appends.nextOffset());
+        if (outcome != null) {
+            task.complete(outcome);
+            return;
+        }
+        SegmentWriter segment = active.writer();
+        if (segment == null) {
+            segment = startSegment(firstOffset(task));
+        } else if (ActiveSegment.isFullFor(segment, task, appends.nextOffset(), config, volume.nowMs())) {
+            if (!write()) {
+                // the check assumed that the appends before this one are in the log
+                task.refuse(Errors.KAFKA_STORAGE_ERROR, "an append before this one could not be written");
+                return;
+            }
+            finishActive();
+            segment = startSegment(firstOffset(task));
+            requestFlush();
+        }
+        appends.add(task, segment);
+        if (appends.isFull()) {
+            write();
+        }
+    }
+
+    /** A follower's log starts where the first batch from the leader does. */
+    private long firstOffset(AppendTask task) {
+        return task.append().origin() == Origin.REPLICATION
+                        && appends.nextOffset() == state.startOffset()
+                        && state.segments().isEmpty()
+                ? RecordBatchFormat.baseOffset(task.batches(), task.start())
+                : appends.nextOffset();
+    }
+
+    private SegmentWriter startSegment(long baseOffset) throws IOException {
+        SegmentWriter started = active.start(baseOffset);
+        appends.continueAt(baseOffset);
+        return started;
+    }
+
+    /** Writes the collected appends and completes them. Returns false if there was no space: then they are rejected. */
+    boolean write() throws IOException {
+        SegmentWriter segment = active.writer();
+        if (segment == null || appends.isEmpty()) {
+            return true;
+        }
+        boolean opens = !segment.isOpen();
+        boolean written = appends.write(segment);
+        if (opens && segment.isOpen()) {
+            directory.openWriters().opened(segment, this);
+        }
+        if (written) {
+            if (state.config().durability() == LogConfig.Durability.DISK) {
+                requestFlush();
+            }
+            appends.complete();
+        }
+        return written;
+    }
+
+    /** Rejects the collected appends. */
+    void refuseAppends(Refusal why) {
+        appends.refuse(why);
+    }
+
+    /** Finishes the active segment. The next append starts another. */
+    public void finishActive() throws IOException {
+        write();
+        SegmentWriter segment = active.writer();
+        if (segment != null) {
+            segment.seal();
+            saveProducers();
+        }
+    }
+
+    private void saveProducers() {
+        appends.tookSnapshot();
+        directory
+                .maintenance()
+                .put(new MaintenanceTask.SaveProducers(state, appends.nextOffset(), ProducerSnapshot.write(producers)));
+    }
+
+    /**
+     * Whether idle producers should be looked for: 144 times in the expiration time, by default every ten minutes. Safe for any
+     * thread.
+     */
+    public boolean mayHaveExpiredProducers() {
+        return volume.nowMs() - producersExpiredMs >= volume.producerIdExpirationMs() / 144;
+    }
+
+    public void expireProducers() {
+        producersExpiredMs = volume.nowMs();
+        producers.expire(producersExpiredMs, volume.producerIdExpirationMs());
+    }
+
+    /**
+     * Passes the log's state to the next checkpoint.
+     *
+     * @param snapshotBytes after this much written, the producers are saved too
+     */
+    public void checkpoint(int snapshotBytes) throws IOException {
+        write(); // a snapshot must not contain appends that may still be rejected
+        if (mayHaveExpiredProducers()) {
+            expireProducers();
+        }
+        if (appends.bytesSinceSnapshot() >= snapshotBytes && appends.bytesSinceSnapshot() > 0) {
+            saveProducers();
+        }
+        if (appends.bytesSinceFlush() >= MAX_UNFLUSHED_BYTES) {
+            appends.requestedFlush();
+            requestFlush();
+        }
+        finishCheckpoint();
+    }
+
+    /**
+     * Moves the log's start, and deletes the segments before it.
+     *
+     * @param deletableEnd the log's end if retention found that everything before it can be deleted, which needs a new segment;
+     *     else -1
+     * @param done completes with the log start offset when it is durable. Fails if the offset is behind the log's end
+     */
+    public void advanceStart(long offset, long deletableEnd, CompletableFuture<Long> done) throws IOException {
+        write();
+        if (offset > appends.nextOffset()) {
+            done.completeExceptionally(new OffsetOutOfRangeException("offset " + offset + " is behind the end of "
+                    + state.partition().topicPartition() + ", " + appends.nextOffset()));
+            return;
+        }
+        SegmentWriter last = active.writer();
+        if (deletableEnd == appends.nextOffset() && last != null && !last.isEmpty()) {
+            roll(appends.nextOffset());
+        }
+        List<Segment> deleted = List.of();
+        if (offset > state.startOffset()) {
+            state.startOffset(offset);
+            deleted = dropSegmentsBefore(offset);
+        }
+        directory.maintenance().put(new MaintenanceTask.AdvanceStart(state, deleted, done));
+    }
+
+    private void roll(long baseOffset) throws IOException {
+        finishActive();
+        startSegment(baseOffset);
+        requestFlush();
+    }
+
+    private List<Segment> dropSegmentsBefore(long offset) {
+        SegmentList segments = state.segments();
+        int kept = Math.max(0, segments.floor(offset));
+        if (kept > 0) {
+            state.segments(segments.from(kept));
+        }
+        return segments.before(kept);
+    }
+
+    /** Stops the writer until {@link #resume}. Tasks meanwhile are rejected, or taken back by those who queued them. */
+    public void pause() throws IOException {
+        write();
+        paused = true;
+    }
+
+    public void resume() {
+        paused = false;
+    }
+
+    boolean isPaused() {
+        return paused;
+    }
+
+    /** Lets a copied log end where its source does, if compaction removed the source's last batches. */
+    public void skipTo(long offset) throws IOException {
+        if (offset > appends.nextOffset()) {
+            roll(offset);
+        }
+    }
+
+    /** The segment that the log is written to. Null for a log without files. */
+    @Nullable
+    public SegmentWriter active() {
+        return active.writer();
+    }
+
+    /**
+     * Replaces segments by the compacted one that was made from them. Readers use it at once.
+     *
+     * @param done completes with true when the files are replaced, and with false if one of the segments was deleted meanwhile
+     */
+    public void replace(List<Segment> cleaned, Segment by, CompletableFuture<Boolean> done) {
+        SegmentList replaced = state.segments().replace(cleaned, by);
+        if (replaced == null) {
+            done.complete(false);
+            return;
+        }
+        state.segments(replaced);
+        directory.maintenance().put(new MaintenanceTask.ReplaceSegments(state, cleaned, by, done));
+    }
+
+    /**
+     * Ends all appends.
+     *
+     * @param closed completes when the flusher has closed the log's files
+     */
+    public void retire(CompletableFuture<Void> closed) throws IOException {
+        write();
+        state.refuse(Errors.UNKNOWN_TOPIC_OR_PARTITION, "the log has been deleted");
+        flush.closeThen(() -> closed.complete(null));
+        requestFlush();
+    }
+
+    /** Writes what is only in memory. Called after the appender has ended. */
+    public void finish() throws IOException {
+        SegmentWriter segment = active.writer();
+        if (segment != null) {
+            segment.writeLongIndexTails();
+        }
+        if (appends.bytesSinceSnapshot() >= MIN_FINAL_SNAPSHOT_BYTES) {
+            saveProducers();
+        }
+    }
+
+    /** Passes the recovery point to the next checkpoint. */
+    public void finishCheckpoint() {
+        SegmentWriter segment = active.writer();
+        if (segment != null) {
+            directory.maintenance().put(new MaintenanceTask.SaveLog(state, segment));
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package io.millrace.storage.compact;
+
+import io.millrace.protocol.ErrorMapping;
+import io.millrace.storage.CleanerConfig;
+import io.millrace.storage.disk.DiskFault;
+import io.millrace.storage.log.LogState;
+import io.millrace.storage.log.Volume;
+import io.millrace.storage.partition.SegmentedLog;
+import io.millrace.storage.work.Workers;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compacts the open logs of a store, always the one with the highest dirty ratio next, until none is due. Its
+ * {@link CleanerThread}s do the work. Safe for any thread.
+ */
+public final class LogCleaner {
+    private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
+
+    private final Supplier<Collection<SegmentedLog>> logs;
+    private final Workers workers;
+    private volatile CleanerConfig config;
+    private volatile CleanerConfig nextConfig;
+    private volatile CleanerIoThrottle throttle;
+    private volatile List<CleanerThread> threads = List.of();
+    private volatile boolean stopped;
+
+    /** Held while the threads are replaced. */
+    private final ReentrantLock changing = new ReentrantLock();
+
+    /** Time of the last {@link #cleanIfDue} that had an effect. Guarded by {@link #changing}. */
+    private long lastCleanNanos = System.nanoTime();
+
+    /** Logs that a thread compacts now. Guarded by this, as are the next sets. */
+    private final Set<TopicIdPartition> inProgress = new HashSet<>();
+
+    /** Logs whose compaction has failed since the last {@link #clean}. */
+    private final Set<TopicIdPartition> failedNow = new HashSet<>();
+
+    /** Logs that are not tried again until the broker is restarted. */
+    private final Set<TopicIdPartition> uncleanable = new HashSet<>();
+
+    private record Candidate(SegmentedLog log, CleanableRange range, CleanableLog cleanable) {}
+
+    /** @param logs returns the open logs */
+    public LogCleaner(CleanerConfig config, Supplier<Collection<SegmentedLog>> logs, Workers workers) {
+        this.config = config;
+        this.nextConfig = config;
+        this.logs = logs;
+        this.workers = workers;
+        this.throttle = new CleanerIoThrottle(config.maxBytesPerSecond(), System.nanoTime());
+        this.threads = startThreads();
+    }
+
+    private List<CleanerThread> startThreads() {
+        List<CleanerThread> started = new ArrayList<>();
+        for (int i = 0; i < config.threads(); i++) {
+            started.add(new CleanerThread(this, workers, "log-cleaner-" + i));
+        }
+        return started;
+    }
+
+    /** Sets the configuration that the next {@link #applyConfig} applies. */
+    public void reconfigure(CleanerConfig next) {
+        nextConfig = next;
+    }
+
+    /**
+     * Applies a new configuration. If it changes the threads or their memory, waits until they have stopped, and starts new ones.
+     */
+    public void applyConfig() {
+        changing.lock();
+        try {
+            CleanerConfig before = config;
+            CleanerConfig next = nextConfig;
+            boolean hasNewRate = next.maxBytesPerSecond() != before.maxBytesPerSecond();
+            boolean needsNewThreads = next.threads() != before.threads()
+                    || next.keyBytes() != before.keyBytes()
+                    || next.keyLoadFactor() != before.keyLoadFactor();
+            if (stopped || !(hasNewRate || needsNewThreads || next.backoffMs() != before.backoffMs())) {
+                return;
+            }
+            LOG.info("The configuration of log compaction has changed to {}", next);
+            config = next;
+            if (hasNewRate) {
+                throttle = new CleanerIoThrottle(next.maxBytesPerSecond(), System.nanoTime());
+            }
+            if (needsNewThreads) {
+                threads.forEach(CleanerThread::stop);
+                threads = startThreads();
+            }
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    /** Calls {@link #clean} if {@code log.cleaner.backoff.ms} have passed since the last time. */
+    public void cleanIfDue() {
+        changing.lock();
+        try {
+            long now = System.nanoTime();
+            if (now - lastCleanNanos < TimeUnit.MILLISECONDS.toNanos(config.backoffMs())) {
+                return;
+            }
+            lastCleanNanos = now;
+        } finally {
+            changing.unlock();
+        }
+        clean();
+    }
+
+    /** Lets all threads look for logs to compact. */
+    public void clean() {
+        synchronized (this) {
+            failedNow.clear();
+        }
+        threads.forEach(CleanerThread::request);
+    }
+
+    /** Stops all threads, and abandons the logs that they compact. */
+    public void stop() {
+        stopped = true; // set first, to end what a change of the configuration waits for
+        changing.lock();
+        try {
+            threads.forEach(CleanerThread::stop);
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    boolean isStopped() {
+        return stopped;
+    }
+
+    /** Waits as long as the limit for all threads requires. */
+    void throttle(long bytes, BooleanSupplier mustStop) {
+        throttle.use(bytes, mustStop);
+    }
+
+    /** Starts to compact the log with the highest dirty ratio. Returns null if none is due. */
+    synchronized @Nullable CleanerRun next(CleanerThrottle thread) {
+        Candidate best = null;
+        for (SegmentedLog log : logs.get()) {
+            Candidate candidate = candidate(log);
+            if (candidate != null && (best == null || candidate.cleanable.dirtyRatio() > best.cleanable.dirtyRatio())) {
+                best = candidate;
+            }
+        }
+        if (best == null) {
+            return null;
+        }
+        inProgress.add(best.log.partition());
+        return new CleanerRun(best.log, best.range, config, thread);
+    }
+
+    private @Nullable Candidate candidate(SegmentedLog log) {
+        LogState state = log.state();
+        Volume volume = log.volume();
+        TopicIdPartition id = log.partition();
+        if (!state.config().cleanup().compacts()
+                || state.refusal() != null
+                || !volume.isOnline()
+                || inProgress.contains(id)
+                || failedNow.contains(id)
+                || uncleanable.contains(id)) {
+            return null;
+        }
+        CleanableRange range = CleanableRange.of(state, volume.cleanedOffsets().cleanedTo(id), volume.nowMs());
+        try {
+            CleanableLog cleanable = range.find();
+            return cleanable.isDue(range.config().minDirtyRatio()) ? new Candidate(log, range, cleanable) : null;
+        } catch (NoSuchFileException e) {
+            return null; // a segment was deleted meanwhile
+        } catch (IOException e) {
+            failed(log, e);
+            return null;
+        }
+    }
+
+    synchronized void finished(CleanerRun run) {
+        inProgress.remove(run.log().partition());
+    }
+
+    /** Handles a failure. Unless the log itself cannot be compacted, it is tried again after the next {@link #clean}. */
+    synchronized void failed(CleanerRun run, Exception cause) {
+        SegmentedLog log = run.log();
+        TopicIdPartition id = log.partition();
+        inProgress.remove(id);
+        failedNow.add(id);
+        if (cause instanceof CleaningStoppedException
+                || cause instanceof NoSuchFileException
+                || ErrorMapping.cause(cause) instanceof ReplicaNotAvailableException // the log is paused
+                || log.state().refusal() != null) {
+            LOG.debug("Cannot compact {} now", id, cause);
+        } else if (cause instanceof IOException io) {
+            failed(log, io);
+        } else {
+            uncleanable.add(id);
+            LOG.error("Cannot compact {}. It is not tried again until the broker is restarted", id, cause);
+        }
+    }
+
+    private static void failed(SegmentedLog log, IOException cause) {
+        switch (DiskFault.of(cause)) {
+            case DISK_FULL -> LOG.warn("There is not enough space to compact {}", log.partition());
+            case TRANSIENT -> LOG.warn("Cannot compact {} now", log.partition(), cause);
+            case DISK_FAILED -> log.volume().fail(cause);
+        }
+    }
+
+    /** Handles a run that its thread has abandoned. The log is free when the run's last request has completed. */
+    void abandoned(CleanerRun run) {
+        var _ = run.ready().whenComplete((done, failure) -> finished(run));
+    }
+
+    /** Whether the log is not tried again until the broker is restarted. */
+    public synchronized boolean isUncleanable(TopicIdPartition log) {
+        return uncleanable.contains(log);
+    }
+}

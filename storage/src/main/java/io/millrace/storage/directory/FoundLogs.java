@@ -1,0 +1,175 @@
+package io.millrace.storage.directory;
+
+import io.millrace.storage.disk.CorruptFileException;
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.log.Checkpoint;
+import io.millrace.storage.log.LogNames;
+import io.millrace.storage.log.PartitionMetadata;
+import io.millrace.storage.log.Volume;
+import io.millrace.storage.recovery.LogTruncationFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The logs that a log directory has when it is opened, according to its checkpoint and the names in it. Filled by the thread that
+ * opens the directory, then safe for any thread.
+ */
+public final class FoundLogs {
+    private static final Logger LOG = LoggerFactory.getLogger(FoundLogs.class);
+
+    private final Volume volume;
+    private final Disk disk;
+    private final Map<TopicIdPartition, Checkpoint.Point> points;
+    private final boolean outdated;
+    private final Map<TopicIdPartition, Path> futureLogs = new ConcurrentHashMap<>();
+    private final List<Path> deleted = new ArrayList<>();
+
+    /** Reads the checkpoint, completes the truncations that a crash interrupted, and assigns the logs to the volume. */
+    FoundLogs(Volume volume) throws IOException {
+        this.volume = volume;
+        this.disk = volume.disk();
+        this.points = readCheckpoint();
+        LogTruncationFiles.recover(volume, points);
+        this.outdated = points.keySet().removeAll(deletedLogs());
+        assignLogs();
+    }
+
+    private Map<TopicIdPartition, Checkpoint.Point> readCheckpoint() throws IOException {
+        try {
+            return Checkpoint.read(disk, volume.checkpointFile());
+        } catch (CorruptFileException e) {
+            LOG.warn("{}. Every log of {} is checked when it is opened", e.getMessage(), volume.path());
+            return new HashMap<>();
+        }
+    }
+
+    /** Returns logs that were deleted when there was no space for a new checkpoint. Other logs may use their names now. */
+    private List<TopicIdPartition> deletedLogs() throws IOException {
+        Set<String> names = Set.copyOf(disk.list(volume.topics()));
+        Set<String> deletedPrefixes = new HashSet<>();
+        for (String name : names) {
+            LogNames.prefixOfDeleted(name).ifPresent(deletedPrefixes::add);
+        }
+        List<TopicIdPartition> logs = new ArrayList<>();
+        for (TopicIdPartition log : points.keySet()) {
+            String name = LogNames.of(log);
+            boolean mayBeDeleted = deletedPrefixes.contains(LogNames.deletedPrefix(name));
+            if (!names.contains(name) || (mayBeDeleted && !isOwner(log))) {
+                logs.add(log);
+            }
+        }
+        return logs;
+    }
+
+    private boolean isOwner(TopicIdPartition log) throws IOException {
+        return PartitionMetadata.read(disk, volume.pathOf(log)).equals(Optional.of(log.topicId()));
+    }
+
+    Map<TopicIdPartition, Checkpoint.Point> points() {
+        return points;
+    }
+
+    /** Whether the checkpoint on disk still has entries of deleted logs. */
+    boolean isOutdated() {
+        return outdated;
+    }
+
+    /** Returns the checkpoint's entry of a log. */
+    Checkpoint.Point point(TopicIdPartition log) {
+        return points.getOrDefault(log, Checkpoint.NOTHING_KNOWN);
+    }
+
+    /** Returns the offset up to which a log was on disk when the directory was opened. The journal must not write before it. */
+    long settledTo(TopicIdPartition log) {
+        return Math.max(
+                point(log).recoveryPoint().offset(), volume.cleanedOffsets().changedTo(log));
+    }
+
+    private void assignLogs() throws IOException {
+        Map<String, TopicIdPartition> known = new HashMap<>();
+        points.keySet().forEach(log -> known.put(LogNames.of(log), log));
+        List<String> names = disk.list(volume.topics());
+        findFutureLogs(names, known);
+        for (String name : names) {
+            TopicIdPartition log = known.get(name);
+            if (LogNames.isDeleted(name)) {
+                deleted.add(volume.topics().resolve(name));
+            } else if (log != null) {
+                volume.assigned().put(name, log);
+            } else if (!LogNames.isFutureLog(name)) {
+                findOwner(name).ifPresent(owner -> volume.assigned().put(name, owner));
+            }
+        }
+    }
+
+    /**
+     * Finds the future logs of moves. The checkpoint's entry of such a partition may describe the future log, so it is not used.
+     */
+    private void findFutureLogs(List<String> names, Map<String, TopicIdPartition> known) throws IOException {
+        for (String name : names) {
+            Optional<TopicIdPartition> owner = LogNames.isFutureLog(name) ? findOwner(name) : Optional.empty();
+            if (owner.isPresent()) {
+                Path other = futureLogs.put(owner.get(), volume.topics().resolve(name));
+                if (other != null) {
+                    delete(other);
+                }
+                known.remove(LogNames.of(owner.get()), owner.get());
+            }
+        }
+    }
+
+    /**
+     * Reads which partition a directory belongs to. Without a topic id it never had a record that was acknowledged, and is
+     * deleted.
+     */
+    private Optional<TopicIdPartition> findOwner(String name) throws IOException {
+        Path path = volume.topics().resolve(name);
+        Optional<TopicPartition> partition = LogNames.partition(name);
+        if (partition.isEmpty()) {
+            LOG.warn("Ignoring {}, which is not a log", path);
+            return Optional.empty();
+        }
+        Optional<Uuid> id = PartitionMetadata.read(disk, path);
+        if (id.isEmpty()) {
+            LOG.warn("Deleting {}, which has no topic id: the broker stopped before the first flush", path);
+            delete(path);
+        }
+        return id.map(topicId -> new TopicIdPartition(topicId, partition.get()));
+    }
+
+    private void delete(Path log) throws IOException {
+        Path renamed = volume.newDeletedPath(log);
+        disk.rename(log, renamed);
+        deleted.add(renamed);
+    }
+
+    /** Returns the renamed directories of deleted logs, which still have to be deleted. */
+    List<Path> deleted() {
+        return deleted;
+    }
+
+    /** Returns the partitions with a future log here that the last run of the broker did not complete. */
+    public Set<TopicIdPartition> futureLogs() {
+        return Set.copyOf(futureLogs.keySet());
+    }
+
+    /** Returns the path of a future log to the one caller that continues or deletes it. Null without one. */
+    @Nullable
+    public Path takeFutureLog(TopicIdPartition partition) {
+        return futureLogs.remove(partition);
+    }
+}

@@ -1,0 +1,135 @@
+package io.millrace.storage.directory;
+
+import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.append.Appender;
+import io.millrace.storage.append.LogDirWorkers;
+import io.millrace.storage.append.OpenWriters;
+import io.millrace.storage.disk.DirectoryCreation;
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.OpenFiles;
+import io.millrace.storage.flush.Flusher;
+import io.millrace.storage.flush.Journal;
+import io.millrace.storage.flush.JournalReplay;
+import io.millrace.storage.log.Volume;
+import io.millrace.storage.maintenance.LogMaintenance;
+import io.millrace.storage.work.Workers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** An open log directory: its lock, the logs found in it, and the workers that append, flush and maintain its logs. */
+public final class LogDirectory {
+    private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
+
+    private final Volume volume;
+    private final AutoCloseable lock;
+    private final FoundLogs found;
+    private final LogDirWorkers workers;
+    private final CompletableFuture<Void> replayed = new CompletableFuture<>();
+
+    private LogDirectory(Volume volume, AutoCloseable lock, Workers threads) throws IOException {
+        this.volume = volume;
+        this.lock = lock;
+        this.found = new FoundLogs(volume);
+        JournalReplay replay = new JournalReplay(volume.disk(), volume.journal(), found::settledTo, volume::pathOf);
+        replay.run();
+        volume.helpers().execute(() -> finish(replay));
+        Appender appender = new Appender(volume, threads);
+        Flusher flusher = new Flusher(volume, new Journal(volume, replay.generation()), replayed, threads);
+        LogMaintenance maintenance = new LogMaintenance(volume, found.points(), found.isOutdated(), threads);
+        found.deleted().forEach(maintenance::deleteRenamed);
+        OpenWriters openWriters = new OpenWriters(2 * volume.config().maxOpenFiles());
+        this.workers = new LogDirWorkers(volume, appender, openWriters, flusher, maintenance);
+    }
+
+    /** Locks and opens a directory, and creates it if it does not exist. */
+    static LogDirectory open(Path path, OpenFiles openFiles, LogStoreConfig config, Workers threads)
+            throws IOException {
+        Disk disk = openFiles.disk();
+        if (!disk.exists(path.resolve(Volume.TOPICS))) { // else the directory's own name is durable
+            DirectoryCreation.create(disk, path);
+        }
+        AutoCloseable lock = disk.lock(path.resolve(".lock"));
+        try {
+            Volume volume = Volume.open(path, openFiles, config, threads.blocking());
+            return new LogDirectory(volume, lock, threads);
+        } catch (IOException | RuntimeException e) {
+            close(lock);
+            throw e;
+        }
+    }
+
+    private void finish(JournalReplay replay) {
+        try {
+            replay.finish();
+            replayed.complete(null);
+        } catch (IOException | RuntimeException e) {
+            volume.fail(e);
+            replayed.completeExceptionally(volume.offline());
+        }
+    }
+
+    /** Completes when the records in the journal of the last run are flushed to their logs, and the journal is deleted. */
+    CompletableFuture<Void> whenReplayed() {
+        return replayed;
+    }
+
+    public Volume volume() {
+        return volume;
+    }
+
+    public Path path() {
+        return volume.path();
+    }
+
+    public boolean isOnline() {
+        return volume.isOnline();
+    }
+
+    /** What the directory contained when it was opened. */
+    public FoundLogs found() {
+        return found;
+    }
+
+    public LogDirWorkers workers() {
+        return workers;
+    }
+
+    /** Stops the threads and releases the lock, without changing the logs: another directory could not be opened. */
+    void abandon() {
+        stopAppending();
+        stopFlushing();
+        stopMaintenance();
+        close();
+    }
+
+    /** Stops the appender after it has processed everything queued before. */
+    public void stopAppending() {
+        workers.appender().stop();
+    }
+
+    /** Stops the flusher after it has flushed everything requested before. */
+    public void stopFlushing() {
+        workers.flusher().stop();
+    }
+
+    /** Stops the maintenance thread after it has done everything queued before. */
+    public void stopMaintenance() {
+        workers.maintenance().stop();
+    }
+
+    /** Releases the lock. */
+    public void close() {
+        close(lock);
+    }
+
+    private static void close(AutoCloseable lock) {
+        try {
+            lock.close();
+        } catch (Exception e) {
+            LOG.warn("Cannot release the lock of a log directory", e);
+        }
+    }
+}

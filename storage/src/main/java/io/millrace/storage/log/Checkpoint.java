@@ -1,0 +1,175 @@
+package io.millrace.storage.log;
+
+import io.millrace.storage.LogPosition;
+import io.millrace.storage.disk.CheckedFile;
+import io.millrace.storage.disk.CorruptFileException;
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.segment.MaxTimestamp;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Map.Entry;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The checkpoint of a log directory: for each log its start offset, its recovery point and its leader epochs. A
+ * {@link CheckedFile} with these contents:
+ *
+ * <pre>
+ *  0  4  number of logs, then for each:
+ *  0  16 topic id
+ * 16  4  partition
+ * 20  8  log start offset
+ * 28  8  recovery point: offset
+ * 36  8                  base offset of its segment
+ * 44  4                  position in its segment
+ * 48  8  offset up to which that segment's indexes are on disk, -1: none
+ * 56  2  length of the topic's name in UTF-8
+ * 58  4  number of leader epochs
+ * 62     topic's name
+ *        leader epochs: 4 epoch, 8 offset of its first record
+ *
+ * then for each log, in the same order (missing in files older than 2026-12-17):
+ *  0  8  committed offset
+ *
+ * then for each log (missing in files older than feature level 3):
+ *  0  8  largest timestamp in the recovery point's segment when the checkpoint was written
+ *  8  8  last offset of the first batch with it, -1 if unknown
+ * </pre>
+ */
+public final class Checkpoint {
+    private static final CheckedFile FORMAT = new CheckedFile(0x4d4c4350, (short) 1);
+    private static final int FIXED = 62;
+    private static final int EPOCH = 12;
+    private static final int COMMITTED = 8;
+    private static final int MAX_TIMESTAMP = 16;
+
+    private Checkpoint() {}
+
+    /**
+     * The entry of one log.
+     *
+     * @param recoveryPoint everything before it is on disk; recovery checks what lies behind it
+     * @param indexedOffset offset up to which the indexes of the recovery point's segment are on disk, -1 for none
+     * @param maxTimestamp largest timestamp in that segment
+     * @param committed the high watermark that the log was last told
+     */
+    public record Point(
+            long logStartOffset,
+            LogPosition recoveryPoint,
+            long indexedOffset,
+            MaxTimestamp maxTimestamp,
+            long committed,
+            LeaderEpochs epochs) {
+        public Point(
+                long logStartOffset,
+                LogPosition recoveryPoint,
+                long indexedOffset,
+                long committed,
+                LeaderEpochs epochs) {
+            this(logStartOffset, recoveryPoint, indexedOffset, MaxTimestamp.NONE, committed, epochs);
+        }
+
+        public Point committedTo(long offset) {
+            return new Point(logStartOffset, recoveryPoint, indexedOffset, maxTimestamp, offset, epochs);
+        }
+
+        public Point startingAt(long offset) {
+            return new Point(offset, recoveryPoint, indexedOffset, maxTimestamp, committed, epochs);
+        }
+
+        private Point with(MaxTimestamp known) {
+            return new Point(logStartOffset, recoveryPoint, indexedOffset, known, committed, epochs);
+        }
+    }
+
+    /** The entry of a log that has none. */
+    public static final Point NOTHING_KNOWN = new Point(0, new LogPosition(-1, -1, 0), -1, 0, LeaderEpochs.NONE);
+
+    public static void write(Disk disk, Path file, Map<TopicIdPartition, Point> points) throws IOException {
+        Map<TopicIdPartition, Point> copy = new HashMap<>(points);
+        Map<String, byte[]> names = new HashMap<>();
+        int size = 4;
+        for (Entry<TopicIdPartition, Point> entry : copy.entrySet()) {
+            String topic = entry.getKey().topic();
+            size += FIXED
+                    + COMMITTED
+                    + MAX_TIMESTAMP
+                    + names.computeIfAbsent(topic, t -> t.getBytes(StandardCharsets.UTF_8)).length;
+            size += EPOCH * entry.getValue().epochs().starts().size();
+        }
+        ByteBuffer contents = ByteBuffer.allocate(size).putInt(copy.size());
+        for (Entry<TopicIdPartition, Point> entry : copy.entrySet()) {
+            TopicIdPartition log = entry.getKey();
+            put(contents, log, entry.getValue(), names.getOrDefault(log.topic(), new byte[0]));
+        }
+        copy.values().forEach(point -> contents.putLong(point.committed()));
+        copy.values()
+                .forEach(point -> contents.putLong(point.maxTimestamp().timestampMs())
+                        .putLong(point.maxTimestamp().offset()));
+        FORMAT.write(disk, file, contents.flip());
+    }
+
+    private static void put(ByteBuffer contents, TopicIdPartition log, Point point, byte[] name) {
+        contents.putLong(log.topicId().getMostSignificantBits())
+                .putLong(log.topicId().getLeastSignificantBits())
+                .putInt(log.partition())
+                .putLong(point.logStartOffset())
+                .putLong(point.recoveryPoint().offset())
+                .putLong(point.recoveryPoint().segmentBaseOffset())
+                .putInt(point.recoveryPoint().position())
+                .putLong(point.indexedOffset())
+                .putShort((short) name.length)
+                .putInt(point.epochs().starts().size())
+                .put(name);
+        for (LeaderEpochs.Start start : point.epochs().starts()) {
+            contents.putInt(start.epoch()).putLong(start.offset());
+        }
+    }
+
+    /**
+     * Reads a checkpoint. Returns an empty map if the file does not exist.
+     *
+     * @throws CorruptFileException if the file is damaged
+     */
+    public static Map<TopicIdPartition, Point> read(Disk disk, Path file) throws IOException {
+        Map<TopicIdPartition, Point> points = new HashMap<>();
+        ByteBuffer contents = FORMAT.read(disk, file).orElseGet(() -> ByteBuffer.allocate(4));
+        int count = contents.getInt();
+        List<TopicIdPartition> logs = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            logs.add(read(contents, points));
+        }
+        if (contents.hasRemaining()) {
+            logs.forEach(log -> points.computeIfPresent(log, (same, point) -> point.committedTo(contents.getLong())));
+        }
+        if (contents.hasRemaining()) {
+            logs.forEach(log -> points.computeIfPresent(
+                    log, (same, point) -> point.with(new MaxTimestamp(contents.getLong(), contents.getLong()))));
+        }
+        return points;
+    }
+
+    private static TopicIdPartition read(ByteBuffer contents, Map<TopicIdPartition, Point> into) {
+        Uuid topicId = new Uuid(contents.getLong(), contents.getLong());
+        int partition = contents.getInt();
+        long start = contents.getLong();
+        LogPosition point = new LogPosition(contents.getLong(), contents.getLong(), contents.getInt());
+        long indexed = contents.getLong();
+        byte[] name = new byte[contents.getShort()];
+        LeaderEpochs.Start[] epochs = new LeaderEpochs.Start[contents.getInt()];
+        contents.get(name);
+        for (int i = 0; i < epochs.length; i++) {
+            epochs[i] = new LeaderEpochs.Start(contents.getInt(), contents.getLong());
+        }
+        TopicIdPartition log = new TopicIdPartition(topicId, partition, new String(name, StandardCharsets.UTF_8));
+        into.put(log, new Point(start, point, indexed, 0, new LeaderEpochs(List.of(epochs))));
+        return log;
+    }
+}

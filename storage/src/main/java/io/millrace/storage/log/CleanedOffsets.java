@@ -1,0 +1,150 @@
+package io.millrace.storage.log;
+
+import io.millrace.storage.LogConfig;
+import io.millrace.storage.disk.CheckedFile;
+import io.millrace.storage.disk.CorruptFileException;
+import io.millrace.storage.disk.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The progress of compaction in each log of a log directory. If it is lost, logs are compacted from their start again, with the
+ * same result. Safe for any thread. Stored in the file {@code cleaner-checkpoint}, a {@link CheckedFile} with these contents:
+ *
+ * <pre>
+ *  0  4  number of logs, then for each:
+ *  0  16 topic id
+ * 16  4  partition
+ * 20  8  offset up to which the log is compacted
+ * 28  8  offset up to which compaction may have removed records
+ * </pre>
+ */
+public final class CleanedOffsets {
+    private static final Logger LOG = LoggerFactory.getLogger(CleanedOffsets.class);
+    private static final CheckedFile FORMAT = new CheckedFile(0x4d4c4343, (short) 1);
+    private static final String NAME = "cleaner-checkpoint";
+    private static final int ENTRY = 36;
+    private static final Progress NONE = new Progress(0, 0);
+
+    private final Disk disk;
+    private final Path file;
+    private final boolean lost;
+
+    /** Guarded by this. The keys have no topic names, only ids. */
+    private final Map<TopicIdPartition, Progress> logs = new HashMap<>();
+
+    private record Progress(long cleanedTo, long changedTo) {}
+
+    private CleanedOffsets(Disk disk, Path file, boolean lost) {
+        this.disk = disk;
+        this.file = file;
+        this.lost = lost;
+    }
+
+    public static CleanedOffsets in(Disk disk, Path logDirectory) throws IOException {
+        Path file = logDirectory.resolve(NAME);
+        try {
+            CleanedOffsets offsets = new CleanedOffsets(disk, file, false);
+            FORMAT.read(disk, file).ifPresent(offsets::take);
+            return offsets;
+        } catch (CorruptFileException e) {
+            LOG.warn("{}. Its logs are compacted from their start again", e.getMessage());
+            return new CleanedOffsets(disk, file, true);
+        }
+    }
+
+    private synchronized void take(ByteBuffer contents) {
+        int count = contents.getInt();
+        for (int i = 0; i < count; i++) {
+            Uuid topicId = new Uuid(contents.getLong(), contents.getLong());
+            TopicIdPartition log = nameless(topicId, contents.getInt());
+            logs.put(log, new Progress(contents.getLong(), contents.getLong()));
+        }
+    }
+
+    private static TopicIdPartition nameless(Uuid topicId, int partition) {
+        return new TopicIdPartition(topicId, new TopicPartition("", partition));
+    }
+
+    private synchronized Progress of(TopicIdPartition log) {
+        return logs.getOrDefault(nameless(log.topicId(), log.partition()), NONE);
+    }
+
+    /** Returns the offset up to which a log is compacted, 0 if it never was. */
+    public long cleanedTo(TopicIdPartition log) {
+        return of(log).cleanedTo;
+    }
+
+    /** Returns the offset up to which compaction may have changed a log, 0 if it never did. All of that is on disk. */
+    public long changedTo(TopicIdPartition log) {
+        return of(log).changedTo;
+    }
+
+    /** Whether compaction may have removed the records before an offset. */
+    public boolean mayHaveGapsBefore(long offset, TopicIdPartition log, LogConfig config) {
+        return offset <= of(log).changedTo || (lost && config.cleanup().compacts());
+    }
+
+    /**
+     * Records durably that compaction may change a log up to an offset. Must be called before it does.
+     *
+     * @param present the logs of the directory; entries of other logs are deleted
+     * @return false if the log is closed. A truncated log is closed first, so its new records never count as compacted
+     */
+    public synchronized boolean changing(LogState log, long to, Collection<TopicIdPartition> present)
+            throws IOException {
+        if (log.refusal() != null) {
+            return false;
+        }
+        Progress before = of(log.partition());
+        if (to > before.changedTo) {
+            put(log.partition(), new Progress(before.cleanedTo, to), present);
+        }
+        return true;
+    }
+
+    /** Records durably that a log is compacted up to an offset. Returns false if the log is closed, like {@link #changing}. */
+    public synchronized boolean cleaned(LogState log, long to, Collection<TopicIdPartition> present)
+            throws IOException {
+        if (log.refusal() != null) {
+            return false;
+        }
+        put(log.partition(), new Progress(to, Math.max(to, of(log.partition()).changedTo)), present);
+        return true;
+    }
+
+    /** Records durably that a log was truncated. Must be called before new records follow. */
+    public synchronized void truncateTo(TopicIdPartition log, long end, Collection<TopicIdPartition> present)
+            throws IOException {
+        Progress before = of(log);
+        if (before.changedTo > end || before.cleanedTo > end) {
+            put(log, new Progress(Math.min(before.cleanedTo, end), Math.min(before.changedTo, end)), present);
+        }
+    }
+
+    private synchronized void put(TopicIdPartition log, Progress progress, Collection<TopicIdPartition> present)
+            throws IOException {
+        Set<TopicIdPartition> known = new HashSet<>();
+        present.forEach(each -> known.add(nameless(each.topicId(), each.partition())));
+        logs.keySet().retainAll(known);
+        logs.put(nameless(log.topicId(), log.partition()), progress);
+        ByteBuffer contents = ByteBuffer.allocate(4 + logs.size() * ENTRY).putInt(logs.size());
+        logs.forEach((of, to) -> contents.putLong(of.topicId().getMostSignificantBits())
+                .putLong(of.topicId().getLeastSignificantBits())
+                .putInt(of.partition())
+                .putLong(to.cleanedTo)
+                .putLong(to.changedTo));
+        FORMAT.write(disk, file, contents.flip());
+    }
+}

@@ -1,0 +1,254 @@
+package io.millrace.storage.log;
+
+import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogListener;
+import io.millrace.storage.LogPosition;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state of an open log that all threads can read. The thread that holds the log's writer role changes it, except that the
+ * flusher advances {@link #flushed} and {@link #durable}. The lock guards {@link #durable} and the listener, so that the listener
+ * is called in order.
+ */
+public final class LogState {
+    private static final Logger LOG = LoggerFactory.getLogger(LogState.class);
+
+    private final TopicIdPartition partition;
+    private final Path path;
+    private volatile LogConfig config;
+    private volatile SegmentList segments = SegmentList.EMPTY;
+    private volatile LeaderEpochs epochs = LeaderEpochs.NONE;
+    private volatile long startOffset;
+    private volatile LogPosition end;
+    private volatile LogPosition flushTarget;
+    private volatile LogPosition durable;
+    private volatile LogPosition flushed;
+    private volatile Runnable onFlush = () -> {};
+    private volatile LogPosition recoveryPoint;
+    private volatile boolean newDirectory;
+    private volatile UnstableTransactions.View unstable = UnstableTransactions.View.NONE;
+    private volatile long committed;
+    private final CachedTail cachedTail;
+    private volatile int leaderEpoch = -1;
+    private final AtomicReference<@Nullable Refusal> refusal = new AtomicReference<>();
+    private @Nullable LogListener listener;
+
+    /** The reason why a log rejects requests. */
+    public record Refusal(Errors error, String message) {
+        /** The log is paused for a truncation or a move. No other condition uses this error, so requests with it are repeated. */
+        public static final Refusal PAUSED =
+                new Refusal(Errors.REPLICA_NOT_AVAILABLE, "the log is being truncated or moved");
+    }
+
+    public LogState(TopicIdPartition partition, Path path, LogConfig config, long startOffset, LogPosition end) {
+        this.partition = partition;
+        this.path = path;
+        this.config = config;
+        this.startOffset = startOffset;
+        this.end = end;
+        this.cachedTail = new CachedTail(end.offset());
+        this.flushTarget = end;
+        this.durable = end;
+        this.flushed = end;
+        this.recoveryPoint = Checkpoint.NOTHING_KNOWN.recoveryPoint();
+    }
+
+    public TopicIdPartition partition() {
+        return partition;
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    public LogConfig config() {
+        return config;
+    }
+
+    public void reconfigure(LogConfig changed) {
+        config = changed;
+    }
+
+    public SegmentList segments() {
+        return segments;
+    }
+
+    public void segments(SegmentList changed) {
+        segments = changed;
+    }
+
+    /** All epochs, including those before the log's start: a crash may undo a new start offset. */
+    public LeaderEpochs epochs() {
+        return epochs;
+    }
+
+    /** The epochs of the records that can be read. */
+    public LeaderEpochs visibleEpochs() {
+        return epochs.startingAt(startOffset);
+    }
+
+    public void epochs(LeaderEpochs changed) {
+        epochs = changed;
+    }
+
+    public long startOffset() {
+        return startOffset;
+    }
+
+    public void startOffset(long offset) {
+        startOffset = offset;
+    }
+
+    public UnstableTransactions.View unstable() {
+        return unstable;
+    }
+
+    public void unstable(UnstableTransactions.View changed) {
+        unstable = changed;
+    }
+
+    /** The last high watermark that the log was told. */
+    public long committed() {
+        return committed;
+    }
+
+    public void committed(long offset) {
+        committed = offset;
+    }
+
+    /** The oldest leader epoch whose appends are accepted. */
+    public int leaderEpoch() {
+        return leaderEpoch;
+    }
+
+    public void leaderEpoch(int oldest) {
+        leaderEpoch = oldest;
+    }
+
+    public LogPosition end() {
+        return end;
+    }
+
+    public LogPosition durable() {
+        return durable;
+    }
+
+    /** Everything before this position is on disk in the log's own files, whatever its durability. */
+    public LogPosition flushed() {
+        return flushed;
+    }
+
+    public void flushed(LogPosition position) {
+        flushed = position;
+        onFlush.run();
+    }
+
+    /** Sets a callback that runs on the flusher thread after each flush. */
+    public void onFlush(Runnable callback) {
+        onFlush = callback;
+    }
+
+    /**
+     * The recovery point in the checkpoint on disk. Recovery changes the log only at or behind it, and compaction only segments
+     * that lie completely before it.
+     */
+    public LogPosition recoveryPoint() {
+        return recoveryPoint;
+    }
+
+    public void recoveryPoint(LogPosition position) {
+        recoveryPoint = position;
+    }
+
+    /** Whether the log's directory was created and may not survive a crash yet. */
+    public boolean hasNewDirectory() {
+        return newDirectory;
+    }
+
+    public void createdDirectory() {
+        newDirectory = true;
+    }
+
+    public void directoryIsDurable() {
+        newDirectory = false;
+    }
+
+    /** The end that a flush which starts now makes durable. The listener was told of it before. */
+    public LogPosition flushTarget() {
+        return flushTarget;
+    }
+
+    /** The records that are probably in the page cache. */
+    public CachedTail cachedTail() {
+        return cachedTail;
+    }
+
+    /** Publishes the new end after a write. */
+    public void grewTo(LogPosition newEnd) {
+        cachedTail.grew(newEnd.offset(), newEnd.position() - end.position());
+        end = newEnd;
+        inform(observer -> observer.appended(newEnd));
+        flushTarget = newEnd;
+        if (config.durability() == LogConfig.Durability.MEMORY) {
+            advanceDurable(newEnd);
+        }
+    }
+
+    /** Publishes the same end in a new segment. */
+    public void rolledTo(LogPosition newEnd) {
+        end = newEnd;
+        flushTarget = newEnd;
+    }
+
+    public synchronized void advanceDurable(LogPosition position) {
+        if (position.offset() > durable.offset()) {
+            durable = position;
+            inform(observer -> observer.durable(position));
+        }
+    }
+
+    public synchronized void listen(LogListener newListener) {
+        listener = newListener;
+        newListener.appended(end);
+        newListener.durable(durable);
+    }
+
+    /** Sets a listener that was told of a larger end than the log has now. */
+    public synchronized void listenAfterTruncation(LogListener newListener) {
+        listener = newListener;
+        inform(observer -> observer.truncated(end));
+    }
+
+    @Nullable
+    public Refusal refusal() {
+        return refusal.get();
+    }
+
+    /** Rejects all later appends. The first reason counts. */
+    public void refuse(Errors error, String message) {
+        refusal.compareAndSet(null, new Refusal(error, message));
+    }
+
+    public void fail(Throwable cause) {
+        inform(observer -> observer.failed(cause));
+    }
+
+    /** Calls the listener. Its exceptions must not stop the writer. */
+    private synchronized void inform(Consumer<LogListener> event) {
+        if (listener == null) {
+            return;
+        }
+        try {
+            event.accept(listener);
+        } catch (RuntimeException e) {
+            LOG.error("The listener of the log of {} has failed", partition, e);
+        }
+    }
+}

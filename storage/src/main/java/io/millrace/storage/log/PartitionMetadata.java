@@ -1,0 +1,62 @@
+package io.millrace.storage.log;
+
+import io.millrace.storage.disk.CheckedFile;
+import io.millrace.storage.disk.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+
+/** Reads and writes Kafka's file {@code partition.metadata}, which names the topic id of a log: two lines, for version and id. */
+public final class PartitionMetadata {
+    public static final String NAME = "partition.metadata";
+    private static final String HEAD = "version: 0\ntopic_id: ";
+
+    private PartitionMetadata() {}
+
+    /** Writes the file. It is durable after {@link #flush}. */
+    public static void write(Disk disk, Path directory, Uuid topicId) throws IOException {
+        try (FileChannel channel = disk.openToWrite(directory.resolve(NAME))) {
+            ByteBuffer bytes = ByteBuffer.wrap((HEAD + topicId + "\n").getBytes(StandardCharsets.UTF_8));
+            while (bytes.hasRemaining()) {
+                channel.write(bytes);
+            }
+        }
+    }
+
+    public static void flush(Disk disk, Path directory) throws IOException {
+        try (FileChannel channel = disk.openToWrite(directory.resolve(NAME))) {
+            channel.force(true);
+        }
+    }
+
+    /** Returns the topic id. Empty if the file is missing or invalid. */
+    public static Optional<Uuid> read(Disk disk, Path directory) throws IOException {
+        Path file = directory.resolve(NAME);
+        if (!disk.exists(file)) {
+            return Optional.empty();
+        }
+        String text = text(disk, file);
+        try {
+            return text.startsWith(HEAD)
+                    ? Optional.of(Uuid.fromString(text.substring(HEAD.length()).strip()))
+                    : Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether the file is exactly as {@link #write} writes it, or as Kafka does, which omits the last newline. */
+    public static boolean isValid(Disk disk, Path directory) throws IOException {
+        Optional<Uuid> id = read(disk, directory);
+        String text = id.isEmpty() ? "" : text(disk, directory.resolve(NAME));
+        return id.isPresent() && (text.equals(HEAD + id.get() + "\n") || text.equals(HEAD + id.get()));
+    }
+
+    private static String text(Disk disk, Path file) throws IOException {
+        return StandardCharsets.UTF_8.decode(CheckedFile.readAll(disk, file)).toString();
+    }
+}

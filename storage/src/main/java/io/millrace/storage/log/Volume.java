@@ -1,0 +1,314 @@
+package io.millrace.storage.log;
+
+import io.millrace.storage.LogStore;
+import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.DiskFault;
+import io.millrace.storage.disk.OpenFiles;
+import io.millrace.storage.log.LogState.Refusal;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state of one log directory that all of its workers share: paths, disk, configuration, free space, the logs assigned to it,
+ * and whether it is online. The first failure of its disk takes it offline until the broker restarts, because the contents of a
+ * file are unknown after a failed flush. Safe for any thread.
+ */
+public final class Volume {
+    private static final Logger LOG = LoggerFactory.getLogger(Volume.class);
+    private static final long WARNING_INTERVAL_MS = 1_000;
+    private static final long MAX_DEFAULT_RESERVE_BYTES = 1 << 30;
+
+    /** Name of the directory that has the logs. */
+    public static final String TOPICS = "topics";
+
+    /** Name of the file that {@link Checkpoint} describes. */
+    public static final String CHECKPOINT = "checkpoint";
+
+    private final Path path;
+    private final Disk disk;
+    private final OpenFiles openFiles;
+    private final LogStoreConfig config;
+    private final Executor helpers;
+    private final CleanedOffsets cleanedOffsets;
+    private final Map<String, TopicIdPartition> assigned = new ConcurrentHashMap<>();
+    private volatile long producerIdExpirationMs;
+
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private final AtomicReference<@Nullable Consumer<Throwable>> onFailure = new AtomicReference<>();
+    private final AtomicLong lastTemporaryFailureMs = new AtomicLong();
+
+    private final LongAdder corruptBatches = new LongAdder();
+    private final Set<TopicPartition> corruptLogs = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean shortOfSpace;
+    /** Free bytes above the reserve at the last check, less the bytes written since. */
+    private final AtomicLong remainingSpace = new AtomicLong();
+
+    private Volume(Path path, OpenFiles openFiles, LogStoreConfig config, Executor helpers) throws IOException {
+        this.path = path;
+        this.disk = openFiles.disk();
+        this.openFiles = openFiles;
+        this.config = config;
+        this.helpers = helpers;
+        this.producerIdExpirationMs = config.producerIdExpirationMs();
+        disk.createDirectories(topics());
+        disk.createDirectories(journal());
+        syncNames();
+        this.cleanedOffsets = CleanedOffsets.in(disk, path);
+    }
+
+    /** Opens a log directory that the caller has locked. */
+    public static Volume open(Path path, OpenFiles openFiles, LogStoreConfig config, Executor helpers)
+            throws IOException {
+        return new Volume(path, openFiles, config, helpers);
+    }
+
+    /**
+     * Makes all file names durable. A killed process can leave changed names in the page cache only (renamed checkpoints, new
+     * logs, deleted journals), and recovery relies on them.
+     */
+    private void syncNames() throws IOException {
+        disk.syncDirectory(path);
+        disk.syncDirectory(topics());
+        disk.syncDirectory(journal());
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    public Path topics() {
+        return path.resolve(TOPICS);
+    }
+
+    public Path pathOf(TopicIdPartition partition) {
+        return topics().resolve(LogNames.of(partition));
+    }
+
+    public Path journal() {
+        return path.resolve("journal");
+    }
+
+    public Path checkpointFile() {
+        return path.resolve(CHECKPOINT);
+    }
+
+    /** Returns a new path for a deleted log. */
+    public Path newDeletedPath(Path logPath) {
+        return topics().resolve(LogNames.ofDeleted(String.valueOf(logPath.getFileName())));
+    }
+
+    /** Returns a new path for the future log of a move. */
+    public Path newFutureLogPath(TopicIdPartition partition) {
+        return topics().resolve(LogNames.ofFutureLog(partition.topicPartition()));
+    }
+
+    public Disk disk() {
+        return disk;
+    }
+
+    public OpenFiles openFiles() {
+        return openFiles;
+    }
+
+    public LogStoreConfig config() {
+        return config;
+    }
+
+    public long producerIdExpirationMs() {
+        return producerIdExpirationMs;
+    }
+
+    public void expireProducersAfter(long idleMs) {
+        producerIdExpirationMs = idleMs;
+    }
+
+    /** Runs blocking work in parallel. */
+    public Executor helpers() {
+        return helpers;
+    }
+
+    public long nowMs() {
+        return config.clock().millis();
+    }
+
+    public CleanedOffsets cleanedOffsets() {
+        return cleanedOffsets;
+    }
+
+    /** The logs of this directory, also those without files yet, by the names of their directories. */
+    public Map<String, TopicIdPartition> assigned() {
+        return assigned;
+    }
+
+    public boolean has(TopicIdPartition partition) {
+        return partition.equals(assigned.get(LogNames.of(partition)));
+    }
+
+    public boolean isOnline() {
+        return failure.get() == null;
+    }
+
+    /** Sets the listener that is called once when the directory goes offline, or now if it is offline already. */
+    public void onFailure(Consumer<Throwable> listener) {
+        onFailure.set(listener);
+        Throwable cause = failure.get();
+        if (cause != null) {
+            reportFailure(cause);
+        }
+    }
+
+    private void reportFailure(Throwable cause) {
+        Consumer<Throwable> listener = onFailure.getAndSet(null);
+        if (listener != null) {
+            listener.accept(cause);
+        }
+    }
+
+    /** Takes the directory offline until the broker restarts. */
+    public void fail(Throwable cause) {
+        if (failure.compareAndSet(null, cause)) {
+            LOG.error("The log directory {} has failed and is offline until the broker is restarted", path, cause);
+            reportFailure(cause);
+        }
+    }
+
+    /** Handles a failed read: takes the directory offline if the disk has failed. */
+    public void failedToRead(IOException cause) {
+        if (DiskFault.of(cause) == DiskFault.DISK_FAILED && !(cause instanceof NoSuchFileException)) {
+            fail(cause);
+        }
+    }
+
+    /** Counts a corrupt batch that a reader found, and logs the first of each log. Returns its argument. */
+    public CorruptRecordException foundCorrupt(TopicPartition log, CorruptRecordException found) {
+        corruptBatches.increment();
+        if (corruptLogs.add(log)) {
+            LOG.error("The log of {} is corrupt and cannot be read beyond this batch: {}", log, found.getMessage());
+        }
+        return found;
+    }
+
+    public long corruptBatches() {
+        return corruptBatches.sum();
+    }
+
+    public KafkaStorageException cannotRead(TopicPartition log, IOException cause) {
+        failedToRead(cause);
+        return new KafkaStorageException("cannot read the log of " + log, cause);
+    }
+
+    public KafkaStorageException offline() {
+        return new KafkaStorageException("the log directory " + path + " is offline", failure.get());
+    }
+
+    /**
+     * Handles a failed file operation: takes the directory offline only if the disk has failed.
+     *
+     * @return the error for the request
+     */
+    public Refusal failed(IOException cause) {
+        String message = switch (DiskFault.of(cause)) {
+            case DISK_FULL -> {
+                if (!shortOfSpace) {
+                    LOG.warn(
+                            "The volume of {} is full. Appends are rejected until space is free: {}",
+                            path,
+                            cause.getMessage());
+                }
+                shortOfSpace = true;
+                yield "the volume of " + path + " is full";
+            }
+            case TRANSIENT -> {
+                long now = nowMs();
+                if (now - lastTemporaryFailureMs.getAndSet(now) >= WARNING_INTERVAL_MS) {
+                    LOG.warn("{}: a request failed and can be retried: {}", path, cause.getMessage());
+                }
+                yield "the broker could not use a file for now: " + cause.getMessage();
+            }
+            case DISK_FAILED -> {
+                fail(cause);
+                yield "the log directory " + path + " is offline";
+            }
+        };
+        return new Refusal(Errors.KAFKA_STORAGE_ERROR, message);
+    }
+
+    public boolean isShortOfSpace() {
+        return shortOfSpace;
+    }
+
+    /** Accounts for bytes that are about to be written. Returns false if they would use the reserve. */
+    public boolean takesSpace(int bytes) {
+        if (remainingSpace.addAndGet(-bytes) < 0 && !shortOfSpace) {
+            checkSpace();
+        }
+        return !shortOfSpace;
+    }
+
+    /** Bytes of the volume that appends must leave free. */
+    public long reserveBytes() throws IOException {
+        return reserveBytes(config, disk.totalBytes(path));
+    }
+
+    /** Bytes to leave free on a volume of a given size: as configured, or 1 % and at most 1 GiB. */
+    public static long reserveBytes(LogStoreConfig config, long totalBytes) {
+        return config.reserveBytes() >= 0
+                ? config.reserveBytes()
+                : Math.min(MAX_DEFAULT_RESERVE_BYTES, totalBytes / 100);
+    }
+
+    /** Reads the free space of the volume. */
+    public void checkSpace() {
+        try {
+            long left = disk.usableBytes(path) - reserveBytes();
+            remainingSpace.set(left);
+            boolean isShort = left < 0;
+            if (isShort != shortOfSpace) {
+                LOG.warn(
+                        "The volume of {} {}",
+                        path,
+                        isShort ? "is nearly full. Appends are rejected" : "has free space again");
+            }
+            shortOfSpace = isShort;
+        } catch (IOException e) {
+            LOG.warn("Cannot read the free space of the volume of {}: {}", path, e.toString());
+        }
+    }
+
+    /**
+     * Describes the directory.
+     *
+     * @param futureLogs the logs that are moving here
+     */
+    public LogStore.Directory describe(
+            Map<TopicIdPartition, LogStore.LogSize> logs, Map<TopicIdPartition, LogStore.LogSize> futureLogs) {
+        long total = -1;
+        long usable = -1;
+        try {
+            total = disk.totalBytes(path);
+            usable = disk.usableBytes(path);
+        } catch (IOException e) {
+            LOG.warn("Cannot read the size of the volume of {}", path, e);
+        }
+        return new LogStore.Directory(path, isOnline(), logs, futureLogs, total, usable, shortOfSpace);
+    }
+}

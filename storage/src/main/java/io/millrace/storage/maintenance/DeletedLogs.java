@@ -1,0 +1,74 @@
+package io.millrace.storage.maintenance;
+
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.log.Volume;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The logs that the next round of maintenance deletes. Used by the maintenance thread. */
+final class DeletedLogs {
+    private final Disk disk;
+    private final Volume volume;
+    private final PendingDeletes deletes;
+    private final List<MaintenanceTask.DeleteLog> tasks = new ArrayList<>();
+
+    /** @param deletes deletes the renamed directories */
+    DeletedLogs(Disk disk, Volume volume, PendingDeletes deletes) {
+        this.disk = disk;
+        this.volume = volume;
+        this.deletes = deletes;
+    }
+
+    void add(MaintenanceTask.DeleteLog task) {
+        tasks.add(task);
+    }
+
+    /**
+     * Renames the directories of all logs, and then makes the names durable with one sync: a topic may have thousands of
+     * partitions.
+     */
+    void rename() throws IOException {
+        boolean renamed = false;
+        for (MaintenanceTask.DeleteLog task : tasks) {
+            renamed |= rename(task);
+        }
+        if (renamed) {
+            disk.syncDirectory(volume.topics());
+        }
+    }
+
+    private boolean rename(MaintenanceTask.DeleteLog task) throws IOException {
+        if (!disk.exists(task.path)) {
+            return false;
+        }
+        if (task.keptIn != null) {
+            keep(task.path, task.keptIn);
+            return true;
+        }
+        Path renamed = volume.newDeletedPath(task.path);
+        disk.rename(task.path, renamed);
+        deletes.add(renamed, volume.nowMs() + task.delayMs);
+        return true;
+    }
+
+    /** Moves a log to a directory, beside older copies of the same log. */
+    private void keep(Path log, Path directory) throws IOException {
+        disk.createDirectories(directory);
+        Path target = directory.resolve(String.valueOf(log.getFileName()));
+        for (int number = 1; disk.exists(target); number++) {
+            target = directory.resolve(log.getFileName() + "." + number);
+        }
+        disk.rename(log, target);
+        disk.syncDirectory(directory);
+        disk.syncDirectory(directory.resolveSibling(""));
+        disk.syncDirectory(volume.path());
+    }
+
+    List<MaintenanceTask.DeleteLog> takeAll() {
+        List<MaintenanceTask.DeleteLog> taken = List.copyOf(tasks);
+        tasks.clear();
+        return taken;
+    }
+}

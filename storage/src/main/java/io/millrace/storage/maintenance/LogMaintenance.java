@@ -1,0 +1,329 @@
+package io.millrace.storage.maintenance;
+
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.DiskFault;
+import io.millrace.storage.disk.PatientDisk;
+import io.millrace.storage.log.Checkpoint;
+import io.millrace.storage.log.LeaderEpochs;
+import io.millrace.storage.log.LogState;
+import io.millrace.storage.log.PartitionMetadata;
+import io.millrace.storage.log.Volume;
+import io.millrace.storage.recovery.LogTruncationFiles;
+import io.millrace.storage.recovery.ProducerLoader;
+import io.millrace.storage.recovery.SegmentSwap;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentName;
+import io.millrace.storage.work.Inbox;
+import io.millrace.storage.work.Worker;
+import io.millrace.storage.work.Workers;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Does the work of one log directory that no client waits for: checkpoints, producer snapshots, new log start offsets,
+ * truncations and deletions. All tasks that are queued at one time share one write of the checkpoint. Runs on the maintenance
+ * thread; {@link #put} is safe for any thread.
+ */
+public final class LogMaintenance implements Worker.Step {
+    private final Volume volume;
+    private final Disk disk;
+    private final Inbox<MaintenanceTask> inbox = new Inbox<>(MaintenanceTask.class);
+    private final PendingCheckpoint checkpoint;
+    private final PendingDeletes deletes;
+    private final DeletedLogs deletedLogs;
+    private final List<MaintenanceTask.AdvanceStart> newStarts = new ArrayList<>();
+    private final List<MaintenanceTask.Truncate> truncations = new ArrayList<>();
+
+    /** Logs whose new recovery point is in the next checkpoint. */
+    private final List<LogState> saved = new ArrayList<>();
+
+    private final Worker worker;
+
+    /**
+     * Starts the thread.
+     *
+     * @param points the checkpoint's entries of the logs that exist
+     * @param outdated whether the checkpoint on disk has entries of other logs
+     */
+    public LogMaintenance(
+            Volume volume, Map<TopicIdPartition, Checkpoint.Point> points, boolean outdated, Workers threads) {
+        this.volume = volume;
+        this.disk = new PatientDisk(volume.disk());
+        this.checkpoint = new PendingCheckpoint(disk, volume, points, outdated);
+        this.deletes = new PendingDeletes(disk);
+        this.deletedLogs = new DeletedLogs(disk, volume, deletes);
+        this.worker = threads.start("log-maintenance " + volume.path(), this);
+    }
+
+    public void put(MaintenanceTask task) {
+        inbox.put(task);
+        worker.wake();
+    }
+
+    /** Deletes what is due. Safe for any thread. */
+    public void deleteDue() {
+        put(new MaintenanceTask.Run(() -> {})); // every round does
+    }
+
+    /** Deletes the renamed directory of a log whose deletion the last run did not complete. Safe for any thread. */
+    public void deleteRenamed(Path path) {
+        put(new MaintenanceTask.Run(() -> deletes.add(path, volume.nowMs())));
+    }
+
+    /** Stops the thread after it has done everything queued before. */
+    public void stop() {
+        worker.stop();
+    }
+
+    @Override
+    public boolean isIdle() {
+        return inbox.isEmpty();
+    }
+
+    @Override
+    public void died(Throwable cause) {
+        volume.fail(cause);
+    }
+
+    @Override
+    public boolean run() {
+        int taken = 0;
+        @Nullable MaintenanceTask task;
+        while ((task = inbox.take()) != null) {
+            taken++;
+            startOrRefuse(task);
+        }
+        if (volume.isOnline()) {
+            tryToFinishRound();
+        }
+        if (!volume.isOnline()) {
+            refuseRound();
+        }
+        return taken > 0;
+    }
+
+    private void startOrRefuse(MaintenanceTask task) {
+        try {
+            if (volume.isOnline()) {
+                start(task);
+                return;
+            }
+        } catch (IOException | RuntimeException e) {
+            volume.fail(e);
+        }
+        refuse(task);
+    }
+
+    private void start(MaintenanceTask task) throws IOException {
+        switch (task) {
+            case MaintenanceTask.SaveLog save -> save(save);
+            case MaintenanceTask.SaveProducers save -> saveProducers(save);
+            case MaintenanceTask.AdvanceStart newStart -> advanceStart(newStart);
+            case MaintenanceTask.ReplaceSegments replace -> replaceSegments(replace);
+            case MaintenanceTask.Truncate truncate -> truncations.add(truncate);
+            case MaintenanceTask.DeleteLog delete -> {
+                if (!delete.isFutureLog || !volume.has(delete.partition)) {
+                    checkpoint.remove(delete.partition);
+                }
+                deletedLogs.add(delete);
+            }
+            case MaintenanceTask.Run run -> run.task.run();
+        }
+    }
+
+    private void refuse(MaintenanceTask task) {
+        switch (task) {
+            case MaintenanceTask.AdvanceStart newStart -> newStart.done.completeExceptionally(volume.offline());
+            case MaintenanceTask.DeleteLog delete -> delete.done.completeExceptionally(volume.offline());
+            case MaintenanceTask.ReplaceSegments replace -> replace.done.completeExceptionally(volume.offline());
+            case MaintenanceTask.Truncate truncate -> truncate.done.completeExceptionally(volume.offline());
+            case MaintenanceTask.SaveLog _, MaintenanceTask.SaveProducers _, MaintenanceTask.Run _ -> {}
+        }
+    }
+
+    private void refuseRound() {
+        newStarts.forEach(this::refuse);
+        deletedLogs.takeAll().forEach(this::refuse);
+        truncations.forEach(this::refuse);
+        newStarts.clear();
+        truncations.clear();
+        saved.clear();
+    }
+
+    /** Without space or free files the tasks wait for the next round. The checkpoint on disk stays valid until then. */
+    private void tryToFinishRound() {
+        try {
+            finishRound();
+        } catch (IOException e) {
+            volume.failed(e);
+        } catch (RuntimeException e) {
+            volume.fail(e);
+        }
+    }
+
+    /** Writes the checkpoint, and then does what must not happen before it is durable. */
+    private void finishRound() throws IOException {
+        for (MaintenanceTask.AdvanceStart newStart : newStarts) {
+            if (!newStart.deleted.isEmpty()) {
+                makeIndependent(newStart);
+            }
+        }
+        if (checkpoint.isChanged()) {
+            writeCheckpoint();
+        }
+        saved.forEach(log -> log.recoveryPoint(checkpoint.get(log.partition()).recoveryPoint()));
+        saved.clear();
+        for (MaintenanceTask.AdvanceStart newStart : newStarts) {
+            deleteSegments(newStart);
+            newStart.done.complete(newStart.log.startOffset());
+        }
+        newStarts.clear();
+        deletedLogs.rename();
+        deletedLogs.takeAll().forEach(delete -> delete.done.complete(null));
+        truncateAll();
+        deletes.deleteDue(volume.isShortOfSpace() ? Long.MAX_VALUE : volume.nowMs());
+    }
+
+    /**
+     * Saves what the remaining segments need from those to be deleted. On a full volume, indexes of the latter make room for it.
+     */
+    private void makeIndependent(MaintenanceTask.AdvanceStart newStart) throws IOException {
+        Path path = newStart.log.path();
+        try {
+            ProducerLoader.makeIndependent(volume, path, newStart.deleted, newStart.firstBaseOffset);
+        } catch (IOException e) {
+            if (!DiskFault.isDiskFull(e)) {
+                throw e;
+            }
+            for (Segment segment : newStart.deleted) {
+                disk.delete(SegmentName.path(path, segment.baseOffset(), SegmentName.OFFSET_INDEX));
+                disk.delete(SegmentName.path(path, segment.baseOffset(), SegmentName.TIME_INDEX));
+            }
+            deletes.freeAll();
+            ProducerLoader.makeIndependent(volume, path, newStart.deleted, newStart.firstBaseOffset);
+        }
+    }
+
+    /**
+     * Writes the checkpoint. On a full volume, segments and logs are deleted first: recovery notices without a checkpoint that
+     * they are gone.
+     */
+    private void writeCheckpoint() throws IOException {
+        try {
+            checkpoint.write();
+        } catch (IOException e) {
+            if (!DiskFault.isDiskFull(e)) {
+                throw e;
+            }
+            for (MaintenanceTask.AdvanceStart newStart : newStarts) {
+                deleteSegments(newStart);
+            }
+            deletedLogs.rename();
+            deletes.freeAll();
+            checkpoint.write();
+        }
+    }
+
+    private void deleteSegments(MaintenanceTask.AdvanceStart newStart) throws IOException {
+        for (Segment segment : newStart.deleted) {
+            deletes.add(segment, volume.nowMs() + newStart.log.config().fileDeleteDelayMs());
+        }
+    }
+
+    /** Truncates all logs under the protection of one file. See {@link LogTruncationFiles}. */
+    private void truncateAll() throws IOException {
+        if (truncations.isEmpty()) {
+            return;
+        }
+        Map<TopicIdPartition, Checkpoint.Point> targets = new HashMap<>();
+        truncations.forEach(each -> targets.put(each.log.partition(), each.target));
+        LogTruncationFiles.prepare(disk, volume.path(), targets);
+        for (MaintenanceTask.Truncate each : truncations) {
+            TopicIdPartition log = each.log.partition();
+            int indexIntervalBytes = each.log.config().indexIntervalBytes();
+            checkpoint.put(
+                    log,
+                    LogTruncationFiles.truncate(
+                            volume.openFiles(), each.log.path(), each.target, indexIntervalBytes, false));
+            volume.cleanedOffsets()
+                    .truncateTo(
+                            log,
+                            each.target.recoveryPoint().offset(),
+                            volume.assigned().values());
+        }
+        checkpoint.write();
+        LogTruncationFiles.finish(disk, volume.path());
+        truncations.forEach(each -> each.done.complete(checkpoint.get(each.log.partition())));
+        truncations.clear();
+    }
+
+    private void advanceStart(MaintenanceTask.AdvanceStart newStart) throws IOException {
+        LogState log = newStart.log;
+        if (log.hasNewDirectory()) {
+            PartitionMetadata.flush(disk, log.path());
+            disk.syncDirectory(log.path());
+            disk.syncDirectory(volume.topics());
+        }
+        if (!log.segments().isEmpty()) {
+            checkpoint.put(log.partition(), checkpoint.get(log.partition()).startingAt(log.startOffset()));
+        }
+        newStarts.add(newStart);
+    }
+
+    private void save(MaintenanceTask.SaveLog save) throws IOException {
+        if (save.log.refusal() != null || save.log.hasNewDirectory()) {
+            return;
+        }
+        TopicIdPartition log = save.log.partition();
+        Checkpoint.Point before = checkpoint.get(log);
+        if (!save.epochs.equals(before.epochs())) { // for Kafka's tools: Millrace reads the epochs from the checkpoint
+            ByteBuffer text = ByteBuffer.wrap(save.epochs.asText().getBytes(StandardCharsets.UTF_8));
+            OptionalFiles.write(disk, save.log.path().resolve(LeaderEpochs.FILE), text);
+        }
+        if (save.indexedOffset >= 0 && before.indexedOffset() != save.indexedOffset) {
+            save.active.forceIndexes();
+            disk.syncDirectory(save.log.path());
+        }
+        checkpoint.put(
+                log,
+                new Checkpoint.Point(
+                        save.log.startOffset(),
+                        save.flushed,
+                        save.indexedOffset,
+                        save.maxTimestamp,
+                        save.committed,
+                        save.epochs));
+        saved.add(save.log);
+    }
+
+    private void saveProducers(MaintenanceTask.SaveProducers save) throws IOException {
+        if (save.log.refusal() == null) {
+            boolean compacted = save.log.config().cleanup().compacts()
+                    || volume.cleanedOffsets().cleanedTo(save.log.partition()) > 0;
+            ProducerSnapshots.save(disk, save, compacted);
+        }
+    }
+
+    private void replaceSegments(MaintenanceTask.ReplaceSegments replace) throws IOException {
+        try {
+            SegmentSwap.run(disk, replace.replaced, replace.by);
+            long atMs = volume.nowMs() + replace.log.config().fileDeleteDelayMs();
+            for (Segment segment : replace.replaced.subList(1, replace.replaced.size())) {
+                deletes.add(segment, atMs);
+            }
+            SegmentSwap.finish(disk, replace.by.directory());
+            replace.done.complete(true);
+        } catch (IOException | RuntimeException e) {
+            replace.done.completeExceptionally(volume.offline());
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.millrace.storage.maintenance;
+
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.log.Checkpoint;
+import io.millrace.storage.log.Volume;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.common.TopicIdPartition;
+
+/** The entries of a log directory's next checkpoint. Used by the maintenance thread. */
+final class PendingCheckpoint {
+    private final Disk disk;
+    private final Volume volume;
+    private final Map<TopicIdPartition, Checkpoint.Point> points;
+    private boolean changed;
+
+    /** @param changed whether the entries differ from the checkpoint on disk */
+    PendingCheckpoint(Disk disk, Volume volume, Map<TopicIdPartition, Checkpoint.Point> points, boolean changed) {
+        this.disk = disk;
+        this.volume = volume;
+        this.points = new HashMap<>(points);
+        this.changed = changed;
+    }
+
+    Checkpoint.Point get(TopicIdPartition log) {
+        return points.getOrDefault(log, Checkpoint.NOTHING_KNOWN);
+    }
+
+    void put(TopicIdPartition log, Checkpoint.Point point) {
+        changed |= !point.equals(points.put(log, point));
+    }
+
+    void remove(TopicIdPartition log) {
+        changed |= points.remove(log) != null;
+    }
+
+    boolean isChanged() {
+        return changed;
+    }
+
+    void write() throws IOException {
+        Checkpoint.write(disk, volume.checkpointFile(), points);
+        changed = false;
+    }
+}

@@ -1,0 +1,377 @@
+package io.millrace.storage.partition;
+
+import io.millrace.storage.AbortedRecords;
+import io.millrace.storage.LogAppend;
+import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogListener;
+import io.millrace.storage.LogPosition;
+import io.millrace.storage.LogProducer;
+import io.millrace.storage.LogSlice;
+import io.millrace.storage.PartitionLog.EpochEnd;
+import io.millrace.storage.PartitionLog.TimestampedOffset;
+import io.millrace.storage.append.AppendTask;
+import io.millrace.storage.append.LogDirWorkers;
+import io.millrace.storage.append.LogQuery;
+import io.millrace.storage.append.LogWriter;
+import io.millrace.storage.flush.LogFlush;
+import io.millrace.storage.log.Checkpoint;
+import io.millrace.storage.log.LogState;
+import io.millrace.storage.log.SegmentList;
+import io.millrace.storage.log.Volume;
+import io.millrace.storage.producer.ActiveProducer;
+import io.millrace.storage.producer.LastRecord;
+import io.millrace.storage.read.LogReader;
+import io.millrace.storage.read.TimestampLookup;
+import io.millrace.storage.recovery.LogLoader;
+import io.millrace.storage.recovery.RecoveredLog;
+import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentWriter;
+import io.millrace.storage.verification.Verifications;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** An open log in one log directory: its state, its writer, its reader and its flush state. Safe for any thread. */
+public final class SegmentedLog {
+    private final LogDirWorkers directory;
+    private final LogState state;
+    private final LogFlush flush;
+    private final LogWriter writer;
+    private final LogReader reader;
+    private final TimestampLookup timestamps;
+    private volatile @Nullable Progress checkpointed;
+
+    /** The part of a log's state that a checkpoint records and that changes with every append. */
+    private record Progress(LogPosition flushed, LogPosition end, long committed) {}
+
+    private SegmentedLog(LogDirWorkers directory, LogFlush flush, LogWriter writer) {
+        this.directory = directory;
+        this.state = flush.state();
+        this.flush = flush;
+        this.writer = writer;
+        this.reader = new LogReader(directory.volume(), state);
+        this.timestamps = new TimestampLookup(directory.volume(), state);
+    }
+
+    /** Opens a log without files, whose first record will have the given offset. */
+    public static SegmentedLog create(
+            LogDirWorkers directory, TopicIdPartition partition, LogConfig config, long offset) {
+        return open(directory, LogLoader.create(directory.volume(), partition, config, offset));
+    }
+
+    /**
+     * Recovers and opens the log at a path.
+     *
+     * @param point the log's entry in the directory's checkpoint
+     */
+    public static SegmentedLog load(
+            LogDirWorkers directory, TopicIdPartition partition, LogConfig config, Path path, Checkpoint.Point point)
+            throws IOException {
+        return open(directory, LogLoader.load(directory.volume(), partition, config, path, point));
+    }
+
+    private static SegmentedLog open(LogDirWorkers directory, RecoveredLog recovered) {
+        Volume volume = directory.volume();
+        LogState state = recovered.state();
+        LogFlush flush = new LogFlush(volume.disk(), state);
+        SegmentWriter active = null;
+        if (!state.segments().isEmpty()) {
+            active = SegmentWriter.resume(volume.disk(), state.segments().last(), volume.nowMs());
+            flush.resumed(active);
+        }
+        return new SegmentedLog(directory, flush, new LogWriter(directory, flush, recovered, active));
+    }
+
+    public LogDirWorkers directory() {
+        return directory;
+    }
+
+    public Volume volume() {
+        return directory.volume();
+    }
+
+    public LogState state() {
+        return state;
+    }
+
+    public TopicIdPartition partition() {
+        return state.partition();
+    }
+
+    public LogConfig config() {
+        return state.config();
+    }
+
+    public void reconfigure(LogConfig config) {
+        state.reconfigure(config);
+        requestFlush();
+    }
+
+    void listen(LogListener listener) {
+        state.listen(listener);
+    }
+
+    public void append(LogAppend append) {
+        submit(append);
+    }
+
+    /** Queues an append, like {@link #append}. The caller can take the returned task back. */
+    AppendTask submit(LogAppend append) {
+        AppendTask task = new AppendTask(writer, append);
+        if (append.origin() != LogAppend.Origin.COORDINATOR
+                && state.config().durability() == LogConfig.Durability.MEMORY) {
+            writer.tasks().putAndRun(task);
+        } else {
+            writer.tasks().put(task);
+        }
+        return task;
+    }
+
+    /** Queues an append, like {@link #append}, and never runs it on the calling thread. */
+    void queue(LogAppend append) {
+        writer.tasks().put(new AppendTask(writer, append));
+    }
+
+    /** Runs something with the log's writer on the appender thread. Fails if the log is paused or closed. */
+    public <T> CompletableFuture<T> withWriter(LogQuery.Body<T> body) {
+        return put(new LogQuery<>(writer, body, false));
+    }
+
+    private <T> CompletableFuture<T> withPausedWriter(LogQuery.Body<T> body) {
+        return put(new LogQuery<>(writer, body, true));
+    }
+
+    private <T> CompletableFuture<T> put(LogQuery<T> query) {
+        writer.tasks().put(query);
+        return query.done();
+    }
+
+    /** Ends a pause of the writer, before any append that is queued after this call. */
+    void resume() {
+        var _ = withPausedWriter(paused -> {
+            paused.resume();
+            return paused;
+        });
+    }
+
+    /** Requests a flush of everything written so far. {@link LogState#onFlush} reports the progress. */
+    public void requestFlush() {
+        directory.flusher().request(flush);
+    }
+
+    /** Moves everything written so far from the journal to the log's own files. Nothing may be written meanwhile. */
+    CompletableFuture<Void> settle() {
+        return directory.flusher().settle(flush);
+    }
+
+    /** Continues the verifications and the high watermark of a log that this one replaces. */
+    void takeOver(SegmentedLog replaced) {
+        writer.producers().verifications(replaced.writer.producers().verifications());
+        state.committed(replaced.state.committed());
+    }
+
+    /**
+     * Gives up a paused log whose files are about to change: compaction and checkpoints skip it from now on, and readers find
+     * only the segments before the one that holds a position.
+     */
+    void giveUpFrom(LogPosition position) {
+        state.refuse(Errors.KAFKA_STORAGE_ERROR, "the log was reopened");
+        SegmentList segments = state.segments();
+        List<Segment> kept = segments.all().stream()
+                .filter(segment -> segment.baseOffset() < position.segmentBaseOffset())
+                .toList();
+        state.segments(SegmentList.of(kept));
+        segments.from(kept.size()).all().forEach(Segment::retire);
+    }
+
+    public long logStartOffset() {
+        return state.startOffset();
+    }
+
+    boolean isRecent(long offset) {
+        return state.cachedTail().covers(offset);
+    }
+
+    public LogPosition end() {
+        return state.end();
+    }
+
+    LogPosition durableEnd() {
+        return state.durable();
+    }
+
+    LogSlice read(long offset, int maxBytes, LogPosition limit, boolean atLeastOneBatch) {
+        return reader.read(offset, maxBytes, reader.locate(limit), atLeastOneBatch);
+    }
+
+    Optional<TimestampedOffset> firstAtOrAfter(long timestampMs, long limitOffset) {
+        return timestamps.firstAtOrAfter(timestampMs, limitOffset);
+    }
+
+    Optional<TimestampedOffset> maxTimestamp(long limitOffset) {
+        return timestamps.maxTimestamp(limitOffset);
+    }
+
+    Optional<Integer> latestEpoch() {
+        return state.visibleEpochs().latest();
+    }
+
+    Optional<Integer> epochAt(long offset) {
+        return state.visibleEpochs().epochAt(offset);
+    }
+
+    Optional<EpochEnd> endOf(int leaderEpoch, int currentLeaderEpoch) {
+        return state.visibleEpochs()
+                .endOf(leaderEpoch, currentLeaderEpoch, state.end().offset());
+    }
+
+    public CompletableFuture<Long> advanceStart(long offset) {
+        return advanceStart(offset, -1);
+    }
+
+    /** See {@link LogWriter#advanceStart}. */
+    public CompletableFuture<Long> advanceStart(long offset, long deletableEnd) {
+        CompletableFuture<Long> done = new CompletableFuture<>();
+        return withWriter(log -> {
+                    log.advanceStart(offset, deletableEnd, done);
+                    return log;
+                })
+                .thenCompose(log -> done);
+    }
+
+    public long sizeInBytes() {
+        return state.segments().sizeInBytes();
+    }
+
+    LogPosition stableBefore(LogPosition highWatermark) {
+        LogPosition stable = state.unstable().stableBefore(highWatermark);
+        long start = state.startOffset();
+        if (stable.offset() >= start || stable.equals(highWatermark)) {
+            return stable;
+        }
+        return start >= highWatermark.offset() ? highWatermark : reader.locate(new LogPosition(start, -1, -1));
+    }
+
+    void committed(long offset) {
+        state.committed(offset);
+    }
+
+    public long committed() {
+        return state.committed();
+    }
+
+    OptionalLong firstUnstableOffset() {
+        return state.unstable().firstOffset();
+    }
+
+    List<AbortedRecords> abortedTransactions(long fromOffset, long toOffset) {
+        return reader.abortedTransactions(fromOffset, toOffset).stream()
+                .map(SegmentedLog::abortedRecords)
+                .toList();
+    }
+
+    private static AbortedRecords abortedRecords(AbortedTransaction transaction) {
+        return new AbortedRecords(
+                transaction.producerId(),
+                transaction.firstOffset(),
+                transaction.lastOffset(),
+                transaction.lastStableOffset());
+    }
+
+    Verifications verifications() {
+        return writer.producers().verifications();
+    }
+
+    CompletableFuture<List<LogProducer>> producers() {
+        return withWriter(log ->
+                log.producers().active().stream().map(SegmentedLog::producer).toList());
+    }
+
+    private static LogProducer producer(ActiveProducer active) {
+        return new LogProducer(
+                active.producerId(),
+                active.epoch(),
+                active.lastSequence(),
+                active.lastActiveMs(),
+                active.coordinatorEpoch(),
+                active.transactionStart());
+    }
+
+    /** Returns the last record of each producer in the log. */
+    public CompletableFuture<Map<Long, LastRecord>> lastRecords() {
+        return withWriter(log -> log.producers().lastRecords());
+    }
+
+    /** Passes the log to the next checkpoint if it has changed since the last one. Called by the timer. */
+    public void checkpointIfChanged(int snapshotBytes) {
+        Progress now = new Progress(state.flushed(), state.end(), state.committed());
+        boolean changed = !now.equals(checkpointed) && !state.segments().isEmpty();
+        checkpointed = now;
+        if (changed) {
+            checkpoint(snapshotBytes);
+        } else if (writer.mayHaveExpiredProducers()) {
+            var _ = withWriter(log -> {
+                log.expireProducers();
+                return log;
+            });
+        }
+    }
+
+    /** Passes the log to the next checkpoint. See {@link LogWriter#checkpoint}. */
+    public void checkpoint(int snapshotBytes) {
+        var _ = withWriter(log -> {
+            log.checkpoint(snapshotBytes);
+            return log;
+        });
+    }
+
+    /** Replaces segments by a compacted one. See {@link LogWriter#replace}. */
+    public CompletableFuture<Boolean> replace(List<Segment> cleaned, Segment by) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        return withWriter(log -> {
+                    log.replace(cleaned, by, done);
+                    return log;
+                })
+                .thenCompose(log -> done);
+    }
+
+    /** Ends all appends. Completes when the log's files are closed. */
+    public CompletableFuture<Void> retire() {
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        return withPausedWriter(log -> {
+                    log.retire(closed);
+                    return log;
+                })
+                .thenCompose(log -> closed)
+                .thenRun(() -> state.segments().all().forEach(Segment::retire));
+    }
+
+    /** Writes what is only in memory, and requests the last flush. Called after the appender has ended. */
+    public void finish() throws IOException {
+        writer.tasks().awaitEnd();
+        writer.finish();
+        if (!state.flushed().equals(state.end())) {
+            requestFlush();
+        }
+    }
+
+    /** Passes the log to the last checkpoint and closes its files. Called after the flusher has ended. */
+    public void finishFlushed() throws IOException {
+        writer.finishCheckpoint();
+        closeFiles();
+    }
+
+    /** Closes the log's files. Called after appender and flusher have ended. */
+    public void closeFiles() throws IOException {
+        flush.close();
+        state.segments().all().forEach(Segment::retire);
+    }
+}

@@ -1,0 +1,278 @@
+package io.millrace.storage.recovery;
+
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogPosition;
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.log.Checkpoint;
+import io.millrace.storage.log.LeaderEpochs;
+import io.millrace.storage.log.LogState;
+import io.millrace.storage.log.PartitionMetadata;
+import io.millrace.storage.log.SegmentList;
+import io.millrace.storage.log.Volume;
+import io.millrace.storage.recovery.ProducerLoader.IndexGap;
+import io.millrace.storage.segment.BatchCursor;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentName;
+import io.millrace.storage.segment.SegmentRecovery;
+import io.millrace.storage.segment.SegmentRecovery.Recovered;
+import io.millrace.storage.segment.SegmentRecovery.Trusted;
+import io.millrace.storage.segment.SegmentWriter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recovers a log from its files. Everything before the recovery point is trusted. Behind it every batch is checked, and the log
+ * ends before the first one that is incomplete or damaged. Used once, by the thread that opens the log.
+ */
+public final class LogLoader {
+    private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
+
+    private final Volume volume;
+    private final Disk disk;
+    private final TopicIdPartition partition;
+    private final LogConfig config;
+    private final Path path;
+    private final List<Segment> segments = new ArrayList<>();
+    private final Set<Long> transactionIndexes = new TreeSet<>();
+    private IndexGap gap = IndexGap.NONE;
+    private LeaderEpochs epochs = LeaderEpochs.NONE;
+    private long startOffset;
+    private long endOffset;
+    private long committed;
+    private boolean deletedSegments;
+
+    /** Whether segments before the log's start were deleted, which can write a producer snapshot. */
+    private boolean deletedFirst;
+
+    private LogPosition recoveryPoint = Checkpoint.NOTHING_KNOWN.recoveryPoint();
+
+    private LogLoader(Volume volume, TopicIdPartition partition, LogConfig config, Path path) {
+        this.volume = volume;
+        this.disk = volume.disk();
+        this.partition = partition;
+        this.config = config;
+        this.path = path;
+    }
+
+    /** Returns a log without files, whose first record will have the given offset. */
+    public static RecoveredLog create(Volume volume, TopicIdPartition partition, LogConfig config, long offset) {
+        LogLoader loader = new LogLoader(volume, partition, config, volume.pathOf(partition));
+        loader.startOffset = offset;
+        loader.endOffset = offset;
+        return loader.recovered(loader.producers());
+    }
+
+    /**
+     * Recovers the log at a path.
+     *
+     * @param point the log's entry in the directory's checkpoint
+     */
+    public static RecoveredLog load(
+            Volume volume, TopicIdPartition partition, LogConfig config, Path path, Checkpoint.Point point)
+            throws IOException {
+        LogLoader loader = new LogLoader(volume, partition, config, path);
+        NavigableSet<Long> snapshots = loader.load(point);
+        ProducerLoader producers = loader.producers();
+        producers.load(snapshots, loader.gap);
+        if (loader.mayHaveUnflushedNames()) {
+            PartitionMetadata.flush(loader.disk, path);
+            loader.disk.syncDirectory(path);
+        } else if (loader.deletedSegments || producers.hasDeletedSnapshots()) {
+            loader.disk.syncDirectory(path); // else the files could be back when the log has grown to their offsets
+        }
+        return loader.recovered(producers);
+    }
+
+    /** Whether the last process may have been killed before it flushed the names of the log's newest files. */
+    private boolean mayHaveUnflushedNames() {
+        return !segments.isEmpty() && segments.getLast().baseOffset() != recoveryPoint.segmentBaseOffset();
+    }
+
+    private ProducerLoader producers() {
+        return new ProducerLoader(volume, path, segments, endOffset);
+    }
+
+    private RecoveredLog recovered(ProducerLoader producers) {
+        LogPosition end = segments.isEmpty()
+                ? new LogPosition(endOffset, endOffset, 0)
+                : new LogPosition(
+                        endOffset,
+                        segments.getLast().baseOffset(),
+                        segments.getLast().sizeInBytes());
+        LogState state = new LogState(partition, path, config, startOffset, end);
+        state.segments(SegmentList.of(segments));
+        state.epochs(epochs);
+        state.recoveryPoint(recoveryPoint);
+        state.committed(Math.min(committed, endOffset));
+        return new RecoveredLog(state, producers.producers(), producers.unstable(), producers.replayedBytes());
+    }
+
+    /** Loads segments and epochs, and returns the offsets of the producer snapshots. */
+    private NavigableSet<Long> load(Checkpoint.Point point) throws IOException {
+        List<String> names = SegmentSwap.recover(disk, path);
+        TreeSet<Long> bases = new TreeSet<>();
+        for (String name : names) {
+            SegmentName.offsetOf(name, SegmentName.LOG).ifPresent(bases::add);
+            SegmentName.offsetOf(name, SegmentName.TXN_INDEX).ifPresent(transactionIndexes::add);
+        }
+        deleteStrayFiles(names, bases);
+        recoveryPoint = point.recoveryPoint();
+        committed = point.committed();
+        epochs = point.epochs();
+        loadSegments(bases, point);
+        startAt(point.logStartOffset());
+        epochs = epochs.truncatedTo(endOffset).startingAt(startOffset);
+        return ProducerLoader.snapshots(deletedFirst ? disk.list(path) : names);
+    }
+
+    private void deleteStrayFiles(List<String> names, Set<Long> bases) throws IOException {
+        for (String name : names) {
+            boolean orphan = false;
+            for (String suffix : List.of(SegmentName.OFFSET_INDEX, SegmentName.TIME_INDEX, SegmentName.TXN_INDEX)) {
+                var base = SegmentName.offsetOf(name, suffix);
+                orphan |= base.isPresent() && !bases.contains(base.getAsLong());
+            }
+            if (orphan || name.endsWith(SegmentName.DELETED) || name.endsWith(".tmp")) {
+                disk.delete(path.resolve(name));
+            }
+        }
+    }
+
+    private void loadSegments(NavigableSet<Long> bases, Checkpoint.Point point) throws IOException {
+        boolean truncated = false;
+        for (long base : bases) {
+            if (truncated || (!segments.isEmpty() && base < endOffset)) {
+                LOG.warn("{}: deleting the segment at {}, because the log ends at {}", path, base, endOffset);
+                deleteSegment(base);
+                continue;
+            }
+            Long next = bases.higher(base);
+            // Segments before the log's start were being deleted when the broker stopped, and may be incomplete.
+            if (next != null && next <= Math.max(point.recoveryPoint().segmentBaseOffset(), point.logStartOffset())) {
+                segments.add(segment(base, true));
+                endOffset = next;
+            } else {
+                truncated = !recoverSegment(base, next, point);
+            }
+        }
+        if (!segments.isEmpty() && segments.getLast().isSealed()) {
+            segments.getLast().reopen(); // the segments behind it were deleted
+        }
+    }
+
+    /**
+     * Checks a segment that may have been written to since the recovery point. Returns whether the log can continue behind it.
+     */
+    private boolean recoverSegment(long base, @Nullable Long next, Checkpoint.Point point) throws IOException {
+        if (!segments.isEmpty()
+                && base != endOffset
+                && base > recoveryPoint.segmentBaseOffset()
+                && !mayHaveGapBefore(base)) {
+            LOG.warn("{}: deleting the segment at {}, because the log ends at {}", path, base, endOffset);
+            deleteSegment(base);
+            return false;
+        }
+        Segment segment = segment(base, false);
+        boolean known = base == recoveryPoint.segmentBaseOffset() && segment.sizeInBytes() >= recoveryPoint.position();
+        long checkedFrom = known ? recoveryPoint.offset() : base;
+        gap = gap.from(checkedFrom);
+        epochs = epochs.truncatedTo(checkedFrom); // the checked batches contain the later ones
+        Recovered recovered = SegmentRecovery.recover(
+                disk,
+                segment,
+                known
+                        ? new Trusted(
+                                recoveryPoint.position(),
+                                recoveryPoint.offset(),
+                                point.indexedOffset(),
+                                point.maxTimestamp())
+                        : Trusted.NOTHING,
+                this::add);
+        endOffset = recovered.nextOffset();
+        if (next != null && recovered.truncatedBytes() == 0) {
+            SegmentWriter writer = SegmentWriter.resume(disk, segment, 0);
+            writer.seal();
+            writer.forceIndexes();
+            disk.syncDirectory(path);
+        }
+        segments.add(segment);
+        return recovered.truncatedBytes() == 0;
+    }
+
+    /** Compaction can leave a gap before a segment. Any other gap shows that the end of the previous segment was lost. */
+    private boolean mayHaveGapBefore(long base) {
+        return volume.cleanedOffsets().mayHaveGapsBefore(base, partition, config);
+    }
+
+    private void add(BatchCursor batch) {
+        if (RecordBatchFormat.isControl(batch.header(), batch.headerIndex())) {
+            gap = gap.withMarkers();
+        }
+        if (epochs.isNew(batch.leaderEpoch())) {
+            epochs = epochs.with(batch.leaderEpoch(), batch.baseOffset());
+        }
+    }
+
+    private Segment segment(long base, boolean sealed) throws IOException {
+        long size = disk.size(SegmentName.path(path, base, SegmentName.LOG));
+        Segment segment =
+                new Segment(volume.openFiles(), path, base, Math.toIntExact(size), sealed, config.indexIntervalBytes());
+        if (transactionIndexes.contains(base) && !segment.transactions().resume(disk)) {
+            LOG.warn("{}: rebuilding the damaged transaction index of the segment at {}", path, base);
+            gap = gap.from(base).withMarkers();
+        }
+        return segment;
+    }
+
+    private void deleteSegment(long base) throws IOException {
+        deletedSegments = true;
+        for (String suffix :
+                List.of(SegmentName.OFFSET_INDEX, SegmentName.TIME_INDEX, SegmentName.TXN_INDEX, SegmentName.LOG)) {
+            disk.delete(SegmentName.path(path, base, suffix));
+        }
+    }
+
+    private void startAt(long checkpointed) throws IOException {
+        startOffset = Math.max(
+                checkpointed, segments.isEmpty() ? 0 : segments.getFirst().baseOffset());
+        if (startOffset > endOffset) {
+            LOG.warn("{}: the log ends at {}, before its start {}. It is now empty", path, endOffset, startOffset);
+            for (Segment segment : segments) {
+                deleteSegment(segment.baseOffset());
+            }
+            segments.clear();
+            endOffset = startOffset;
+            epochs = LeaderEpochs.NONE; // the epoch of the last record is lost
+        }
+        int before = 0;
+        while (before + 1 < segments.size() && segments.get(before + 1).baseOffset() <= startOffset) {
+            before++;
+        }
+        deleteFirst(before);
+    }
+
+    /** Deletes the segments before the log's start. The last run stopped before it did that. */
+    private void deleteFirst(int count) throws IOException {
+        if (count == 0) {
+            return;
+        }
+        deletedFirst = true;
+        List<Segment> deleted = List.copyOf(segments.subList(0, count));
+        segments.subList(0, count).clear();
+        ProducerLoader.makeIndependent(
+                volume, path, deleted, segments.getFirst().baseOffset());
+        for (Segment segment : deleted) {
+            deleteSegment(segment.baseOffset());
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package io.millrace.storage.recovery;
+
+import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogPosition;
+import io.millrace.storage.disk.CorruptFileException;
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.OpenFiles;
+import io.millrace.storage.log.Checkpoint;
+import io.millrace.storage.log.Checkpoint.Point;
+import io.millrace.storage.log.LeaderEpochs;
+import io.millrace.storage.log.LogState;
+import io.millrace.storage.log.PartitionMetadata;
+import io.millrace.storage.log.SegmentList;
+import io.millrace.storage.log.Volume;
+import io.millrace.storage.segment.BatchCursor;
+import io.millrace.storage.segment.MaxTimestamp;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentName;
+import io.millrace.storage.segment.SegmentRecovery;
+import io.millrace.storage.segment.SegmentWriter;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicIdPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Truncates the files of logs so that a crash leaves either the old end or the new one:
+ *
+ * <ol>
+ *   <li>The log is flushed to its own files, and appends have stopped.
+ *   <li>The file {@code truncations} is written with the new ends. Once it has its final name, the truncation is completed, now or
+ *     at the next start.
+ *   <li>Segments behind the new end are deleted, and the last remaining one is shortened. An empty segment is created at the new
+ *     end. Its name preserves the end, and a reader of truncated data finds the end of a file there, never other records.
+ *   <li>The checkpoint is written with the new ends, and the file {@code truncations} is deleted.
+ * </ol>
+ *
+ * The file is a {@link Checkpoint} of the truncated logs, whose recovery points are the new ends. A recovery point without a
+ * segment (-1) means that neither records nor producers remain.
+ */
+public final class LogTruncationFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(LogTruncationFiles.class);
+    private static final String FILE = "truncations";
+    private static final int NO_SEGMENT = -1;
+
+    private LogTruncationFiles() {}
+
+    /** Returns the entry of an empty log that continues at an offset. */
+    public static Point emptyAt(long offset) {
+        return new Point(offset, new LogPosition(offset, NO_SEGMENT, 0), -1, offset, LeaderEpochs.NONE);
+    }
+
+    /** Returns the entry of a log that is truncated to an offset, or to the start of the batch that contains the offset. */
+    public static Point truncatedTo(LogState log, long offset) throws IOException {
+        SegmentList segments = log.segments();
+        int index = segments.floor(offset);
+        if (index < 0) {
+            return emptyAt(offset).committedTo(Math.min(log.committed(), offset));
+        }
+        LogPosition end = endIn(segments.get(index), offset);
+        return new Point(
+                Math.min(log.startOffset(), end.offset()),
+                end,
+                end.offset(),
+                Math.min(log.committed(), end.offset()),
+                log.epochs().truncatedTo(end.offset()));
+    }
+
+    private static LogPosition endIn(Segment segment, long offset) throws IOException {
+        long base = segment.baseOffset();
+        int size = segment.sizeInBytes();
+        int position = segment.positionOf(offset, size);
+        if (position < 0) {
+            return new LogPosition(offset, base, size);
+        }
+        long behind = segment.log().using(channel -> {
+            BatchCursor batch = new BatchCursor(channel, position, size, 0);
+            return batch.next() ? batch.baseOffset() : offset;
+        });
+        return new LogPosition(Math.min(behind, offset), base, position);
+    }
+
+    /** Decides on truncations: from now on they are completed, even after a crash. */
+    public static void prepare(Disk disk, Path logDirectory, Map<TopicIdPartition, Point> targets) throws IOException {
+        Checkpoint.write(disk, logDirectory.resolve(FILE), targets);
+    }
+
+    /** Ends truncations whose logs are truncated and have their new entries in the checkpoint. */
+    public static void finish(Disk disk, Path logDirectory) throws IOException {
+        disk.delete(logDirectory.resolve(FILE));
+        disk.syncDirectory(logDirectory);
+    }
+
+    /**
+     * Truncates a log's files durably. A repetition changes nothing.
+     *
+     * @param repeated whether a crash may have interrupted an earlier attempt, so that the indexes of the shortened segment must
+     *     be rebuilt
+     * @return the log's new entry in the checkpoint
+     */
+    public static Point truncate(OpenFiles files, Path log, Point target, int indexIntervalBytes, boolean repeated)
+            throws IOException {
+        Disk disk = files.disk();
+        LogPosition end = target.recoveryPoint();
+        for (String name : disk.list(log)) {
+            if (isBehind(name, end)) {
+                disk.delete(log.resolve(name));
+            }
+        }
+        if (end.segmentBaseOffset() != NO_SEGMENT && end.segmentBaseOffset() < end.offset()) {
+            shorten(files, log, end, repeated ? -1 : target.indexedOffset(), indexIntervalBytes);
+        }
+        try (FileChannel next = disk.openToWrite(SegmentName.path(log, end.offset(), SegmentName.LOG))) {
+            next.force(true);
+        }
+        disk.syncDirectory(log);
+        LogPosition next = new LogPosition(end.offset(), end.offset(), 0);
+        return new Point(target.logStartOffset(), next, -1, target.committed(), target.epochs());
+    }
+
+    private static boolean isBehind(String name, LogPosition end) {
+        long lastBase = Math.min(end.segmentBaseOffset(), end.offset() - 1);
+        long lastSnapshot = end.segmentBaseOffset() == NO_SEGMENT ? NO_SEGMENT : end.offset();
+        return List.of(SegmentName.LOG, SegmentName.OFFSET_INDEX, SegmentName.TIME_INDEX, SegmentName.TXN_INDEX)
+                        .stream()
+                        .anyMatch(suffix -> isBehind(lastBase, name, suffix))
+                || isBehind(lastSnapshot, name, SegmentName.SNAPSHOT);
+    }
+
+    private static boolean isBehind(long last, String name, String suffix) {
+        return SegmentName.offsetOf(name, suffix).orElse(Long.MIN_VALUE) > last;
+    }
+
+    private static void shorten(OpenFiles files, Path log, LogPosition end, long indexedOffset, int indexIntervalBytes)
+            throws IOException {
+        Disk disk = files.disk();
+        long base = end.segmentBaseOffset();
+        try (FileChannel channel = disk.openToWrite(SegmentName.path(log, base, SegmentName.LOG))) {
+            channel.truncate(end.position());
+            channel.force(true);
+        }
+        Segment segment = new Segment(files, log, base, end.position(), false, indexIntervalBytes);
+        if (segment.transactions().resume(disk)) {
+            segment.transactions().truncateTo(disk, end.offset()); // a damaged index is rebuilt when the log is opened
+        }
+        SegmentRecovery.recover(
+                disk,
+                segment,
+                new SegmentRecovery.Trusted(end.position(), end.offset(), indexedOffset, MaxTimestamp.NONE),
+                batch -> {});
+        SegmentWriter writer = SegmentWriter.resume(disk, segment, 0);
+        writer.seal();
+        writer.forceIndexes();
+        segment.retire();
+    }
+
+    /**
+     * Completes truncations that a crash interrupted, when a log directory is opened.
+     *
+     * @param points the checkpoint's entries. They are updated and written if a truncation was completed
+     */
+    public static void recover(Volume volume, Map<TopicIdPartition, Point> points) throws IOException {
+        Disk disk = volume.disk();
+        Map<TopicIdPartition, Point> targets = read(disk, volume.path());
+        if (targets.isEmpty()) {
+            return;
+        }
+        for (Map.Entry<TopicIdPartition, Point> each : targets.entrySet()) {
+            TopicIdPartition log = each.getKey();
+            Path path = volume.pathOf(log);
+            if (disk.exists(path)
+                    && PartitionMetadata.read(disk, path)
+                            .filter(log.topicId()::equals)
+                            .isPresent()) {
+                SegmentSwap.recover(disk, path);
+                LogConfig config = volume.config().configs().apply(log).orElse(LogConfig.DEFAULTS);
+                points.put(log, truncate(volume.openFiles(), path, each.getValue(), config.indexIntervalBytes(), true));
+                volume.cleanedOffsets()
+                        .truncateTo(log, each.getValue().recoveryPoint().offset(), points.keySet());
+                LOG.info(
+                        "{}: completed the interrupted truncation to offset {}",
+                        log,
+                        each.getValue().recoveryPoint().offset());
+            }
+        }
+        Checkpoint.write(disk, volume.checkpointFile(), points);
+        finish(disk, volume.path());
+    }
+
+    private static Map<TopicIdPartition, Point> read(Disk disk, Path logDirectory) throws IOException {
+        try {
+            return Checkpoint.read(disk, logDirectory.resolve(FILE));
+        } catch (CorruptFileException e) {
+            LOG.error("{}. Logs whose truncation was interrupted may keep their old end", e.getMessage());
+            return new HashMap<>();
+        }
+    }
+}

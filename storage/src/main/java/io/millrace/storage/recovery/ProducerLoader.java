@@ -1,0 +1,232 @@
+package io.millrace.storage.recovery;
+
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.storage.LogPosition;
+import io.millrace.storage.disk.CheckedFile;
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.log.UnstableTransactions;
+import io.millrace.storage.log.Volume;
+import io.millrace.storage.producer.ProducerSnapshot;
+import io.millrace.storage.producer.ProducerStates;
+import io.millrace.storage.producer.TransactionChange;
+import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.BatchCursor;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentName;
+import io.millrace.storage.segment.TransactionIndex;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recovers the producers of a log from a snapshot and the batches behind it. Adds aborted transactions to the transaction indexes
+ * again where these may be incomplete. Used once, by the thread that opens the log.
+ */
+public final class ProducerLoader {
+    private static final Logger LOG = LoggerFactory.getLogger(ProducerLoader.class);
+
+    private final Volume volume;
+    private final Disk disk;
+    private final Path path;
+    private final List<Segment> segments;
+    private final long endOffset;
+    private final ProducerStates producers;
+    private final UnstableTransactions unstable = new UnstableTransactions();
+    private long replayedBytes;
+    private boolean deletedSnapshots;
+
+    ProducerLoader(Volume volume, Path path, List<Segment> segments, long endOffset) {
+        this.volume = volume;
+        this.disk = volume.disk();
+        this.path = path;
+        this.segments = segments;
+        this.endOffset = endOffset;
+        this.producers = new ProducerStates(volume.config().maxProducersPerPartition());
+    }
+
+    /**
+     * Writes a producer snapshot at the start of the remaining segments, before the first segments of a log are deleted.
+     *
+     * @param deleted the segments to be deleted, which still exist
+     * @param firstBaseOffset base offset of the first remaining segment
+     */
+    public static void makeIndependent(Volume volume, Path path, List<Segment> deleted, long firstBaseOffset)
+            throws IOException {
+        Disk disk = volume.disk();
+        Path snapshot = SegmentName.path(path, firstBaseOffset, SegmentName.SNAPSHOT);
+        if (disk.exists(snapshot) && isValid(disk, snapshot)) {
+            try (FileChannel channel = disk.openToWrite(snapshot)) {
+                channel.force(true);
+            }
+            disk.syncDirectory(path);
+        } else {
+            ProducerLoader loader = new ProducerLoader(volume, path, deleted, Long.MAX_VALUE);
+            long first = deleted.getFirst().baseOffset();
+            NavigableSet<Long> older = snapshots(disk.list(path)).subSet(first, true, firstBaseOffset, false);
+            loader.replay(loader.readNewestSnapshot(older, first), Long.MAX_VALUE);
+            CheckedFile.replace(disk, snapshot, ProducerSnapshot.write(loader.producers));
+        }
+    }
+
+    private static boolean isValid(Disk disk, Path snapshot) throws IOException {
+        return ProducerSnapshot.read(CheckedFile.readAll(disk, snapshot), new ProducerStates(Integer.MAX_VALUE));
+    }
+
+    /** Returns the offsets of the snapshots among a log's files. */
+    static NavigableSet<Long> snapshots(List<String> names) {
+        TreeSet<Long> snapshots = new TreeSet<>();
+        for (String name : names) {
+            SegmentName.offsetOf(name, SegmentName.SNAPSHOT).ifPresent(snapshots::add);
+        }
+        return snapshots;
+    }
+
+    ProducerStates producers() {
+        return producers;
+    }
+
+    UnstableTransactions unstable() {
+        return unstable;
+    }
+
+    /** Bytes that were read behind the snapshot. */
+    long replayedBytes() {
+        return replayedBytes;
+    }
+
+    /**
+     * The part of a log whose transaction indexes may be wrong.
+     *
+     * @param fromOffset the indexes are complete and flushed up to here
+     * @param hasMarkers whether there are transaction markers behind that offset, so that entries may be missing
+     */
+    record IndexGap(long fromOffset, boolean hasMarkers) {
+        static final IndexGap NONE = new IndexGap(Long.MAX_VALUE, false);
+
+        IndexGap from(long offset) {
+            return offset < fromOffset ? new IndexGap(offset, hasMarkers) : this;
+        }
+
+        IndexGap withMarkers() {
+            return hasMarkers ? this : new IndexGap(fromOffset, true);
+        }
+    }
+
+    /**
+     * Loads the producers from the newest usable snapshot on. A snapshot older than the first segment is useless: batches behind
+     * it are deleted.
+     */
+    void load(NavigableSet<Long> snapshots, IndexGap gap) throws IOException {
+        if (segments.isEmpty()) {
+            deleteSnapshots(snapshots);
+            return;
+        }
+        long from = segments.getFirst().baseOffset();
+        deleteSnapshots(snapshots.headSet(from, false));
+        deleteSnapshots(snapshots.tailSet(endOffset, false));
+        truncateIndexes(gap.fromOffset());
+        long newest = gap.hasMarkers() ? Math.max(from, Math.min(gap.fromOffset(), endOffset)) : endOffset;
+        replay(readNewestSnapshot(snapshots.subSet(from, true, newest, true), from), gap.fromOffset());
+        for (long open : producers.openTransactions()) {
+            unstable.begun(locate(open));
+        }
+        producers.expire(volume.nowMs(), volume.producerIdExpirationMs());
+    }
+
+    /** Reads the newest valid snapshot and returns its offset, or a default if there is none. */
+    private long readNewestSnapshot(NavigableSet<Long> snapshots, long defaultOffset) throws IOException {
+        for (long offset : snapshots.descendingSet()) {
+            Path file = SegmentName.path(path, offset, SegmentName.SNAPSHOT);
+            if (ProducerSnapshot.read(CheckedFile.readAll(disk, file), producers)) {
+                return offset;
+            }
+            LOG.warn("Deleting the damaged producer snapshot {}", file);
+            disk.delete(file);
+        }
+        return defaultOffset;
+    }
+
+    /** Whether snapshots outside of the log were deleted. They can be back after a crash until the directory is synced. */
+    boolean hasDeletedSnapshots() {
+        return deletedSnapshots;
+    }
+
+    private void deleteSnapshots(Set<Long> offsets) throws IOException {
+        deletedSnapshots |= !offsets.isEmpty();
+        for (long offset : offsets) {
+            disk.delete(SegmentName.path(path, offset, SegmentName.SNAPSHOT));
+        }
+    }
+
+    private void truncateIndexes(long fromOffset) throws IOException {
+        for (int i = 0; i < segments.size(); i++) {
+            if (endOf(i) > fromOffset) {
+                segments.get(i).transactions().truncateTo(disk, fromOffset);
+            }
+        }
+    }
+
+    private long endOf(int index) {
+        return index + 1 < segments.size() ? segments.get(index + 1).baseOffset() : Long.MAX_VALUE;
+    }
+
+    private void replay(long from, long indexFrom) throws IOException {
+        boolean newNames = false;
+        for (int i = 0; i < segments.size(); i++) {
+            Segment segment = segments.get(i);
+            int position = endOf(i) <= from || from >= endOffset ? -1 : segment.positionOf(from, segment.sizeInBytes());
+            if (position >= 0) {
+                replayedBytes += segment.sizeInBytes() - position;
+                segment.log().using(channel -> replay(segment, position, channel, from, indexFrom));
+                TransactionIndex index = segment.transactions();
+                index.force();
+                newNames |= index.takeNewName();
+                index.close();
+            }
+        }
+        if (newNames) {
+            disk.syncDirectory(path);
+        }
+    }
+
+    private BatchCursor replay(Segment segment, int position, FileChannel channel, long from, long indexFrom)
+            throws IOException {
+        BatchCursor cursor = new BatchCursor(channel, position, segment.sizeInBytes(), BatchCursor.SCAN_BYTES);
+        while (cursor.next()) {
+            if (cursor.baseOffset() >= from) {
+                boolean needsRecord = RecordBatchFormat.isControl(cursor.header(), cursor.headerIndex());
+                TransactionChange change = needsRecord
+                        ? producers.apply(cursor.batch(), 0, volume.nowMs())
+                        : producers.apply(cursor.header(), cursor.headerIndex(), volume.nowMs());
+                if (change instanceof TransactionChange.Ended ended
+                        && !ended.committed()
+                        && ended.lastOffset() >= indexFrom) {
+                    segment.transactions().add(disk, aborted(ended));
+                }
+            }
+        }
+        return cursor;
+    }
+
+    public static AbortedTransaction aborted(TransactionChange.Ended ended) {
+        return new AbortedTransaction(
+                ended.producerId(), ended.firstOffset(), ended.lastOffset(), ended.lastStableOffset());
+    }
+
+    /** Returns the position of an open transaction's first record. It is unknown if the log starts behind it. */
+    private LogPosition locate(long offset) throws IOException {
+        for (Segment segment : segments.reversed()) {
+            if (segment.baseOffset() <= offset) {
+                int position = segment.positionOf(offset, segment.sizeInBytes());
+                return new LogPosition(offset, segment.baseOffset(), Math.max(0, position));
+            }
+        }
+        return new LogPosition(offset, -1, -1);
+    }
+}

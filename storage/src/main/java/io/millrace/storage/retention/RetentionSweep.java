@@ -1,0 +1,82 @@
+package io.millrace.storage.retention;
+
+import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.directory.OpenLogDirs;
+import io.millrace.storage.directory.OpenLogs;
+import io.millrace.storage.log.Volume;
+import io.millrace.storage.partition.SegmentedLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.TopicIdPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies retention to all logs of a store, open or not. Closed logs with something to delete or to compact are opened, so that
+ * the cleaner finds them. One sweep runs at a time. Called by the timer.
+ */
+public final class RetentionSweep {
+    private static final Logger LOG = LoggerFactory.getLogger(RetentionSweep.class);
+
+    private final OpenLogDirs directories;
+    private final OpenLogs logs;
+    private final LogStoreConfig config;
+    private final AtomicBoolean running = new AtomicBoolean();
+
+    /** Used by the running sweep. */
+    private final RetentionDueTimes dueTimes = new RetentionDueTimes();
+
+    public RetentionSweep(OpenLogDirs directories, OpenLogs logs, LogStoreConfig config) {
+        this.directories = directories;
+        this.logs = logs;
+        this.config = config;
+    }
+
+    /** Starts a sweep, unless the last one still runs. */
+    public void run() {
+        if (!running.compareAndSet(false, true)) {
+            return;
+        }
+        List<CompletableFuture<?>> pending = new ArrayList<>();
+        try {
+            for (SegmentedLog log : logs.all()) {
+                log.checkpoint(config.checkpointBytes());
+                pending.add(apply(log));
+            }
+            directories.all().stream()
+                    .map(LogDirectory::volume)
+                    .filter(Volume::isOnline)
+                    .forEach(volume -> sweepClosed(volume, pending));
+            dueTimes.endSweep();
+        } finally {
+            var _ = CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))
+                    .whenComplete((nothing, failure) -> running.set(false));
+        }
+    }
+
+    private static CompletableFuture<?> apply(SegmentedLog log) {
+        return Retention.apply(log).whenComplete((start, failure) -> {
+            if (failure != null) {
+                LOG.warn("Cannot apply retention to {} now", log.partition(), failure);
+            }
+        });
+    }
+
+    private void sweepClosed(Volume volume, List<CompletableFuture<?>> pending) {
+        for (TopicIdPartition partition : volume.assigned().values()) {
+            if (logs.isUsed(partition)) {
+                continue;
+            }
+            Optional<LogConfig> logConfig = config.configs().apply(partition);
+            if (logConfig.isPresent() && dueTimes.isDue(volume, partition, logConfig.get())) {
+                logs.openIfStored(partition, logConfig.get())
+                        .ifPresent(opening -> pending.add(opening.thenCompose(log -> apply(log.current()))));
+            }
+        }
+    }
+}

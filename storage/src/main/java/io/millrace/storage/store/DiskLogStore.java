@@ -1,0 +1,266 @@
+package io.millrace.storage.store;
+
+import io.millrace.storage.AlterLogDirs;
+import io.millrace.storage.CleanerConfig;
+import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogDirectories;
+import io.millrace.storage.LogStore;
+import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.PartitionLog;
+import io.millrace.storage.PreviousLogDirs;
+import io.millrace.storage.compact.LogCleaner;
+import io.millrace.storage.directory.LogDirDescription;
+import io.millrace.storage.directory.LogDirResolver;
+import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.directory.LogPlacement;
+import io.millrace.storage.directory.OpenLogDirs;
+import io.millrace.storage.directory.OpenLogs;
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.OpenFiles;
+import io.millrace.storage.log.Volume;
+import io.millrace.storage.move.LogDirMove;
+import io.millrace.storage.move.LogDirMoves;
+import io.millrace.storage.move.LogDirRequests;
+import io.millrace.storage.partition.RelocatableLog;
+import io.millrace.storage.partition.SegmentedLog;
+import io.millrace.storage.retention.RetentionSweep;
+import io.millrace.storage.work.Workers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicIdPartition;
+
+/** A log store over one or more log directories. Connects the parts of the store, and runs their periodic work. */
+public final class DiskLogStore implements LogStore {
+    private static final long TICK_MS = 1_000;
+    private static final long CLEANER_TICK_MS = 500;
+
+    private final LogStoreConfig config;
+    private final Workers workers;
+    private final OpenFiles openFiles;
+    private final OpenLogDirs directories;
+    private final OpenLogs logs;
+    private final LogDirMoves moves;
+    private final LogDirRequests requests;
+    private final RetentionSweep retention;
+    private final LogCleaner cleaner;
+    private volatile Consumer<Path> onOffline = path -> {};
+
+    private DiskLogStore(LogStoreConfig config, Workers workers, OpenFiles openFiles, OpenLogDirs directories) {
+        this.config = config;
+        this.workers = workers;
+        this.openFiles = openFiles;
+        this.directories = directories;
+        LogPlacement placement = new LogPlacement(directories.all());
+        this.moves = new LogDirMoves(directories, config, workers);
+        this.logs = new OpenLogs(directories, placement, moves, config.configs(), workers.blocking());
+        this.requests = new LogDirRequests(config, directories, placement, logs, moves);
+        this.retention = new RetentionSweep(directories, logs, config);
+        this.cleaner = new LogCleaner(config.cleaner(), logs::all, workers);
+    }
+
+    /** Opens a store without earlier runs. */
+    public static DiskLogStore open(LogStoreConfig config, Disk disk, Workers workers) throws IOException {
+        return open(config, disk, workers, PreviousLogDirs.NONE);
+    }
+
+    /** See {@link LogDirectories#open(LogStoreConfig, Disk, Workers, PreviousLogDirs)}. */
+    public static DiskLogStore open(LogStoreConfig config, Disk disk, Workers workers, PreviousLogDirs previous)
+            throws IOException {
+        OpenFiles openFiles = new OpenFiles(disk, config.maxOpenFiles());
+        OpenLogDirs directories;
+        try {
+            directories = OpenLogDirs.open(config, openFiles, workers, previous);
+        } catch (IOException | RuntimeException e) {
+            workers.close();
+            throw e;
+        }
+        DiskLogStore store = new DiskLogStore(config, workers, openFiles, directories);
+        directories.onFailure(store::directoryFailed);
+        workers.repeat(TICK_MS, store::tick);
+        workers.repeat(CLEANER_TICK_MS, store.cleaner::cleanIfDue);
+        workers.repeat(config.checkpointIntervalMs(), store::checkpoint);
+        workers.repeat(config.retentionCheckIntervalMs(), store::applyRetention);
+        return store;
+    }
+
+    private void directoryFailed(LogDirectory directory, Throwable cause) {
+        for (SegmentedLog log : logs.all()) {
+            if (log.volume().equals(directory.volume())) {
+                log.state().fail(cause);
+            }
+        }
+        moves.directoryFailed();
+        onOffline.accept(directory.path());
+    }
+
+    @Override
+    public CompletableFuture<PartitionLog> open(TopicIdPartition partition, LogConfig logConfig) {
+        return logs.open(partition, logConfig).thenApply(opened -> opened);
+    }
+
+    @Override
+    public Optional<PartitionLog> opened(TopicIdPartition partition) {
+        return Optional.ofNullable(logs.get(partition));
+    }
+
+    @Override
+    public CompletableFuture<Void> delete(TopicIdPartition partition) {
+        return logs.delete(partition);
+    }
+
+    @Override
+    public CompletableFuture<Void> putAside(TopicIdPartition partition) {
+        return directories
+                .directoryOf(partition)
+                .map(directory -> LogDirResolver.putAside(directory, partition))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    @Override
+    public Set<TopicIdPartition> stored() {
+        Set<TopicIdPartition> stored = new HashSet<>();
+        for (LogDirectory directory : directories.all()) {
+            for (TopicIdPartition partition : directory.volume().assigned().values()) {
+                RelocatableLog log = logs.get(partition);
+                if (log == null || !log.current().state().segments().isEmpty()) {
+                    stored.add(partition);
+                }
+            }
+        }
+        return stored;
+    }
+
+    @Override
+    public List<Directory> directories() {
+        List<Directory> described = new ArrayList<>();
+        for (LogDirectory directory : directories.all()) {
+            Volume volume = directory.volume();
+            described.add(LogDirDescription.of(volume, logs::get, moves.futureLogsIn(volume)));
+        }
+        directories
+                .unopened()
+                .forEach(path -> described.add(new Directory(path, false, Map.of(), Map.of(), -1, -1, false)));
+        return described;
+    }
+
+    @Override
+    public AlterLogDirs moves() {
+        return requests;
+    }
+
+    @Override
+    public long corruptBatches() {
+        return directories.all().stream()
+                .mapToLong(directory -> directory.volume().corruptBatches())
+                .sum();
+    }
+
+    @Override
+    public boolean isOffline(TopicIdPartition partition) {
+        return directories.isOffline(partition);
+    }
+
+    @Override
+    public void onOffline(Consumer<Path> listener) {
+        onOffline = listener;
+        directories.unopened().forEach(listener);
+        directories.all().stream()
+                .filter(directory -> !directory.isOnline())
+                .forEach(directory -> listener.accept(directory.path()));
+    }
+
+    @Override
+    public void reconfigure(CleanerConfig changed) {
+        cleaner.reconfigure(changed);
+        workers.blocking().execute(cleaner::applyConfig);
+    }
+
+    @Override
+    public void expireProducersAfter(long idleMs) {
+        directories.all().forEach(directory -> directory.volume().expireProducersAfter(idleMs));
+    }
+
+    /** Checks the free space, deletes files that are due, and continues moves. */
+    public void tick() {
+        for (LogDirectory directory : directories.all()) {
+            directory.volume().checkSpace();
+            directory.workers().maintenance().deleteDue();
+        }
+        requests.continueMoves();
+        moves.wakeAll();
+    }
+
+    /** Passes all changed logs to the next checkpoint of their directories, and closes files above the limit. */
+    public void checkpoint() {
+        directories.all().forEach(directory -> directory.workers().openWriters().closeExcess());
+        logs.all().forEach(log -> log.checkpointIfChanged(config.checkpointBytes()));
+    }
+
+    /** Deletes what is past its retention, unless the last call is still at work. */
+    public void applyRetention() {
+        retention.run();
+    }
+
+    /** Lets the cleaner look for logs to compact. */
+    public void clean() {
+        cleaner.clean();
+    }
+
+    /** Whether compaction of a log has failed for good. */
+    public boolean isUncleanable(TopicIdPartition partition) {
+        return cleaner.isUncleanable(partition);
+    }
+
+    /** Number of files that are open for readers. */
+    int openFileCount() {
+        return openFiles.count();
+    }
+
+    /** Number of files that are open for appends. */
+    int openWriterCount() {
+        return directories.all().stream()
+                .mapToInt(directory -> directory.workers().openWriters().count())
+                .sum();
+    }
+
+    @Override
+    public void close() {
+        workers.close();
+        List<LogDirMove> stopped = moves.stop();
+        cleaner.stop();
+        directories.all().forEach(LogDirectory::stopAppending);
+        forEachOnlineLog(SegmentedLog::finish);
+        directories.all().forEach(LogDirectory::stopFlushing);
+        forEachOnlineLog(SegmentedLog::finishFlushed);
+        LogDirMoves.closeFiles(stopped);
+        directories.all().forEach(LogDirectory::stopMaintenance);
+        workers.awaitTasks(); // a truncation may be opening its log again
+        directories.all().forEach(LogDirectory::close);
+        openFiles.close();
+    }
+
+    /** A step of {@link #close} for one log. */
+    private interface ClosingStep {
+        void run(SegmentedLog log) throws IOException;
+    }
+
+    private void forEachOnlineLog(ClosingStep step) {
+        for (SegmentedLog log : logs.all()) {
+            try {
+                if (log.volume().isOnline()) {
+                    step.run(log);
+                }
+            } catch (IOException e) {
+                log.volume().failed(e);
+            }
+        }
+    }
+}

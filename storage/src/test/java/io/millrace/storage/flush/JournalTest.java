@@ -1,0 +1,294 @@
+package io.millrace.storage.flush;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.storage.Batches;
+import io.millrace.storage.LogAppend;
+import io.millrace.storage.LogAppend.Origin;
+import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogPosition;
+import io.millrace.storage.LogStore;
+import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.PartitionLog;
+import io.millrace.storage.TestStore;
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.FileDisk;
+import io.millrace.storage.journal.JournalEntry;
+import io.millrace.storage.journal.JournalFile;
+import io.millrace.storage.journal.JournalReader;
+import io.millrace.storage.sim.ManualWorkers;
+import io.millrace.storage.sim.SimDisk;
+import io.millrace.storage.sim.SimFault;
+import io.millrace.storage.sim.SimOp;
+import io.millrace.storage.store.DiskLogStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class JournalTest {
+    private static final int LOGS = 40;
+    private static final Path DATA = Path.of("/data");
+
+    private final Random random = new Random(7);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void readsTheEntriesBeforeATornFrame() throws IOException {
+        Path file = directory.resolve("1.journal");
+        try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
+            add(journal, 0);
+            journal.force();
+            add(journal, 1);
+            add(journal, 2);
+            journal.force();
+        }
+        assertThat(positions(file)).containsExactly(0, 1, 2);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.truncate(channel.size() - 1);
+        }
+        assertThat(positions(file)).containsExactly(0);
+    }
+
+    @Test
+    void ignoresADamagedFrame() throws IOException {
+        Path file = directory.resolve("1.journal");
+        try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
+            add(journal, 0);
+            journal.force();
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(file, bytes);
+        assertThat(positions(file)).isEmpty();
+    }
+
+    @Test
+    void restoresAppendsToManyLogsAfterAPowerFailure() throws IOException {
+        SimDisk disk = new SimDisk(() -> 1_000, random);
+        ManualWorkers workers = new ManualWorkers();
+        List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers);
+        appendToAll(logs, workers); // creates their files
+        appendToAll(logs, workers);
+
+        assertThat(disk.list(DATA.resolve("journal"))).hasSize(1);
+        assertThat(logs).allSatisfy(log -> assertThat(log.durableEnd()).isEqualTo(log.end()));
+
+        SimDisk after = disk.afterPowerFailure();
+        ManualWorkers fresh = new ManualWorkers();
+        List<PartitionLog> recovered = logs(DiskLogStore.open(LogStoreConfig.of(DATA), after, fresh), fresh);
+        assertThat(recovered).allSatisfy(log -> assertThat(log.end().offset()).isEqualTo(2));
+        assertThat(after.list(DATA.resolve("journal"))).isEmpty();
+    }
+
+    /** A round writes 1.2 MB, so the files are reused in the second case. */
+    @ParameterizedTest
+    @ValueSource(ints = {9, 24})
+    void restoresAppendsFromBothFiles(int rounds) throws IOException {
+        SimDisk disk = new SimDisk(() -> 1_000, random);
+        ManualWorkers workers = new ManualWorkers();
+        List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers);
+        String large = "v".repeat(30_000);
+        for (int round = 0; round < rounds; round++) {
+            for (PartitionLog log : logs) {
+                log.append(new LogAppend(Batches.batch(1_000, large), 0, Origin.CLIENT, outcome -> {}));
+            }
+            workers.drain(random);
+        }
+
+        assertThat(disk.list(DATA.resolve("journal"))).hasSize(2);
+        assertThat(logs).allSatisfy(log -> assertThat(log.durableEnd()).isEqualTo(log.end()));
+        SimDisk after = disk.afterPowerFailure();
+        ManualWorkers fresh = new ManualWorkers();
+        List<PartitionLog> recovered = logs(DiskLogStore.open(LogStoreConfig.of(DATA), after, fresh), fresh);
+        assertThat(recovered).allSatisfy(log -> assertThat(log.end().offset()).isEqualTo(rounds));
+    }
+
+    @Test
+    void doesNotRestoreTruncatedRecords() throws IOException {
+        SimDisk disk = new SimDisk(() -> 1_000, random);
+        ManualWorkers workers = new ManualWorkers();
+        List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers);
+        appendToAll(logs, workers);
+        appendToAll(logs, workers);
+        appendToAll(logs, workers);
+        CompletableFuture<LogPosition> truncation = logs.getFirst().truncate(1);
+        workers.drain(random);
+        assertThat(truncation.join().offset()).isEqualTo(1);
+        logs.getFirst().append(new LogAppend(Batches.batch(1_000, "new"), 0, Origin.CLIENT, outcome -> {}));
+        workers.drain(random);
+
+        ManualWorkers fresh = new ManualWorkers();
+        List<PartitionLog> after =
+                logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh), fresh);
+        assertThat(TestStore.values(after.getFirst(), 0)).containsExactly("value", "new");
+        assertThat(after.getLast().end().offset()).isEqualTo(3);
+    }
+
+    /** The broker is killed before the deletion of the journal's file is durable, and the power fails during the next run. */
+    @Test
+    void doesNotRestoreTruncatedRecordsFromAJournalWhoseDeletionWasLost() throws IOException {
+        for (int i = 0; i < 12; i++) {
+            SimDisk disk = new SimDisk(() -> 1_000, random);
+            ManualWorkers workers = new ManualWorkers();
+            List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers);
+            appendToAll(logs, workers);
+            appendToAll(logs, workers);
+            appendToAll(logs, workers);
+            disk.add(SimFault.lying(Set.of(SimOp.SYNC_DIRECTORY), path -> path.endsWith("journal")));
+            var _ = logs.getFirst().truncate(1);
+            workers.drain(random);
+
+            SimDisk found = disk.afterKill();
+            ManualWorkers next = new ManualWorkers();
+            logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), found, next), next);
+            logs.getFirst().append(new LogAppend(Batches.batch(1_000, "new"), 0, Origin.CLIENT, outcome -> {}));
+            next.drain(random);
+
+            ManualWorkers last = new ManualWorkers();
+            LogStore store = DiskLogStore.open(LogStoreConfig.of(DATA), found.afterPowerFailure(), last);
+            assertThat(TestStore.values(logs(store, last).getFirst(), 0)).containsExactly("value", "new");
+        }
+    }
+
+    @Test
+    void flushesTheLogsDirectlyWithoutSpaceForTheJournal() throws IOException {
+        SimDisk disk = new SimDisk(() -> 1_000, random);
+        ManualWorkers workers = new ManualWorkers();
+        DiskLogStore store = DiskLogStore.open(withoutReserve(), disk, workers);
+        List<PartitionLog> logs = logs(store, workers);
+        appendToAll(logs, workers);
+        disk.capacity("data", disk.usedBytes("data") + LOGS * 100L); // enough for the appends, not for the journal
+        appendToAll(logs, workers);
+
+        assertThat(store.directories().getFirst().online()).isTrue();
+        assertThat(disk.list(DATA.resolve("journal"))).isEmpty();
+        assertThat(logs).allSatisfy(log -> assertThat(log.durableEnd().offset()).isEqualTo(2));
+        ManualWorkers fresh = new ManualWorkers();
+        assertThat(logs(DiskLogStore.open(withoutReserve(), disk.afterPowerFailure(), fresh), fresh))
+                .allSatisfy(log -> assertThat(log.end().offset()).isEqualTo(2));
+    }
+
+    @Test
+    void takesTheDirectoryOfflineWhenAFlushOfTheJournalFails() throws IOException {
+        SimDisk disk = new SimDisk(() -> 1_000, random);
+        ManualWorkers workers = new ManualWorkers();
+        DiskLogStore store = DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers);
+        List<PartitionLog> logs = logs(store, workers);
+        appendToAll(logs, workers);
+        disk.add(SimFault.failing(Set.of(SimOp.FORCE), path -> path.toString().endsWith(".journal"), 1));
+        appendToAll(logs, workers);
+
+        assertThat(store.directories().getFirst().online()).isFalse();
+        assertThat(logs).allSatisfy(log -> assertThat(log.durableEnd().offset()).isEqualTo(1));
+    }
+
+    private static LogStoreConfig withoutReserve() {
+        LogStoreConfig defaults = LogStoreConfig.of(DATA);
+        return new LogStoreConfig(
+                defaults.directories(),
+                defaults.clock(),
+                defaults.configs(),
+                defaults.retentionCheckIntervalMs(),
+                defaults.checkpointIntervalMs(),
+                defaults.checkpointBytes(),
+                defaults.producerIdExpirationMs(),
+                defaults.maxProducersPerPartition(),
+                defaults.maxOpenFiles(),
+                defaults.journalFromLogs(),
+                0,
+                defaults.cleaner());
+    }
+
+    @Test
+    void leavesNoJournalAfterACleanStop() throws IOException {
+        SimDisk disk = new SimDisk(() -> 1_000, random);
+        ManualWorkers workers = new ManualWorkers();
+        DiskLogStore store = DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers);
+        List<PartitionLog> logs = logs(store, workers);
+        appendToAll(logs, workers);
+        appendToAll(logs, workers);
+        store.close();
+        assertThat(disk.list(DATA.resolve("journal"))).isEmpty();
+    }
+
+    @Test
+    void flushesASingleLogDirectly() throws IOException {
+        Disk disk = new SimDisk(() -> 1_000, random);
+        ManualWorkers workers = new ManualWorkers();
+        List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers)
+                .subList(0, 1);
+        appendToAll(logs, workers);
+        appendToAll(logs, workers);
+        assertThat(logs).allSatisfy(log -> assertThat(log.durableEnd()).isEqualTo(log.end()));
+        assertThat(disk.list(DATA.resolve("journal"))).isEmpty();
+    }
+
+    @Test
+    void writesASingleLogToAJournalThatIsWrittenAgain() throws IOException {
+        SimDisk disk = new SimDisk(() -> 1_000, random);
+        ManualWorkers workers = new ManualWorkers();
+        List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers);
+        appendToAll(logs, workers);
+        appendToAll(logs, workers);
+        var _ = logs.getLast().truncate(1); // empties the journal
+        workers.drain(random);
+        disk.add(SimFault.failing(Set.of(SimOp.FORCE), path -> path.toString().endsWith(".log"), 1));
+        appendToAll(logs.subList(0, 1), workers);
+
+        assertThat(logs.getFirst().durableEnd().offset()).isEqualTo(3);
+        ManualWorkers fresh = new ManualWorkers();
+        List<PartitionLog> recovered =
+                logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh), fresh);
+        assertThat(recovered.getFirst().end().offset()).isEqualTo(3);
+    }
+
+    private static List<PartitionLog> logs(LogStore store, ManualWorkers workers) {
+        List<PartitionLog> logs = new ArrayList<>();
+        for (int i = 0; i < LOGS; i++) {
+            TopicIdPartition partition = new TopicIdPartition(new Uuid(3, 3), i, "many");
+            CompletableFuture<PartitionLog> opening = store.open(partition, LogConfig.DEFAULTS);
+            workers.drain(new Random(1));
+            logs.add(opening.join());
+        }
+        return logs;
+    }
+
+    private void appendToAll(List<PartitionLog> logs, ManualWorkers workers) {
+        for (PartitionLog log : logs) {
+            log.append(new LogAppend(Batches.batch(1_000, "value"), 0, Origin.CLIENT, outcome -> {}));
+        }
+        workers.drain(random);
+    }
+
+    private static void add(JournalFile journal, int position) throws IOException {
+        JournalEntry entry = new JournalEntry(
+                new TopicIdPartition(new Uuid(1, 2), 3, "topic"), 5, position, 9, ByteBuffer.allocate(0));
+        journal.add(entry, 10, (into, from) -> into.put(new byte[10]));
+    }
+
+    private static List<Integer> positions(Path file) throws IOException {
+        List<Integer> positions = new ArrayList<>();
+        JournalReader.read(new FileDisk(), file, entry -> {
+            assertThat(entry.bytes().remaining()).isEqualTo(10);
+            assertThat(entry.endOffset()).isEqualTo(9);
+            positions.add(entry.position());
+        });
+        return positions;
+    }
+}

@@ -56,7 +56,8 @@
     <archunit.version>1.5.0</archunit.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <surefire.args>-Xmx512m -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</surefire.args>
+    <!-- Tests end before the optimising compiler pays off. -->
+    <surefire.args>-Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</surefire.args>
   </properties>
 
   <dependencyManagement>

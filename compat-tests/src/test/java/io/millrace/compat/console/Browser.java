@@ -1,5 +1,6 @@
 package io.millrace.compat.console;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,6 +33,7 @@ final class Browser implements AutoCloseable {
 
     private final ForkedCommand.Running chromium;
     private final HttpClient http = HttpClient.newHttpClient();
+    private final Set<String> loaded = ConcurrentHashMap.newKeySet();
     private final AtomicInteger lastId = new AtomicInteger();
     private final Map<Integer, CompletableFuture<JsonNode>> commands = new ConcurrentHashMap<>();
     private final List<String> errors = new CopyOnWriteArrayList<>();
@@ -39,19 +42,21 @@ final class Browser implements AutoCloseable {
 
     /** @param profile an empty directory */
     Browser(Path profile) throws IOException {
-        chromium = ForkedCommand.of(List.of(
-                        "chromium",
-                        "--headless=new",
-                        "--no-sandbox", // it does not start as root otherwise; it opens only the console
-                        "--disable-gpu",
-                        "--disable-dev-shm-usage",
-                        "--disable-background-networking",
-                        "--disable-component-update",
-                        "--no-first-run",
-                        "--remote-debugging-port=0",
-                        "--user-data-dir=" + profile,
-                        "about:blank"))
-                .start();
+        List<String> command = new ArrayList<>(List.of(
+                "chromium",
+                "--headless=new",
+                "--disable-gpu",
+                "--disable-dev-shm-usage",
+                "--disable-background-networking",
+                "--disable-component-update",
+                "--no-first-run",
+                "--remote-debugging-port=0",
+                "--user-data-dir=" + profile,
+                "about:blank"));
+        if (System.getProperty("user.name").equals("root")) {
+            command.add("--no-sandbox"); // Chromium does not start as root otherwise
+        }
+        chromium = ForkedCommand.of(command).start();
         Path port = profile.resolve("DevToolsActivePort");
         await("Chromium")
                 .atMost(PATIENCE)
@@ -67,8 +72,10 @@ final class Browser implements AutoCloseable {
                 .get("sessionId")
                 .asText();
         send("Page.enable", session, Map.of());
+        send("Page.setLifecycleEventsEnabled", session, Map.of("enabled", true));
         send("Runtime.enable", session, Map.of());
         send("Log.enable", session, Map.of());
+        send("Emulation.setFocusEmulationEnabled", session, Map.of("enabled", true));
     }
 
     /** Reads messages, which may come in parts. */
@@ -95,7 +102,12 @@ final class Browser implements AutoCloseable {
             String method = json.path("method").asText();
             if (command != null) {
                 command.complete(json);
-            } else if (method.equals("Runtime.exceptionThrown") || method.equals("Log.entryAdded")) {
+            } else if (method.equals("Page.lifecycleEvent")
+                    && json.at("/params/name").asText().equals("load")) {
+                loaded.add(json.at("/params/loaderId").asText());
+            } else if (method.equals("Runtime.exceptionThrown")
+                    || (method.equals("Log.entryAdded")
+                            && !json.at("/params/entry/url").asText().contains("/api/"))) {
                 errors.add(json.get("params").toString());
             }
         } catch (IOException e) {
@@ -121,8 +133,23 @@ final class Browser implements AutoCloseable {
         return result.get("result");
     }
 
+    /**
+     * Loads a new document, and waits for its load event. The console never replaces its document, so later scripts always have a
+     * body and a context. The blank page in between keeps a change of only the fragment from reusing the old document.
+     */
     void open(String address) {
-        send("Page.navigate", session, Map.of("url", address));
+        load("about:blank");
+        load(address);
+    }
+
+    private void load(String address) {
+        JsonNode navigation = send("Page.navigate", session, Map.of("url", address));
+        if (navigation.has("errorText")) {
+            throw new IllegalStateException(address + ": " + navigation.get("errorText"));
+        }
+        await(address)
+                .atMost(PATIENCE)
+                .until(() -> loaded.contains(navigation.path("loaderId").asText()));
     }
 
     /** Evaluates JavaScript in the page. */
@@ -137,48 +164,64 @@ final class Browser implements AutoCloseable {
 
     /** Waits until the page, or the dialog in front of it, shows a text. */
     void awaitText(String text) {
-        await(text).atMost(PATIENCE).pollInterval(Duration.ofMillis(100)).until(() -> text().contains(text));
+        awaitScript("return place.innerText.includes(%s);".formatted(quoted(text)));
     }
 
-    String text() {
-        return evaluate("(document.querySelector('dialog[open]') ?? document.body).innerText")
-                .asText();
-    }
-
-    /** Presses the button or link with a label, as soon as there is one. */
+    /** Presses the button or link with a label, as soon as it is visible and enabled. */
     void press(String label) {
-        String script = """
-            (() => {
-              const place = document.querySelector('dialog[open]') ?? document;
-              const found = [...place.querySelectorAll('button, a')].find(each => each.textContent.trim() === %s);
-              found?.click();
-              return found != null;
-            })()""".formatted(quoted(label));
-        await(label)
-                .atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(100))
-                .until(() -> evaluate(script).asBoolean());
+        act(
+                "[...place.querySelectorAll('button, a')].filter(each => each.textContent.trim() === %s)"
+                        .formatted(quoted(label)),
+                "found.click();");
     }
 
-    /** Enters a value into the field with a label. */
+    /** Clicks the first element that matches a CSS selector, as soon as there is one. */
+    void click(String selector) {
+        act("[...place.querySelectorAll(%s)]".formatted(quoted(selector)), "found.click();");
+    }
+
+    /** Enters a value into the field with a label, as soon as there is one that accepts the value. */
     void enter(String label, String value) {
+        String fields = """
+            [...place.querySelectorAll('label')]
+              .filter(each => each.firstChild.textContent === %s).map(each => each.control)""".formatted(quoted(label));
+        act(fields, """
+            found.value = %1$s;
+            if (found.value !== %1$s) return false;
+            found.dispatchEvent(new Event('input', { bubbles: true }));
+            found.dispatchEvent(new Event('change', { bubbles: true }));""".formatted(quoted(value)));
+    }
+
+    /** Finds an element and uses it in one script, so that the page cannot replace it in between. */
+    private void act(String candidates, String action) {
+        awaitScript("""
+            const found = %s.find(each => !each.disabled && each.checkVisibility());
+            if (!found) return false;
+            %s
+            return true;""".formatted(candidates, action));
+    }
+
+    /** Repeats a script until it returns true. It does not run while the page of the previous address is still shown. */
+    private void awaitScript(String body) {
         String script = """
             (() => {
-              const place = document.querySelector('dialog[open]') ?? document;
-              const field = [...place.querySelectorAll('label')].find(each => each.firstChild.textContent === %s)
-                .querySelector('input, select, textarea');
-              field.value = %s;
-              field.dispatchEvent(new Event('input', { bubbles: true }));
-              field.dispatchEvent(new Event('change', { bubbles: true }));
-            })()""".formatted(quoted(label), quoted(value));
-        evaluate(script);
+              if (document.body.dataset.address !== location.hash) return false;
+              const place = document.querySelector('dialog[open]') ?? document.body;
+              %s
+            })()""".formatted(body);
+        await().atMost(PATIENCE)
+                .pollInSameThread()
+                .untilAsserted(() -> assertThat(evaluate(script).asBoolean())
+                        .withFailMessage(
+                                () -> body + "\nThe page shows: " + evaluate("document.body.innerText") + errors)
+                        .isTrue());
     }
 
     private static String quoted(String text) {
         return JSON.getNodeFactory().textNode(text).toString();
     }
 
-    /** Errors that the browser has reported: exceptions, violations of the content security policy, failed requests. */
+    /** Exceptions, violations of the content security policy, and missing files. Failed API requests do not count: a refresh can overlap the deletion of its topic. */
     List<String> errors() {
         return new ArrayList<>(errors);
     }

@@ -17,6 +17,7 @@ async function open() {
   current = { stop() { left = true; timers.forEach(clearTimeout); } };
   const place = h('div', {}, h('p', { class: 'muted loading' }, 'Loading…'));
   show(document.getElementById('page'), place);
+  document.body.dataset.address = location.hash;
   document.querySelectorAll('nav a[data-page]').forEach(link => {
     if (link.dataset.page === (menu[name] ?? name)) link.setAttribute('aria-current', 'page');
     else link.removeAttribute('aria-current');

@@ -1,9 +1,11 @@
 package io.millrace.broker;
 
 import io.millrace.broker.access.AccessGuard;
+import io.millrace.broker.activity.ClusterActivity;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.LocalRequests;
 import io.millrace.broker.api.RequestDispatcher;
+import io.millrace.broker.api.activity.ActivityHandler;
 import io.millrace.broker.api.cluster.ApiVersionsHandler;
 import io.millrace.broker.api.cluster.FeatureGate;
 import io.millrace.broker.api.transactions.ProducerIds;
@@ -13,12 +15,7 @@ import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.broker.console.ConsoleServer;
 import io.millrace.broker.console.ConsoleView;
-import io.millrace.broker.lag.ConsumerLag;
-import io.millrace.broker.lag.CoordinatedGroups;
 import io.millrace.broker.lag.LeaderLogs;
-import io.millrace.broker.metrics.BrokerHealth;
-import io.millrace.broker.metrics.BrokerMetrics;
-import io.millrace.broker.metrics.MetricsServer;
 import io.millrace.broker.network.NetworkServer;
 import io.millrace.broker.network.peer.BrokerConnections;
 import io.millrace.broker.settings.AclSettings;
@@ -146,9 +143,13 @@ final class BrokerStartup {
         Optional<Path> clientProperties = register(network, metadata, storage);
         follow(network, metadata, storage, coordinators, services);
         metadata.log().subscribe(shares.elections(metadata.brokerId()));
-        serve(network, metadata, storage, brokers, services, shares);
+        MonitoringSetup monitoring = new MonitoringSetup(
+                config, services.components(), network.server(), brokers.requests(), failure, opened);
+        ClusterActivity activity = monitoring.activity();
+        serve(network, metadata, storage, brokers, services, shares, activity);
+        HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);
         Optional<InetSocketAddress> metricsAddress =
-                startBackgroundTasks(network, metadata, storage, brokers, services, shares, failure);
+                monitoring.startMetrics(metadata.node(), aborter, shares, pushedMetrics);
         return new Started(
                 metadata.node(),
                 network.listeners().addresses(),
@@ -354,7 +355,8 @@ final class BrokerStartup {
             Storage storage,
             Brokers brokers,
             BrokerServices services,
-            ShareGroups shares)
+            ShareGroups shares,
+            ClusterActivity activity)
             throws IOException {
         HandlerSettings settings = HandlerSettings.of(values);
         List<ApiHandler<?>> handlers = new ArrayList<>(services.handlers(settings));
@@ -365,10 +367,12 @@ final class BrokerStartup {
                 AdminApis.telemetry(metadata.log(), values.intValue(BrokerConfigs.TELEMETRY_MAX_BYTES), pushedMetrics));
         handlers.addAll(AdminApis.quorum(metadata.log(), metadata.node()::quorum));
         handlers.add(new ApiVersionsHandler(metadata.brokerId(), List.copyOf(handlers), metadata.log()::image));
-        RequestDispatcher dispatcher = new RequestDispatcher(AccessGuard.before(
+        List<ApiHandler<?>> guarded = AccessGuard.before(
                 FeatureGate.before(handlers, metadata.log()::image),
                 metadata.log()::image,
-                settings.autoCreateTopics()));
+                settings.autoCreateTopics());
+        RequestDispatcher dispatcher =
+                new RequestDispatcher(ActivityHandler.before(guarded, activity, metadata.log()::image));
         brokers.localRequests().ifPresent(local -> local.serve(dispatcher));
         network.server().serve(dispatcher);
         network.listeners().open(network.server());
@@ -399,16 +403,8 @@ final class BrokerStartup {
         return console.address();
     }
 
-    /** Returns the address of the metrics endpoint, if there is one. */
-    private Optional<InetSocketAddress> startBackgroundTasks(
-            Network network,
-            Metadata metadata,
-            Storage storage,
-            Brokers brokers,
-            BrokerServices services,
-            ShareGroups shares,
-            CompletableFuture<String> failure)
-            throws IOException {
+    private HangingTransactionAborter startBackgroundTasks(
+            Metadata metadata, Storage storage, Brokers brokers, BrokerServices services) {
         LocalLogDirs logDirs = storage.logDirs();
         HangingTransactionAborter aborter = opened.add(new HangingTransactionAborter(
                 logDirs.replicas(),
@@ -417,27 +413,7 @@ final class BrokerStartup {
                 new LocalMarkerWriter(services.components().groups()),
                 values.intValue(BrokerTransactionKeys.MAX_TIMEOUT_MS)));
         aborter.start();
-        Optional<InetSocketAddress> metricsAddress = Optional.empty();
-        if (config.metrics().isPresent()) {
-            LeaderLogs leaders = new LeaderLogs(metadata.log()::image, logDirs.replicas(), brokers.requests());
-            BrokerMetrics metrics = new BrokerMetrics(
-                    metadata.log(),
-                    logDirs.logs(),
-                    logDirs.replicas(),
-                    network.server(),
-                    aborter::abortedCount,
-                    new BrokerMetrics.Clients(
-                            new CoordinatedGroups(services.components().groups()),
-                            new ConsumerLag(leaders),
-                            shares.requests().partitions(),
-                            pushedMetrics),
-                    metadata.node()::controllerId);
-            BrokerHealth health = new BrokerHealth(metadata.log(), logDirs.replicas(), failure);
-            metricsAddress = Optional.of(
-                    opened.add(MetricsServer.start(config.metrics().get().address(), metrics, health))
-                            .address());
-        }
         Thread.ofVirtual().name("delete-strays").start(logDirs::deleteStrays);
-        return metricsAddress;
+        return aborter;
     }
 }

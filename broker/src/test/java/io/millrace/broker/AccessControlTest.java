@@ -29,6 +29,7 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -138,6 +139,38 @@ class AccessControlTest {
             administrator.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
             awaitTopics(ann);
         }
+    }
+
+    @Test
+    void activityReportsShowOnlyWhatAclsAllow() throws Exception {
+        try (Admin administrator = anonymous();
+                Admin ann = ann()) {
+            create(administrator, "orders");
+            create(administrator, "secret");
+            administrator
+                    .createAcls(List.of(acl(AclOperation.DESCRIBE, ResourceType.TOPIC, "orders")))
+                    .all()
+                    .get();
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> !ann.listTopics().names().get().isEmpty());
+
+            for (String scope : List.of("cluster:", "broker:")) {
+                assertThat(report(ann, scope + "topics:")).contains("orders").doesNotContain("secret");
+                for (String query : List.of(
+                        "topics:secret", "writers:orders", "lag:g", "clients:", "disks:", "changes:0", "brokers:")) {
+                    assertThatThrownBy(() -> report(ann, scope + query))
+                            .hasCauseInstanceOf(AuthorizationException.class);
+                }
+            }
+            assertThat(report(administrator, "cluster:changes:0"))
+                    .contains("secret", "added: User:ann allow describe topic orders");
+            assertThat(report(administrator, "cluster:clients:")).contains("User:ann");
+        }
+    }
+
+    private static String report(Admin admin, String query) throws ExecutionException, InterruptedException {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, "millrace:" + query);
+        return admin.describeConfigs(List.of(resource)).all().get().values().toString();
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.millrace.security.acl.ClientAccess;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,9 @@ public interface RequestContext {
     default boolean mayChangePartitions(int count, boolean strict) {
         return true;
     }
+
+    /** Counts an acknowledged batch for the client. Any thread may call this. */
+    default void wrote(Uuid topic, int bytes, int records) {}
 
     /** Listener that received the request. Responses contain the addresses that brokers advertise for it. */
     String listenerName();

@@ -1,5 +1,6 @@
 package io.millrace.broker.api;
 
+import io.millrace.broker.usage.UsageTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -33,6 +34,8 @@ public final class RequestStats {
     private final AtomicReferenceArray<@Nullable Counters> byKey = new AtomicReferenceArray<>(
             Arrays.stream(ApiKeys.values()).mapToInt(key -> key.id).max().orElse(0) + 1);
 
+    private final UsageTable clients = new UsageTable();
+
     private static final class Counters {
         private final LongAdder[] buckets = new LongAdder[BUCKET_MICROS.size() + 1];
         private final LongAdder nanos = new LongAdder();
@@ -64,6 +67,11 @@ public final class RequestStats {
         if (failure != null || ResponseErrors.hasError(response)) {
             counters.errors.increment();
         }
+    }
+
+    /** The counters by client. */
+    public UsageTable clients() {
+        return clients;
     }
 
     private Counters counters(ApiKeys key) {

@@ -110,7 +110,7 @@ public final class AuditLog {
     }
 
     /** An ACL in a few words: {@code User:ann allow read topic orders*}. */
-    static String text(AclBinding acl) {
+    public static String text(AclBinding acl) {
         AccessControlEntry entry = acl.entry();
         ResourcePattern pattern = acl.pattern();
         return entry.principal()

@@ -54,6 +54,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final FrameReader reader;
     private final ConnectionThrottle throttle;
     private final ResponseQueue responses;
+    private final ConnectionUsage usage;
     private final RequestIntake requests;
     /** Null at listeners without SASL. */
     private final @Nullable SaslLogin login;
@@ -74,6 +75,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.channel = channel;
         this.clientAddress = clientAddress;
         this.reader = reader;
+        this.usage = new ConnectionUsage(listener.stats().clients());
         this.throttle = new ConnectionThrottle(listener.quotas(), channel.eventLoop(), this::writeResponses);
         this.responses = new ResponseQueue(listener, channel, clientAddress, throttle, this::writeResponses);
         this.requests = new RequestIntake(this, listener, channel, reader, responses);
@@ -149,6 +151,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     RequestStats requestStats() {
         return listener.stats();
+    }
+
+    ConnectionUsage usage() {
+        return usage;
     }
 
     ConnectionThrottle throttle() {

@@ -5,6 +5,7 @@ import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.api.SaslSession;
 import io.millrace.broker.network.frame.ResponseMemory;
 import io.millrace.broker.network.frame.ResponseResources;
+import io.millrace.broker.usage.ClientUsage;
 import io.millrace.protocol.ApiRequest;
 import io.millrace.security.acl.ClientAccess;
 import io.netty.buffer.ByteBuf;
@@ -13,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,7 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
     private final ByteBuf frame;
     private final int frameBytes;
     private final ClientAccess access;
+    private final @Nullable ClientUsage usage;
     private final long startedNanos = System.nanoTime();
     private final AtomicInteger references = new AtomicInteger(1);
     private ResponseMemory.@Nullable Reservation reservation;
@@ -52,6 +55,7 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
         this.frame = frame;
         this.frameBytes = frameBytes;
         this.access = connection.access(request.header().clientId());
+        this.usage = connection.usage().of(connection, access, request.header().key());
         this.reservation = reservation;
     }
 
@@ -85,6 +89,20 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
         failure = thrown;
         completed = true;
         connection.completed(this);
+    }
+
+    /** Counts the request for its client. */
+    void served(int responseBytes, int throttleMs) {
+        if (usage != null) {
+            usage.served(frameBytes, responseBytes, throttleMs);
+        }
+    }
+
+    @Override
+    public void wrote(Uuid topic, int bytes, int records) {
+        if (usage != null) {
+            usage.wrote(topic, bytes, records, nowMs());
+        }
     }
 
     boolean isCompleted() {

@@ -34,6 +34,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -69,6 +70,7 @@ public final class NetworkServer implements AutoCloseable {
     private final List<Channel> listeners = new CopyOnWriteArrayList<>();
     private final List<ConnectionAcceptor> acceptors = new CopyOnWriteArrayList<>();
     private final Map<Channel, Connection> connections = new ConcurrentHashMap<>();
+    private final Map<String, TlsListener> tlsListeners = new ConcurrentHashMap<>();
     /** Connections that are being closed because there are too many. */
     private final Set<Channel> closing = ConcurrentHashMap.newKeySet();
 
@@ -172,6 +174,7 @@ public final class NetworkServer implements AutoCloseable {
         counts.addListener(listenerName);
         countChanged();
         if (tls != null) {
+            tlsListeners.put(listenerName, tls);
             var _ = eventLoops.scheduleWithFixedDelay(
                     () -> blocking.execute(tls::reloadCertificates),
                     CHECK_INTERVAL_MS_MAX,
@@ -284,6 +287,13 @@ public final class NetworkServer implements AutoCloseable {
     /** Counts the requests of all listeners. */
     public RequestStats requestStats() {
         return stats;
+    }
+
+    /** Returns when the certificate of each TLS listener expires, in ms since 1970. */
+    public Map<String, Long> certificateExpiryMs() {
+        Map<String, Long> expiry = new TreeMap<>();
+        tlsListeners.forEach((name, tls) -> tls.certificateExpiryMs().ifPresent(ms -> expiry.put(name, ms)));
+        return expiry;
     }
 
     /** Number of open connections. */

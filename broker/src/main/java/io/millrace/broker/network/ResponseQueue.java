@@ -111,7 +111,7 @@ final class ResponseQueue {
             if (response != null) {
                 write(request, response);
             } else {
-                throttle.charge(request, 0);
+                request.served(0, throttle.charge(request, 0));
                 request.releaseReservation();
             }
         } catch (RuntimeException notWritten) {
@@ -123,6 +123,7 @@ final class ResponseQueue {
     private void write(InFlightRequest request, ApiMessage response) {
         ResponseFrame frame = frame(request, response);
         int throttleMs = throttle.charge(request, frame.totalSize());
+        request.served(frame.totalSize(), throttleMs);
         if (throttleMs > 0) {
             ThrottleTimeField.set(response, throttleMs); // its size, which the frame knows already, stays the same
         }

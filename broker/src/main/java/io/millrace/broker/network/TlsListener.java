@@ -10,6 +10,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
+import java.util.OptionalLong;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -67,6 +68,10 @@ public final class TlsListener {
             REFUSALS.info("Refused a connection from {}: {}", address, "too many TLS handshakes at once");
             var _ = channel.close();
         }
+    }
+
+    OptionalLong certificateExpiryMs() {
+        return clients.expiryMs();
     }
 
     /** Reads the certificate files again if they have changed. Blocks on the disk. */

@@ -1,6 +1,9 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.CommandGroup;
+import io.millrace.cli.report.ClusterChangesCommand;
+import io.millrace.cli.report.ClusterClientsCommand;
+import io.millrace.cli.report.ClusterDisksCommand;
 import picocli.CommandLine.Command;
 
 /** {@code millrace cluster}. */
@@ -9,6 +12,9 @@ import picocli.CommandLine.Command;
         header = "Show, extend, balance and shrink the cluster.",
         subcommands = {
             ClusterStatusCommand.class,
+            ClusterClientsCommand.class,
+            ClusterDisksCommand.class,
+            ClusterChangesCommand.class,
             ClusterAddCommand.class,
             ClusterKeyCommand.class,
             ClusterRebalanceCommand.class,

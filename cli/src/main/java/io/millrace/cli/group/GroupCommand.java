@@ -1,6 +1,7 @@
 package io.millrace.cli.group;
 
 import io.millrace.cli.command.CommandGroup;
+import io.millrace.cli.report.GroupLagCommand;
 import picocli.CommandLine.Command;
 
 /** {@code millrace group}. */
@@ -10,6 +11,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             GroupListCommand.class,
             GroupDescribeCommand.class,
+            GroupLagCommand.class,
             GroupResetCommand.class,
             GroupDeleteCommand.class
         },

@@ -2,10 +2,13 @@ package io.millrace.cli.output;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A text table with aligned columns: columns of numbers to the right, others to the left. */
 public final class Table {
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
+    private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d)?( ([kMGTP]?B(/s)?|s|min|h|days))?");
     private static final String COLUMN_GAP = "  ";
 
     private final List<List<String>> rows = new ArrayList<>();
@@ -23,9 +26,14 @@ public final class Table {
         }
         List<String> row = new ArrayList<>(columns);
         for (Object cell : cells) {
-            row.add(cell == null ? "-" : cell.toString());
+            row.add(cell == null ? "-" : printable(cell.toString()));
         }
         rows.add(row);
+    }
+
+    /** Replaces control characters, with which a name from a client could send commands to the terminal. */
+    public static String printable(String text) {
+        return CONTROL.matcher(text).replaceAll("?");
     }
 
     /** The whole table. Every line ends with a newline. */
@@ -63,6 +71,6 @@ public final class Table {
                 .map(row -> row.get(column))
                 .filter(cell -> !cell.equals("-"))
                 .toList();
-        return !cells.isEmpty() && cells.stream().allMatch(cell -> cell.matches("-?\\d+"));
+        return !cells.isEmpty() && cells.stream().allMatch(NUMBER.asMatchPredicate());
     }
 }

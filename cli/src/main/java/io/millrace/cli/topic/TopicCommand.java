@@ -1,6 +1,8 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.command.CommandGroup;
+import io.millrace.cli.report.TopicTopCommand;
+import io.millrace.cli.report.TopicWritersCommand;
 import picocli.CommandLine.Command;
 
 /** {@code millrace topic}. */
@@ -11,6 +13,8 @@ import picocli.CommandLine.Command;
             TopicCreateCommand.class,
             TopicListCommand.class,
             TopicDescribeCommand.class,
+            TopicTopCommand.class,
+            TopicWritersCommand.class,
             TopicAlterCommand.class,
             TopicDeleteCommand.class,
             TopicPurgeCommand.class

@@ -1,12 +1,18 @@
 package io.millrace.cli.topic;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityRows.TopicRow;
+import io.millrace.broker.activity.RowJson;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
+import io.millrace.cli.output.Amounts;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
+import io.millrace.cli.report.ActivityClient;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -19,13 +25,14 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code millrace topic describe}. */
-@Command(name = "describe", header = "Show the partitions, offsets and configuration of topics.", footer = """
+@Command(name = "describe", header = "Show the size, rate, partitions and configuration of topics.", footer = """
     Examples:
       millrace topic describe orders
       millrace topic describe orders --json\
@@ -45,12 +52,23 @@ final class TopicDescribeCommand extends AdminCommand {
                     topic,
                     topicConfigs(admin, name),
                     offsets(admin, topic, OffsetSpec.earliest()),
-                    offsets(admin, topic, OffsetSpec.latest()));
+                    offsets(admin, topic, OffsetSpec.latest()),
+                    usage(admin, name));
             if (json) {
                 printJson(details.toJson());
             } else {
                 print(details.text());
             }
+        }
+    }
+
+    /** Returns nothing for Apache Kafka, whose ACLs can also refuse the report's name. */
+    private static Optional<TopicRow> usage(Admin admin, String name) {
+        try {
+            return ActivityClient.find(admin, Subject.TOPICS, name, TopicRow.class)
+                    .flatMap(report -> report.rows().stream().findFirst());
+        } catch (TopicAuthorizationException unsupported) {
+            return Optional.empty();
         }
     }
 
@@ -87,7 +105,14 @@ final class TopicDescribeCommand extends AdminCommand {
             TopicDescription topic,
             SortedMap<String, String> configs,
             Map<Integer, Long> startOffsets,
-            Map<Integer, Long> endOffsets) {
+            Map<Integer, Long> endOffsets,
+            Optional<TopicRow> usage) {
+
+        private static String usageText(TopicRow row) {
+            return "\nSize: " + Amounts.bytes((double) row.sizeBytes()) + " in all running replicas\nRate: "
+                    + Amounts.byteRate(row.bytesInPerSecond()) + " in (" + Amounts.decimal(row.recordsInPerSecond())
+                    + " records/s), " + Amounts.byteRate(row.bytesOutPerSecond()) + " out";
+        }
 
         String text() {
             var table = new Table("PARTITION", "LEADER", "REPLICAS", "IN SYNC", "START", "END", "RECORDS");
@@ -104,16 +129,19 @@ final class TopicDescribeCommand extends AdminCommand {
                         start == null || end == null ? null : end - start);
             }
             return "Topic " + topic.name() + "  id " + topic.topicId() + "\nConfiguration: "
-                    + (configs.isEmpty() ? "defaults of the broker" : configs) + "\n\n" + table.text();
+                    + (configs.isEmpty() ? "defaults of the broker" : configs)
+                    + usage.map(Details::usageText).orElse("") + "\n\n" + table.text();
         }
 
         Map<String, @Nullable Object> toJson() {
-            return JsonText.object(
+            Map<String, @Nullable Object> object = JsonText.object(
                     "topic", topic.name(),
                     "topicId", topic.topicId().toString(),
                     "internal", topic.isInternal(),
                     "configs", configs,
                     "partitions", topic.partitions().stream().map(this::toJson).toList());
+            usage.map(RowJson::fields).ifPresent(object::putAll);
+            return object;
         }
 
         private Map<String, @Nullable Object> toJson(TopicPartitionInfo partition) {

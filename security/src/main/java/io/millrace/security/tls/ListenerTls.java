@@ -8,6 +8,7 @@ import java.security.Principal;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -149,6 +151,24 @@ public final class ListenerTls {
             throw new IOException("Cannot read the key store of listener " + listener, e);
         }
         throw new IOException("Listener " + listener + " has no certificate");
+    }
+
+    /** Returns when the first certificate of the listener's chains expires, in ms since 1970. */
+    public OptionalLong expiryMs() {
+        try {
+            KeyStore store = Objects.requireNonNull(engines.keystore());
+            List<Certificate> all = new ArrayList<>();
+            for (String alias : Collections.list(store.aliases())) {
+                Collections.addAll(
+                        all, Objects.requireNonNullElse(store.getCertificateChain(alias), new Certificate[0]));
+            }
+            return all.stream()
+                    .mapToLong(each ->
+                            ((X509Certificate) each).getNotAfter().toInstant().toEpochMilli())
+                    .min();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("The key store of listener " + listener + " is not loaded", e);
+        }
     }
 
     /** Creates the engine for a connection from a client. */

@@ -259,6 +259,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
         protected void completed(Errors error, @Nullable String message, long baseOffset, long appendTimeMs) {
             if (error == Errors.NONE) {
                 partition.traffic().received(bytes, records);
+                context.wrote(partition.id().topicId(), bytes, records);
                 result.setBaseOffset(baseOffset)
                         .setLogAppendTimeMs(appendTimeMs)
                         .setLogStartOffset(logStartOffset(partition));

@@ -1,0 +1,97 @@
+package io.millrace.broker;
+
+import io.millrace.broker.activity.ActivityRows;
+import io.millrace.broker.activity.ActivityRows.BrokerRow;
+import io.millrace.broker.activity.BrokerActivity;
+import io.millrace.broker.activity.ClusterActivity;
+import io.millrace.broker.cluster.ClusterNode;
+import io.millrace.broker.lag.ConsumerLag;
+import io.millrace.broker.lag.CoordinatedGroups;
+import io.millrace.broker.lag.LeaderLogs;
+import io.millrace.broker.metrics.BrokerHealth;
+import io.millrace.broker.metrics.BrokerMetrics;
+import io.millrace.broker.metrics.MetricsServer;
+import io.millrace.broker.network.NetworkServer;
+import io.millrace.broker.telemetry.PushedMetrics;
+import io.millrace.broker.verification.HangingTransactionAborter;
+import io.millrace.metadata.config.KeysWithoutEffect;
+import io.millrace.protocol.BrokerRequests;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Sets up the activity reports, and the metrics and health pages if they are configured. */
+final class MonitoringSetup {
+    private final BrokerConfig config;
+    private final AdminApis.Components broker;
+    private final NetworkServer network;
+    private final OpenedResources opened;
+    private final BrokerHealth health;
+    private final CoordinatedGroups groups;
+    private final LeaderLogs leaders;
+    private final ClusterActivity activity;
+
+    /** @param failure completes when the broker cannot go on */
+    MonitoringSetup(
+            BrokerConfig config,
+            AdminApis.Components broker,
+            NetworkServer network,
+            BrokerRequests requests,
+            CompletableFuture<String> failure,
+            OpenedResources opened) {
+        this.config = config;
+        this.broker = broker;
+        this.network = network;
+        this.opened = opened;
+        this.health = new BrokerHealth(broker.metadata(), broker.replicas(), failure);
+        this.groups = new CoordinatedGroups(broker.groups());
+        this.leaders = new LeaderLogs(broker.metadata()::image, broker.replicas(), requests);
+        BrokerActivity local = opened.add(new BrokerActivity(
+                broker.metadata(),
+                broker.logs(),
+                broker.replicas(),
+                network.requestStats().clients(),
+                groups,
+                config.directories(),
+                this::state));
+        local.start();
+        this.activity = new ClusterActivity(local, requests, new ConsumerLag(leaders));
+    }
+
+    ClusterActivity activity() {
+        return activity;
+    }
+
+    private BrokerRow state() {
+        return new BrokerRow(
+                broker.brokerId(),
+                System.currentTimeMillis(),
+                String.join(". ", health.notReady()),
+                KeysWithoutEffect.warning(config.properties().withoutEffect()).orElse(""),
+                network.certificateExpiryMs().values().stream()
+                        .min(Long::compare)
+                        .orElse(ActivityRows.NONE),
+                broker.logs().corruptBatches());
+    }
+
+    /** Returns the address of the metrics endpoint, if there is one. */
+    Optional<InetSocketAddress> startMetrics(
+            ClusterNode node, HangingTransactionAborter aborter, ShareGroups shares, PushedMetrics pushed)
+            throws IOException {
+        if (config.metrics().isEmpty()) {
+            return Optional.empty();
+        }
+        BrokerMetrics metrics = new BrokerMetrics(
+                broker.metadata(),
+                broker.logs(),
+                broker.replicas(),
+                network,
+                aborter::abortedCount,
+                new BrokerMetrics.Clients(
+                        groups, new ConsumerLag(leaders), shares.requests().partitions(), pushed),
+                node::controllerId);
+        return Optional.of(opened.add(MetricsServer.start(config.metrics().get().address(), metrics, health))
+                .address());
+    }
+}

@@ -1,0 +1,35 @@
+package io.millrace.broker.network;
+
+import io.millrace.broker.usage.ClientUsage;
+import io.millrace.broker.usage.UsageTable;
+import io.millrace.protocol.BrokerRequests;
+import io.millrace.security.acl.ClientAccess;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
+
+/** Caches the counters of a connection's client. Owned by the connection's event loop. */
+final class ConnectionUsage {
+    private final UsageTable table;
+    private @Nullable ClientAccess client;
+    private @Nullable ClientUsage counters;
+    private int generation;
+
+    ConnectionUsage(UsageTable table) {
+        this.table = table;
+    }
+
+    /** Returns null for brokers, and for the requests that come before authentication. */
+    @Nullable
+    ClientUsage of(Connection connection, ClientAccess sender, ApiKeys key) {
+        if (key == ApiKeys.API_VERSIONS || key == ApiKeys.SASL_HANDSHAKE || key == ApiKeys.SASL_AUTHENTICATE) {
+            return null;
+        }
+        if (sender != client || generation != table.generation()) {
+            client = sender;
+            generation = table.generation();
+            boolean isBroker = BrokerRequests.CLIENT_IDS.contains(sender.clientId()) && connection.mayBeBroker();
+            counters = isBroker ? null : table.of(sender.principal().toString(), sender.clientId(), sender.host());
+        }
+        return counters;
+    }
+}

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes small appends to many logs durable with one flush: it copies them into one file. Large appends, and those of a few logs before the file is
- * written again, are flushed directly: that is as fast, and writes nothing twice (decision 0008).
+ * Makes small appends to many logs durable with one flush: it copies them into one file. Large appends are flushed directly: that is as
+ * fast, and writes nothing twice (decision 0008).
  *
  * <p>There are two files. When one is full, the journal continues in the other, while another thread flushes the logs. So appends do not wait for
  * that.
@@ -29,16 +29,23 @@ public final class Journal {
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
     private static final int MAX_APPEND_BYTES = 32 << 10;
 
+    /** A round of several logs up to this size goes to the journal as a whole: to flush its larger appends directly would take a second flush. */
+    private static final int MAX_WHOLE_ROUND_BYTES = 1 << 20;
+
     /** From this size on the journal continues in the other file, if the logs of that one are flushed. */
     private static final long SWITCH_BYTES = 8 << 20;
 
     /** At this size appends wait until the logs are flushed. */
     private static final long MAX_FILE_BYTES = 32 << 20;
 
+    /** After so many direct flushes of small appends, the journal is created for a single log, too. */
+    private static final int DIRECT_ROUNDS_MAX = 1000;
+
     private final Volume volume;
     private final Disk disk;
     private @Nullable ByteBuffer buffer;
     private long generation;
+    private long directRounds;
 
     /** Receives the entries. */
     private @Nullable JournalPart current;
@@ -57,23 +64,35 @@ public final class Journal {
 
     /** Makes small appends durable, if there are enough of them. Returns the logs that must be flushed directly. */
     List<LogFlush> take(List<LogFlush> round) throws IOException {
-        int minLogs = current != null && current.file().isOverwriting()
-                ? 1
-                : volume.config().journalFromLogs();
-        if (round.size() < minLogs) {
-            return round;
-        }
         List<LogFlush> large = new ArrayList<>();
         List<LogFlush.Unflushed> small = new ArrayList<>();
+        long bytes = 0;
         for (LogFlush log : round) {
-            LogFlush.Unflushed unflushed = log.forJournal(MAX_APPEND_BYTES);
+            LogFlush.Unflushed unflushed = log.forJournal(JournalFile.ENTRY_BYTES_MAX);
             if (unflushed == null) {
                 large.add(log);
             } else {
                 small.add(unflushed);
+                bytes += unflushed.bytes();
             }
         }
-        return small.size() >= minLogs && tryToWrite(small) ? large : round;
+        if (round.size() == 1 || !large.isEmpty() || bytes > MAX_WHOLE_ROUND_BYTES) {
+            small.stream().filter(Journal::isLarge).forEach(append -> large.add(append.log()));
+            small.removeIf(Journal::isLarge);
+        }
+        return isWorthWriting(small.size()) && tryToWrite(small) ? large : round;
+    }
+
+    /** A single log gains only when the journal's files are overwritten, so the journal is created for it only under steady load. */
+    private boolean isWorthWriting(int logs) {
+        return logs > 0
+                && (current != null
+                        || logs >= volume.config().journalFromLogs()
+                        || ++directRounds % DIRECT_ROUNDS_MAX == 0);
+    }
+
+    private static boolean isLarge(LogFlush.Unflushed append) {
+        return append.bytes() > MAX_APPEND_BYTES;
     }
 
     /** Returns false if the journal cannot be written at the moment, for example without space. */

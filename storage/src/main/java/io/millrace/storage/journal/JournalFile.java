@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicIdPartition;
  */
 public final class JournalFile implements AutoCloseable {
     /** An entry's bytes may be up to this many. */
-    public static final int ENTRY_BYTES_MAX = 64 << 10;
+    public static final int ENTRY_BYTES_MAX = 256 << 10;
 
     private static final int FRAME_BYTES_MAX = 512 << 10;
     private static final int NAME_BYTES_MAX = 1 << 10;
@@ -25,9 +25,6 @@ public final class JournalFile implements AutoCloseable {
     private final ByteBuffer frame;
     private long generation;
     private long size;
-
-    /** The size of the file on disk. */
-    private long allocated;
 
     private JournalFile(FileChannel channel, ByteBuffer frame) {
         this.channel = channel;
@@ -65,11 +62,6 @@ public final class JournalFile implements AutoCloseable {
         size = 0;
         begin(newGeneration);
         channel.force(false);
-    }
-
-    /** Whether the next frames overwrite earlier ones, which makes them durable faster. */
-    public boolean isOverwriting() {
-        return size < allocated;
     }
 
     /** Reads the bytes of an entry. */
@@ -116,7 +108,6 @@ public final class JournalFile implements AutoCloseable {
 
     private void writeAll(ByteBuffer bytes) throws IOException {
         size += bytes.remaining();
-        allocated = Math.max(allocated, size);
         while (bytes.hasRemaining()) {
             channel.write(bytes);
         }

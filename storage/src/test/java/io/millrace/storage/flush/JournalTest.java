@@ -37,6 +37,7 @@ import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class JournalTest {
@@ -227,6 +228,27 @@ class JournalTest {
         assertThat(disk.list(DATA.resolve("journal"))).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"4, 200000, 1", "8, 200000, 0", "2, 300000, 0"})
+    void takesLargerAppendsOnlyIfTheWholeRoundIsSmall(int count, int valueBytes, int journalFiles) throws IOException {
+        SimDisk disk = new SimDisk(() -> 1_000, random);
+        ManualWorkers workers = new ManualWorkers();
+        List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers)
+                .subList(0, count);
+        appendToAll(logs, workers);
+        String value = "v".repeat(valueBytes);
+
+        logs.forEach(log -> log.append(new LogAppend(Batches.batch(1_000, value), 0, Origin.CLIENT, outcome -> {})));
+        workers.drain(random);
+
+        assertThat(disk.list(DATA.resolve("journal"))).hasSize(journalFiles);
+        ManualWorkers fresh = new ManualWorkers();
+        LogStore recovered = DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh);
+        for (PartitionLog log : logs(recovered, fresh).subList(0, count)) {
+            assertThat(TestStore.values(log, 0)).containsExactly("value", value);
+        }
+    }
+
     @Test
     void flushesASingleLogDirectly() throws IOException {
         Disk disk = new SimDisk(() -> 1_000, random);
@@ -237,6 +259,23 @@ class JournalTest {
         appendToAll(logs, workers);
         assertThat(logs).allSatisfy(log -> assertThat(log.durableEnd()).isEqualTo(log.end()));
         assertThat(disk.list(DATA.resolve("journal"))).isEmpty();
+    }
+
+    @Test
+    void createsTheJournalForASingleLogUnderSteadyLoad() throws IOException {
+        SimDisk disk = new SimDisk(() -> 1_000, random);
+        ManualWorkers workers = new ManualWorkers();
+        List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers)
+                .subList(0, 1);
+
+        for (int i = 0; i < 1_100; i++) {
+            appendToAll(logs, workers);
+        }
+
+        assertThat(disk.list(DATA.resolve("journal"))).hasSize(1);
+        ManualWorkers fresh = new ManualWorkers();
+        LogStore recovered = DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh);
+        assertThat(logs(recovered, fresh).getFirst().end().offset()).isEqualTo(1_100);
     }
 
     @Test

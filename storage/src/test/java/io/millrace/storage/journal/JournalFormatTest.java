@@ -26,10 +26,8 @@ class JournalFormatTest {
             for (int position = 0; position < 3; position++) {
                 add(journal, position);
             }
-            assertThat(journal.isOverwriting()).isFalse();
             journal.restart(2);
             assertThat(positions(file)).isEmpty();
-            assertThat(journal.isOverwriting()).isTrue();
             add(journal, 10); // as long as the first frame, so the second one of generation 1 follows
             assertThat(positions(file)).containsExactly(10);
         }

@@ -109,7 +109,7 @@ public final class LogSlice implements TransferableRecords {
      * sent.
      */
     public void load() {
-        if (isEmpty() || isCached()) {
+        if (isEmpty() || cachedBytes(size) == size) {
             return;
         }
         ByteBuffer part = ByteBuffer.allocate(Math.min(size, LOAD_BYTES));
@@ -123,21 +123,27 @@ public final class LogSlice implements TransferableRecords {
     }
 
     /**
-     * Maps the file, which reads nothing from the disk, and asks the operating system for a sample of the pages. To ask for all
+     * Returns how many bytes of the file, from the start of this slice on, are in the page cache. May look behind the slice.
+     *
+     * <p>Maps the file, which reads nothing from the disk, and asks the operating system for a sample of the pages. To ask for all
      * of them would take a tenth of the time that sending takes, and pages are cached and evicted in larger ranges.
      */
-    private boolean isCached() {
+    public int cachedBytes(int bytesMax) {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment mapped = channel().map(FileChannel.MapMode.READ_ONLY, position, size, arena);
-            for (long at = 0; at < size; at += PAGE_CHECK_INTERVAL_BYTES) {
-                if (!mapped.asSlice(at, 1).isLoaded()) {
-                    return false;
+            int bytes = Math.clamp(channel().size() - position, 0, bytesMax);
+            MemorySegment mapped = channel().map(FileChannel.MapMode.READ_ONLY, position, bytes, arena);
+            int cached = 0;
+            while (cached < bytes) {
+                int next = cached == 0 ? 1 : cached + Math.min(PAGE_CHECK_INTERVAL_BYTES, bytes - cached);
+                if (!mapped.asSlice(next - 1L, 1).isLoaded()) {
+                    break;
                 }
+                cached = next;
             }
-            return mapped.asSlice(size - 1L, 1).isLoaded();
+            return cached;
         } catch (IOException | UnsupportedOperationException e) {
             LOG.trace("Cannot map the file", e);
-            return false;
+            return 0;
         }
     }
 

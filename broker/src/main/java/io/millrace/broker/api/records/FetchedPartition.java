@@ -11,6 +11,7 @@ import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One partition of a fetch: the latest request for it and, in a session, the values that were last sent to the client.
@@ -31,6 +32,7 @@ final class FetchedPartition {
     private long logStartOffset;
     private long sentHighWatermark = NOT_SENT;
     private long sentLogStartOffset = NOT_SENT;
+    private volatile @Nullable CachedAhead cachedAhead;
 
     FetchedPartition(FetchTopic topic, FetchPartition requested) {
         this.key = new Key(topic.topic(), topic.topicId(), requested.partition());
@@ -90,6 +92,16 @@ final class FetchedPartition {
     /** Position of the follower that sent this request. */
     FollowerPosition position() {
         return new FollowerPosition(currentLeaderEpoch, logStartOffset, fetchOffset, durableOffset);
+    }
+
+    /** The result of the last prefetch, null before the first. Safe for any thread. */
+    @Nullable
+    CachedAhead cachedAhead() {
+        return cachedAhead;
+    }
+
+    void cachedAhead(CachedAhead found) {
+        cachedAhead = found;
     }
 
     int maxBytes() {

@@ -17,20 +17,33 @@ import org.slf4j.LoggerFactory;
 final class PageCachePrefetch {
     private static final Logger LOG = LoggerFactory.getLogger(PageCachePrefetch.class);
 
+    /** For a fast consumer, one look at the page cache covers this much of a partition. */
+    private static final int LOOK_AHEAD_BYTES = 16 << 20;
+
+    private final long nowNanos;
     private List<LogRange> ranges = List.of();
 
-    private record LogRange(Partition partition, long offset, int maxBytes) {}
+    private record LogRange(Partition partition, FetchedPartition requested, long offset, int maxBytes) {}
 
-    /** Adds a range of records to read, unless they were written recently. */
+    PageCachePrefetch(long nowNanos) {
+        this.nowNanos = nowNanos;
+    }
+
+    /** Adds a range of records to read, unless they were written or found in the page cache recently. */
     void add(@Nullable Partition partition, FetchedPartition requested) {
         PartitionLog log = partition == null ? null : partition.logIfOpen();
         if (partition == null || log == null || log.isRecent(requested.fetchOffset())) {
             return;
         }
+        CachedAhead cached = requested.cachedAhead();
+        if (cached != null && cached.covers(requested.fetchOffset(), requested.maxBytes(), nowNanos)) {
+            requested.cachedAhead(cached.afterFetch(requested.maxBytes()));
+            return;
+        }
         if (ranges.isEmpty()) {
             ranges = new ArrayList<>();
         }
-        ranges.add(new LogRange(partition, requested.fetchOffset(), requested.maxBytes()));
+        ranges.add(new LogRange(partition, requested, requested.fetchOffset(), requested.maxBytes()));
     }
 
     boolean isEmpty() {
@@ -48,12 +61,24 @@ final class PageCachePrefetch {
         }
     }
 
+    /** Looks at the slice and the bytes behind it, but only if the consumer has fetched a moment ago. */
+    private boolean isCachedAhead(LogRange range, LogSlice slice) {
+        CachedAhead before = range.requested.cachedAhead();
+        int bytes = before != null && before.isFresh(nowNanos) ? slice.cachedBytes(LOOK_AHEAD_BYTES) : 0;
+        long estimatedOffsets = (slice.upperOffset() - range.offset) * (bytes / slice.sizeInBytes());
+        range.requested.cachedAhead(
+                new CachedAhead(range.offset, range.offset + estimatedOffsets, bytes - slice.sizeInBytes(), nowNanos));
+        return bytes >= slice.sizeInBytes();
+    }
+
     /** Errors are ignored here: the fetch will meet them again and return them. */
-    private static int load(LogRange range, int maxBytes) {
+    private int load(LogRange range, int maxBytes) {
         try {
             LogSlice slice = range.partition.read(range.offset, maxBytes, range.partition.highWatermark(), true);
             try {
-                slice.load();
+                if (!slice.isEmpty() && !isCachedAhead(range, slice)) {
+                    slice.load();
+                }
                 return slice.sizeInBytes();
             } finally {
                 slice.release();

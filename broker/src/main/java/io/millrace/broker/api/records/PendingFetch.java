@@ -63,7 +63,7 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
 
     /** The event loop must not wait for a disk, so virtual threads read old records first. */
     private void prefetchAndRead() {
-        PageCachePrefetch prefetch = new PageCachePrefetch();
+        PageCachePrefetch prefetch = new PageCachePrefetch(context.nanoTime());
         fetchContext.partitions().forEach(requested -> prefetch.add(partition(requested), requested));
         if (prefetch.isEmpty()) {
             readOrWait();

@@ -96,7 +96,25 @@ final class RecordCursor {
         position += bytes;
     }
 
+    /** Most varints have one or two bytes. They take one read and no loop. */
     private int varint() {
+        int at = position;
+        if (recordEnd - at < Short.BYTES) {
+            return at < recordEnd && buffer.get(at) == 0 ? decoded(0, at + 1) : anyVarint();
+        }
+        int bytes = buffer.getShort(at);
+        if (bytes >= 0) {
+            return decoded(bytes >> 8, at + 1);
+        }
+        return (bytes & 0x80) == 0 ? decoded(((bytes >> 8) & 0x7f) | ((bytes & 0x7f) << 7), at + 2) : anyVarint();
+    }
+
+    private int decoded(int zigzag, int end) {
+        position = end;
+        return (zigzag >>> 1) ^ -(zigzag & 1);
+    }
+
+    private int anyVarint() {
         int raw = 0;
         for (int shift = 0; shift <= 28; shift += 7) {
             byte next = nextByte();

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>millrace-benchmarks</artifactId>
   <name>Millrace benchmarks</name>
-  <description>JMH benchmarks of performance-critical code, run by benchmarks/jmh.</description>
+  <description>JMH benchmarks of performance-critical code, and measurements of whole brokers beside Apache Kafka.</description>
 
   <properties>
     <jmh.version>1.37</jmh.version>
@@ -25,6 +25,10 @@
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

@@ -14,8 +14,6 @@
 
   <properties>
     <seeds>1000</seeds>
-    <!-- Each run is short: C2 and a parallel collector would cost twice the time they save. -->
-    <surefire.args>-Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</surefire.args>
   </properties>
 
   <dependencies>

@@ -1,0 +1,85 @@
+package io.millrace.benchmarks.compare;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Produces 10,000 records per second in batches of 10, and measures the time until a consumer has them. It counts from when a batch was due, so a
+ * pause of the server delays all batches behind it (no coordinated omission). For the floor it ends with the acknowledgement.
+ */
+final class DeliveryLoad {
+    private static final ProduceLoad BATCHES = new ProduceLoad(10, 1024, 1);
+    private static final long INTERVAL_NANOS = 1_000_000;
+    /** The first batches create the logs' files. */
+    private static final int UNMEASURED_BATCHES = 1000;
+
+    private final LoadTopic topic;
+    private final List<ByteBuffer> requests;
+    private final long batches;
+    private final long startNanos;
+    private final Histogram latenciesNanos = new Histogram(3);
+    private long arrived;
+
+    DeliveryLoad(LoadTopic topic, Duration period) {
+        this.topic = topic;
+        this.requests = BATCHES.requests(topic);
+        this.batches = UNMEASURED_BATCHES + period.toNanos() / INTERVAL_NANOS;
+        this.startNanos = System.nanoTime();
+    }
+
+    /** Returns the latencies in nanoseconds. */
+    Histogram run(boolean consume) throws IOException {
+        try (var producer = new WireConnection(topic.leaderPorts().getFirst());
+                var threads = new LoadThreads()) {
+            threads.start(() -> produce(producer));
+            if (consume) {
+                threads.start(() -> receiveAcknowledgements(producer, _ -> {}));
+                consume(threads);
+            } else {
+                receiveAcknowledgements(producer, this::arrived);
+            }
+        }
+        return latenciesNanos;
+    }
+
+    private long nanosSinceDue(long batch) {
+        return System.nanoTime() - startNanos - batch * INTERVAL_NANOS;
+    }
+
+    private void produce(WireConnection producer) throws IOException {
+        for (long batch = 0; batch < batches; batch++) {
+            while (nanosSinceDue(batch) < 0) {
+                LockSupport.parkNanos(-nanosSinceDue(batch));
+            }
+            producer.send(requests.get((int) (batch % topic.partitions())));
+        }
+    }
+
+    private void receiveAcknowledgements(WireConnection producer, LongConsumer acknowledged) throws IOException {
+        for (long batch = 0; batch < batches; batch++) {
+            ProduceLoad.awaitAcknowledgement(producer);
+            acknowledged.accept(batch);
+        }
+    }
+
+    private void consume(LoadThreads threads) throws IOException {
+        try (var consumer = new FetchingConsumer(topic, false)) {
+            while (arrived < batches && threads.isRunning()) {
+                consumer.poll((partition, offset, _) ->
+                        arrived(offset / BATCHES.recordsPerBatch() * topic.partitions() + partition));
+            }
+        }
+    }
+
+    private void arrived(long batch) {
+        arrived++;
+        if (batch >= UNMEASURED_BATCHES) {
+            latenciesNanos.recordValue(nanosSinceDue(batch));
+        }
+    }
+}

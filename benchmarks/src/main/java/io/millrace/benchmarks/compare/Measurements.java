@@ -1,0 +1,125 @@
+package io.millrace.benchmarks.compare;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.ObjDoubleConsumer;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
+
+/** The loads that {@link Comparison} puts on each contender. */
+final class Measurements {
+    private static final String CPU = "CPU-s per GB";
+    private static final int PARTITIONS = 16;
+    private static final long FETCHED_BYTES = 1_000_000_000;
+    private static final Duration SETTLING = Duration.ofMillis(300);
+
+    interface Load {
+        /** Reports each figure with its unit. */
+        void run(Contender servers, LoadTopic topic, ObjDoubleConsumer<String> figures) throws Exception;
+    }
+
+    record Point(String name, int partitions, boolean durable, Load load) {
+        void measure(Contender servers, ObjDoubleConsumer<String> figures) throws Exception {
+            LoadTopic topic = servers.createTopic(partitions, durable);
+            ServerProcesses.run("sync");
+            load.run(servers, topic, figures);
+            servers.deleteTopic(topic);
+        }
+    }
+
+    private final PageCacheFiller pageCache;
+    private final Duration period;
+
+    Measurements(PageCacheFiller pageCache, Duration period) {
+        this.pageCache = pageCache;
+        this.period = period;
+    }
+
+    List<Point> ofOneBroker() {
+        return List.of(
+                new Point("10,000 records/s, `memory`", PARTITIONS, false, this::deliver),
+                new Point("10,000 records/s, `disk`", PARTITIONS, true, this::deliver),
+                new Point("16 KB batches, `disk`", PARTITIONS, true, produce(ProduceLoad.USUAL)),
+                new Point("1 MB batches, `disk`", PARTITIONS, true, produce(ProduceLoad.LARGE_BATCHES)),
+                new Point("16 KB batches, `memory`", PARTITIONS, false, produce(ProduceLoad.USUAL)),
+                new Point(
+                        "16 KB batches of 100-byte records, `memory`",
+                        PARTITIONS,
+                        false,
+                        produce(ProduceLoad.SMALL_RECORDS)),
+                new Point("16 KB batches, one partition, `memory`", 1, false, produce(ProduceLoad.USUAL)),
+                new Point("1 MB batches, `memory`", PARTITIONS, false, produce(ProduceLoad.LARGE_BATCHES)),
+                new Point("Fetch from the page cache", PARTITIONS, false, this::fetch));
+    }
+
+    List<Point> ofThreeBrokers() {
+        return List.of(
+                new Point("Three brokers, 16 KB batches, `memory`", PARTITIONS, false, produce(ProduceLoad.USUAL)),
+                new Point(
+                        "Three brokers, 1 MB batches, `memory`",
+                        PARTITIONS,
+                        false,
+                        produce(ProduceLoad.LARGE_BATCHES)));
+    }
+
+    /** Sends many small requests, so that the servers' code is compiled. */
+    static Point warmUp(Duration time) {
+        return new Point("Warm-up", PARTITIONS, false, (servers, topic, _) -> {
+            try (LoadThreads threads = new ProduceLoad(2, 1024, 5).start(topic, new Recorder(1))) {
+                threads.measure(servers.processes(), time);
+            }
+        });
+    }
+
+    private Load produce(ProduceLoad load) {
+        return (servers, topic, figures) -> {
+            pageCache.fill();
+            var latenciesNanos = new Recorder(3);
+            try (LoadThreads threads = load.start(topic, latenciesNanos)) {
+                Thread.sleep(SETTLING);
+                latenciesNanos.reset();
+                LoadThreads.Rates rates = threads.measure(servers.processes(), period);
+                figures.accept(CPU, rates.cpuSecondsPerGb());
+                figures.accept("MB/s", rates.mbPerSecond());
+                if (load.equals(ProduceLoad.LARGE_BATCHES)) {
+                    figures.accept(
+                            "acknowledgement p99.9, ms",
+                            latenciesNanos.getIntervalHistogram().getValueAtPercentile(99.9) / 1e6);
+                }
+            }
+        };
+    }
+
+    private void fetch(Contender servers, LoadTopic topic, ObjDoubleConsumer<String> figures) throws Exception {
+        try (LoadThreads threads = ProduceLoad.USUAL.start(topic, new Recorder(1))) {
+            threads.awaitBytes(servers.deliversRecords() ? FETCHED_BYTES : 0);
+        }
+        ServerProcesses.run("sync");
+        for (int consumers : List.of(1, 4)) {
+            try (var threads = new LoadThreads()) {
+                for (int i = 0; i < consumers; i++) {
+                    threads.start(() -> consumeRepeatedly(topic, threads));
+                }
+                threads.awaitBytes(2 * FETCHED_BYTES);
+                figures.accept(
+                        CPU + (consumers == 1 ? ", 1 consumer" : ", 4 consumers"),
+                        threads.measure(servers.processes(), period).cpuSecondsPerGb());
+            }
+        }
+    }
+
+    private static void consumeRepeatedly(LoadTopic topic, LoadThreads threads) throws IOException {
+        try (var consumer = new FetchingConsumer(topic, true)) {
+            while (threads.isRunning()) {
+                consumer.poll((_, _, bytes) -> threads.moved(bytes));
+            }
+        }
+    }
+
+    private void deliver(Contender servers, LoadTopic topic, ObjDoubleConsumer<String> figures) throws IOException {
+        pageCache.fill();
+        Histogram latenciesNanos = new DeliveryLoad(topic, period.multipliedBy(2)).run(servers.deliversRecords());
+        figures.accept("delivery p99, ms", latenciesNanos.getValueAtPercentile(99) / 1e6);
+    }
+}

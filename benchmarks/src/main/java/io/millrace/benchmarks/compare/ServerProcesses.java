@@ -1,0 +1,112 @@
+package io.millrace.benchmarks.compare;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.common.utils.Utils;
+
+/** The processes of one contender, with a directory that is deleted when they end. */
+final class ServerProcesses implements AutoCloseable {
+    private static final Duration WAIT_MAX = Duration.ofMinutes(2);
+
+    private final Path directory;
+    private final List<Process> running = new ArrayList<>();
+
+    ServerProcesses(Path parent, String name) throws IOException {
+        directory = Files.createTempDirectory(Files.createDirectories(parent), name);
+    }
+
+    static String jdkTool(String name) {
+        return Path.of(System.getProperty("java.home"), "bin", name).toString();
+    }
+
+    /** Runs a command to its end, and returns its output. */
+    static String run(String... command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException(command[0] + " has failed: " + output);
+        }
+        return output;
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    void start(List<String> command) throws IOException {
+        running.add(new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve("output").toFile()))
+                .start());
+    }
+
+    /** Polls a condition. A connection that fails counts as false. */
+    void await(String what, Callable<Boolean> condition) throws Exception {
+        long start = System.nanoTime();
+        IOException lastFailure = null;
+        for (long waited = 0;
+                waited < WAIT_MAX.toNanos() && running.stream().allMatch(Process::isAlive);
+                waited = System.nanoTime() - start) {
+            try {
+                if (condition.call()) {
+                    return;
+                }
+            } catch (IOException notYet) {
+                lastFailure = notYet;
+            }
+            LockSupport.parkNanos(Math.max(2_000_000, waited / 100));
+        }
+        throw new IOException(
+                "Gave up waiting for " + what + ". The servers' output:\n"
+                        + Files.readString(directory.resolve("output")),
+                lastFailure);
+    }
+
+    /** User and system time so far. The kernel's own threads, which write pages back, are not included. */
+    double cpuSeconds() {
+        return running.stream()
+                        .mapToLong(each ->
+                                each.info().totalCpuDuration().orElseThrow().toMillis())
+                        .sum()
+                / 1e3;
+    }
+
+    double residentMb() throws IOException {
+        long bytes = 0;
+        for (Process process : running) {
+            bytes += procBytes(process.pid() + "/status", "VmRSS");
+        }
+        return bytes / 1e6;
+    }
+
+    /** Size of the live objects of the first process. */
+    double heapMb() throws IOException, InterruptedException {
+        String histogram = run(jdkTool("jcmd"), Long.toString(running.getFirst().pid()), "GC.class_histogram")
+                .strip();
+        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1)) / 1e6;
+    }
+
+    /** Reads a line such as "MemFree: 12 kB" from a file below /proc. */
+    static long procBytes(String file, String key) throws IOException {
+        String line = Files.readAllLines(Path.of("/proc", file)).stream()
+                .filter(each -> each.startsWith(key + ":"))
+                .findFirst()
+                .orElseThrow();
+        return Long.parseLong(line.replaceAll("\\D", "")) << 10;
+    }
+
+    @Override
+    public void close() throws IOException {
+        running.forEach(Process::destroyForcibly);
+        running.forEach(process -> process.onExit().join());
+        Utils.delete(directory.toFile());
+    }
+}

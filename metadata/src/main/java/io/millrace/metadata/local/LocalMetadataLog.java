@@ -143,6 +143,7 @@ public final class LocalMetadataLog implements MetadataLog {
         try {
             for (batch = take(); !batch.isEmpty(); batch = take()) {
                 commit(batch);
+                batch = List.of(); // each of its futures holds an image, and the next command may be far away
                 files.rollIfLarge(publisher.image());
             }
             files.close(publisher.image());

@@ -2,6 +2,7 @@ package io.millrace.metadata.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
@@ -14,6 +15,7 @@ import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.TestSeed;
 import io.millrace.metadata.command.CommandProcessor;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,6 +79,20 @@ class LocalMetadataLogTest {
         try (LocalMetadataLog log = LocalMetadataLog.open(directory)) {
             assertThat(log.image()).isEqualTo(before);
             assertThat(apply(log, topic(2)).image().version()).isEqualTo(before.version() + 1);
+        }
+    }
+
+    @Test
+    void doesNotKeepTheResultsOfCommandsWhileItWaits() throws Exception {
+        try (LocalMetadataLog log = LocalMetadataLog.open(directory)) {
+            createCluster(log);
+
+            var result = new WeakReference<>(apply(log, topic(1)));
+
+            await().atMost(Duration.ofSeconds(60)).until(() -> {
+                System.gc();
+                return result.refersTo(null);
+            });
         }
     }
 

@@ -53,8 +53,8 @@ class ConfigurationPageTest {
                  %s -->
 
             Names and defaults are those of Apache Kafka 4.4 where Kafka has the setting. Only these keys have other defaults:
-            `default.replication.factor`, `listeners`, `log.dir`, `node.id`, `sasl.enabled.mechanisms` and
-            `socket.send.buffer.bytes`.
+            `default.replication.factor`, `listeners`, `log.dir`, `node.id`, `sasl.enabled.mechanisms`,
+            `socket.receive.buffer.bytes` and `socket.send.buffer.bytes`.
 
             ## Set keys
 

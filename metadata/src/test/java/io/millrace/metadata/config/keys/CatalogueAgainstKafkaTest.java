@@ -56,6 +56,7 @@ class CatalogueAgainstKafkaTest {
             "log.dir",
             "node.id",
             "sasl.enabled.mechanisms",
+            "socket.receive.buffer.bytes",
             "socket.send.buffer.bytes");
 
     /** Keys with fewer valid values than in Kafka's definition. Kafka checks some of them elsewhere, and others not at all. */

@@ -31,6 +31,8 @@ public record LogAppend(
         CLIENT,
         /** A coordinator of this broker, which writes to an internal topic. */
         COORDINATOR,
+        /** A copy of another cluster's log. Its offsets must continue this log. Timestamps stay, and producers are not checked. */
+        IMPORT,
         /** The partition's leader. Offsets and epochs are already assigned. */
         REPLICATION
     }

@@ -4,6 +4,7 @@ import io.millrace.broker.verification.TransactionLookup.TransactionPartition;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.BrokerRequests;
+import io.millrace.protocol.RecordImport;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
@@ -30,6 +31,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A transaction must be unknown in two consecutive checks, because it may move from one coordinator to another
  * during a check. The abort marker is only written if its producer has not become active again.
+ *
+ * <p>Imported transactions stay open: another cluster decides them, and the migration copies their markers later.
  */
 public final class HangingTransactionAborter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HangingTransactionAborter.class);
@@ -118,7 +121,9 @@ public final class HangingTransactionAborter implements AutoCloseable {
             PartitionLog log = partition.logIfOpen();
             for (LogProducer producer :
                     log == null ? List.<LogProducer>of() : log.producers().get()) {
-                if (producer.transactionStart() >= 0 && producer.lastActiveMs() <= lastActiveMsMax) {
+                if (producer.transactionStart() >= 0
+                        && producer.lastActiveMs() <= lastActiveMsMax
+                        && !RecordImport.isImported(producer.producerId())) {
                     open.add(new HangingTransaction(partition, producer));
                 }
             }

@@ -9,6 +9,7 @@ import io.millrace.coordinator.group.GroupConfig;
 import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.coordinator.group.shard.GroupCoordinatorFactory;
 import io.millrace.protocol.BrokerRequests;
+import io.millrace.protocol.RecordImport;
 import io.millrace.replication.partition.Partition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -137,6 +138,24 @@ class HangingTransactionAborterTest {
     void keepsTransactionsThatMayStillBeActive() throws Exception {
         checkTwice(TRANSACTION_MS_MAX);
 
+        assertThat(isOpen()).isTrue();
+    }
+
+    @Test
+    void keepsImportedTransactions() throws Exception {
+        ByteBuffer batch = BrokerFixture.copy(MemoryRecords.withTransactionalRecords(
+                        Compression.NONE,
+                        RecordImport.importedProducerId(PRODUCER),
+                        (short) 0,
+                        0,
+                        new SimpleRecord(new byte[1]))
+                .buffer());
+        var request = BrokerFixture.produceRequest("t", 0, batch.putLong(0, 1)).setAcks(RecordImport.ACKS);
+        broker.send(broker.produceHandler(), 11, request, ProduceResponseData.class);
+
+        checkTwice(HANGING_MS);
+
+        assertThat(aborter.abortedCount()).isEqualTo(1);
         assertThat(isOpen()).isTrue();
     }
 

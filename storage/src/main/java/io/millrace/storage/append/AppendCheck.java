@@ -34,7 +34,20 @@ final class AppendCheck {
 
     /** Returns null if the batches may be appended, else the error or the result of the first attempt at the same batches. */
     static @Nullable AppendOutcome check(AppendTask task, LogConfig config, ProducerStates producers, long nextOffset) {
+        if (task.append().origin() == Origin.IMPORT) {
+            return checkImport(task, nextOffset);
+        }
         return new AppendCheck(config, producers, task.append(), nextOffset).checkAll(task);
+    }
+
+    /** Imported batches have no gaps between them. So the log assigns their own offsets to them if the first one fits. */
+    private static @Nullable AppendOutcome checkImport(AppendTask task, long nextOffset) {
+        long base = RecordBatchFormat.baseOffset(task.batches(), task.start());
+        return base == nextOffset
+                ? null
+                : refused(
+                        Errors.OFFSET_OUT_OF_RANGE,
+                        "the import starts at offset " + base + ", the log ends at " + nextOffset);
     }
 
     private @Nullable AppendOutcome checkAll(AppendTask task) {

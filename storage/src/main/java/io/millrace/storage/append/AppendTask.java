@@ -62,9 +62,11 @@ public final class AppendTask extends LogTask {
         return limit - start;
     }
 
-    /** Whether the append time replaces the producer's timestamps. Followers keep the leader's. */
+    /** Whether the append time replaces the producer's timestamps. Followers and imports keep those they get. */
     boolean getsAppendTime(LogConfig config) {
-        return append.origin() != Origin.REPLICATION && config.timestampType() == TimestampType.LOG_APPEND_TIME;
+        return config.timestampType() == TimestampType.LOG_APPEND_TIME
+                && append.origin() != Origin.REPLICATION
+                && append.origin() != Origin.IMPORT;
     }
 
     /** Stores what {@link #written} will report. */

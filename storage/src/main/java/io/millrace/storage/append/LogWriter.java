@@ -79,7 +79,8 @@ public final class LogWriter {
     /** Adds an append to those of the next write, or completes it at once if it is rejected or a duplicate. */
     void append(AppendTask task) throws IOException {
         LogConfig config = state.config();
-        if (!volume.takesSpace(task.sizeInBytes()) && task.append().origin() == Origin.CLIENT) {
+        if (!volume.takesSpace(task.sizeInBytes())
+                && (task.append().origin() == Origin.CLIENT || task.append().origin() == Origin.IMPORT)) {
             task.refuse(Errors.KAFKA_STORAGE_ERROR, "the volume of " + volume.path() + " is nearly full");
             return;
         }

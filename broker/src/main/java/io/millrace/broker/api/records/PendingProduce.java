@@ -5,9 +5,11 @@ import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.RecordImport;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionAppend;
 import io.millrace.replication.partition.TopicSettings;
+import io.millrace.replication.validation.ImportValidation;
 import io.millrace.replication.validation.RecordBatchValidation;
 import io.millrace.replication.validation.RecordConversion;
 import io.millrace.replication.validation.RecordConversion.Converted;
@@ -41,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseData> {
     private final RequestContext context;
     private final short acks;
+    private final Origin origin;
     private final long deadlineNanos;
     private final Supplier<ClusterImage> image;
     private final Semaphore conversionPermits;
@@ -61,7 +64,8 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
         this.transactionalId = request.transactionalId();
         this.verifier = verifier;
         this.context = context;
-        this.acks = request.acks();
+        this.origin = request.acks() == RecordImport.ACKS ? Origin.IMPORT : Origin.CLIENT;
+        this.acks = origin == Origin.IMPORT ? PartitionAppend.ACKS_ALL : request.acks();
         this.deadlineNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
         this.image = image;
         this.conversionPermits = conversionPermits;
@@ -90,14 +94,18 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
         ByteBuffer batch = records.buffer();
         TopicSettings settings = partition.settings();
         long nowMs = context.nowMs();
-        RejectedBatch rejected = RecordBatchValidation.check(batch, settings, context.apiVersion(), nowMs);
+        RejectedBatch rejected = origin == Origin.IMPORT
+                ? ImportValidation.check(batch)
+                : RecordBatchValidation.check(batch, settings, context.apiVersion(), nowMs);
         if (rejected != null) {
             reject(partition, result, rejected);
             return;
         }
         context.retainBody();
         String transaction = transactionalId;
-        if (transaction != null && TransactionalBatch.isTransactional(batch)) {
+        if (origin == Origin.IMPORT) {
+            partition.append(new Append(partition, result, batch, TransactionVerificationState.NONE));
+        } else if (transaction != null && TransactionalBatch.isTransactional(batch)) {
             verifier.verify(new TransactionalBatch(context, partition, transaction, batch) {
                 @Override
                 public void proceed(TransactionVerificationState terms) {
@@ -232,12 +240,14 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
                 PartitionProduceResponse result,
                 ByteBuffer batch,
                 TransactionVerificationState terms) {
-            super(batch, Origin.CLIENT, acks);
+            super(batch, origin, acks);
             this.partition = partition;
             this.result = result;
             this.terms = terms;
             this.bytes = batch.remaining();
-            this.records = RecordBatchFormat.recordCount(batch, batch.position());
+            this.records = origin == Origin.IMPORT
+                    ? RecordImport.recordCount(batch)
+                    : RecordBatchFormat.recordCount(batch, batch.position());
         }
 
         @Override

@@ -5,6 +5,7 @@ import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.RecordImport;
 import io.millrace.replication.Replicas;
 import io.millrace.security.acl.ClientAccess;
 import java.util.concurrent.CompletionStage;
@@ -20,13 +21,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Produce, versions 3 to 13: idempotent and transactional producers (KIP-98), record errors (KIP-467), topic ids
  * (KIP-516, version 13), verification of transactions (KIP-890, versions 11 and 12), current leaders (KIP-951, version
- * 10).
+ * 10). Also serves Millrace's {@link RecordImport}.
  */
 public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     private static final short FIRST_VERSION_WITH_TOPIC_IDS = 13;
@@ -76,9 +78,16 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     /** Returns the error that applies to all partitions, if there is one. */
     private static Errors requestError(ClientAccess access, ProduceRequestData request) {
         if (request.acks() < -1 || request.acks() > 1) {
-            return Errors.INVALID_REQUIRED_ACKS;
+            return request.acks() == RecordImport.ACKS ? importError(access) : Errors.INVALID_REQUIRED_ACKS;
         }
         return transactionError(access, request);
+    }
+
+    /** An import can contain transaction markers and any timestamps, so it is for administrators only. */
+    private static Errors importError(ClientAccess access) {
+        return access.permits(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+                ? Errors.NONE
+                : Errors.CLUSTER_AUTHORIZATION_FAILED;
     }
 
     /** A transactional request must have a transactional id and a single producer. */

@@ -143,7 +143,7 @@ public final class EffectiveConfig {
     }
 
     /** Finds a broker key of Millrace, or one of Kafka that is accepted without effect. */
-    static Optional<ConfigKey> brokerKey(String name) {
+    public static Optional<ConfigKey> brokerKey(String name) {
         return BrokerConfigs.catalogue()
                 .find(name)
                 .or(() -> ListenerKeys.find(name))

@@ -1,0 +1,79 @@
+package io.millrace.cli.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.cli.Main;
+import io.millrace.cli.command.ExitCode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ConfigCheckCommandTest {
+    private Path file = Path.of("");
+
+    @BeforeEach
+    void chooseFile(@TempDir Path directory) {
+        file = directory.resolve("server.properties");
+    }
+
+    private String check(int exitCode, String properties) throws IOException {
+        var out = new StringWriter();
+        String[] command = {
+            "config", "check", Files.writeString(file, properties).toString()
+        };
+        assertThat(Main.run(command, new PrintWriter(out), new PrintWriter(out)))
+                .as(out::toString)
+                .isEqualTo(exitCode);
+        return out.toString().replaceAll("  +", "|");
+    }
+
+    @Test
+    void namesReplacementsForKeysOfAZooKeeperBroker() throws IOException {
+        assertThat(check(ExitCode.DONE, """
+        broker.id=1
+        port=9192
+        zookeeper.connect=127.0.0.1:2181
+        log.dirs=/var/lib/kafka
+        log.retention.hours=24
+        confluent.license=secret-licence
+        """))
+                .contains(
+                        "broker.id|works\n",
+                        "port|no effect|Write listeners=PLAINTEXT://HOST:9192",
+                        "zookeeper.connect|no effect|Write join=",
+                        "log.dirs|works differently",
+                        "invalid: 0, works differently: 1, no effect: 3, works: 2")
+                .doesNotContain("secret-licence");
+    }
+
+    @Test
+    void saysThatAnOpenListenerNeedsAnOption() throws IOException {
+        assertThat(check(ExitCode.DONE, """
+        listeners=PLAINTEXT://:9092,CONTROLLER://:9093
+        controller.listener.names=CONTROLLER
+        """))
+                .contains("listeners|works differently|Startup fails, because other machines", "--insecure");
+    }
+
+    @Test
+    void reportsAllInvalidKeysAtOnce() throws IOException {
+        assertThat(check(ExitCode.FAILED, """
+        num.partitions=many
+        log.retention.hour=1
+        listeners=SASL_SSL://127.0.0.1:9092
+        sasl.enabled.mechanisms=GSSAPI
+        ssl.keystore.password=${strimzienv:CERTS_STORE_PASSWORD}
+        """))
+                .contains(
+                        "num.partitions|invalid",
+                        "Did you mean log.retention.hours?",
+                        "sasl.enabled.mechanisms|invalid",
+                        "ssl.keystore.password|invalid|Millrace does not replace",
+                        "invalid: 4,");
+    }
+}

@@ -1,12 +1,15 @@
 package io.millrace.cli;
 
 import io.millrace.cli.acl.AclCommand;
+import io.millrace.cli.backup.BackupCommand;
+import io.millrace.cli.backup.RestoreCommand;
 import io.millrace.cli.bench.BenchCommand;
 import io.millrace.cli.cluster.ClusterCommand;
 import io.millrace.cli.command.CommandGroup;
 import io.millrace.cli.config.ConfigCommand;
 import io.millrace.cli.group.GroupCommand;
 import io.millrace.cli.log.LogCommand;
+import io.millrace.cli.migrate.MigrateCommand;
 import io.millrace.cli.quota.QuotaCommand;
 import io.millrace.cli.record.ConsumeCommand;
 import io.millrace.cli.record.ProduceCommand;
@@ -34,6 +37,9 @@ import picocli.CommandLine.Option;
             UserCommand.class,
             AclCommand.class,
             QuotaCommand.class,
+            MigrateCommand.class,
+            BackupCommand.class,
+            RestoreCommand.class,
             LogCommand.class,
             BenchCommand.class
         },

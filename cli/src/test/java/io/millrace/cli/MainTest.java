@@ -130,7 +130,7 @@ class MainTest {
 
         assertThat(err.toString())
                 .contains(
-                        "start, produce, consume, topic, group, config, transaction, cluster, user, acl, quota, log, bench")
+                        "start, produce, consume, topic, group, config, transaction, cluster, user, acl, quota, migrate, backup, restore, log, bench")
                 .contains("millrace --help");
     }
 

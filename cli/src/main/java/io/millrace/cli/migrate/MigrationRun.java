@@ -1,0 +1,171 @@
+package io.millrace.cli.migrate;
+
+import io.millrace.cli.transfer.ClusterCopy;
+import io.millrace.cli.transfer.ClusterPolicies;
+import io.millrace.cli.transfer.ClusterSnapshot;
+import io.millrace.cli.transfer.PolicyReader;
+import io.millrace.cli.transfer.SnapshotReader;
+import io.millrace.cli.transfer.TargetOptions;
+import io.millrace.cli.transfer.TopicSelection;
+import io.millrace.cli.transfer.TransferReport;
+import io.millrace.cli.transfer.TransferWarnings;
+import io.millrace.cli.transfer.records.ClusterLogs;
+import io.millrace.cli.transfer.records.PartitionWorkers;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.RetriableException;
+
+/** Runs a migration in rounds, each of which copies a snapshot of the source. Any thread may stop it. */
+final class MigrationRun {
+    private static final long PAUSE_MS = 500;
+
+    /** Topics and policies are read less often than offsets, because they cost the source more. */
+    private static final long METADATA_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final ClusterLogs target;
+    private final TopicSelection selection;
+    private final TargetOptions options;
+    private final PrintWriter err;
+    private final TransferWarnings warnings;
+    private final PartitionWorkers workers;
+    private final SnapshotReader snapshots;
+    private final PolicyReader policies;
+    private final ClusterCopy copy;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private ClusterSnapshot snapshot = new ClusterSnapshot(List.of(), List.of(), List.of(), ClusterPolicies.NONE);
+    private String lastStatus = "";
+
+    MigrationRun(
+            ClusterLogs source, ClusterLogs target, TopicSelection selection, TargetOptions options, PrintWriter err) {
+        this.target = target;
+        this.selection = selection;
+        this.options = options;
+        this.err = err;
+        this.warnings = new TransferWarnings(err);
+        this.workers = new PartitionWorkers(err);
+        this.snapshots = new SnapshotReader(source);
+        this.policies = new PolicyReader(source.admin(), "source", warnings);
+        this.copy = new ClusterCopy(source, target, options, workers, warnings);
+    }
+
+    void stop() {
+        stopped.countDown();
+        workers.stop();
+    }
+
+    boolean isStopped() {
+        return stopped.getCount() == 0;
+    }
+
+    TransferReport once() {
+        try {
+            snapshot = readAll();
+            copy.copy(snapshot);
+            long verified = copy.verify(snapshot);
+            Readiness readiness = readiness(readAll());
+            var report = new TransferReport("Copied", copy.copied(), snapshot, warnings);
+            report.addVerification(verified, options.verifiesAll());
+            report.add(
+                    readiness.isReady()
+                            ? "Ready to switch: the target has all records and group offsets of the source."
+                            : "Not ready to switch: " + readiness.text()
+                                    + ". Stop the clients of the source, and run the command again.",
+                    "lag",
+                    readiness.lag(),
+                    "openTransactions",
+                    readiness.openTransactions(),
+                    "readyToSwitch",
+                    readiness.isReady());
+            return report;
+        } catch (CancellationException e) {
+            return stoppedReport();
+        }
+    }
+
+    TransferReport follow() {
+        long metadataDueNanos = System.nanoTime();
+        try {
+            do {
+                boolean withMetadata = System.nanoTime() - metadataDueNanos >= 0;
+                if (tryRound(withMetadata) && withMetadata) {
+                    metadataDueNanos = System.nanoTime() + METADATA_INTERVAL_NANOS;
+                }
+            } while (!stopped.await(PAUSE_MS, TimeUnit.MILLISECONDS));
+            return stoppedReport();
+        } catch (CancellationException e) {
+            return stoppedReport();
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+    }
+
+    private boolean tryRound(boolean withMetadata) {
+        try {
+            snapshot = withMetadata ? readAll() : readOffsets();
+            copy.copy(snapshot);
+            if (withMetadata) {
+                showStatus("Following: " + copy.copied().text() + " copied; "
+                        + readiness(readOffsets()).text() + '.');
+            }
+            return true;
+        } catch (RetriableException e) {
+            showStatus("millrace: Trying again after a failure: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private ClusterSnapshot readAll() {
+        return snapshots.snapshot(
+                snapshots.topics(selection),
+                selection.isWholeCluster() ? policies.read(snapshot.policies()) : ClusterPolicies.NONE);
+    }
+
+    private ClusterSnapshot readOffsets() {
+        return snapshots.snapshot(snapshots.stillExisting(snapshot.topics()), snapshot.policies());
+    }
+
+    private void showStatus(String status) {
+        if (!status.equals(lastStatus)) {
+            lastStatus = status;
+            err.println(status);
+            err.flush();
+        }
+    }
+
+    private TransferReport stoppedReport() {
+        var report = new TransferReport("Copied", copy.copied(), snapshot, warnings);
+        report.add(
+                "Stopped. Run the command again to continue, with --once before you switch.", "readyToSwitch", false);
+        return report;
+    }
+
+    private Readiness readiness(ClusterSnapshot now) {
+        long open = target.openImportedTransactions(snapshot.partitions()).stream()
+                .map(ProducerState::producerId)
+                .distinct()
+                .count();
+        return new Readiness(copy.lag(now), open, copy.hasCopiedGroups(now));
+    }
+
+    /** The differences between source and target that prevent the switch. */
+    private record Readiness(long lag, long openTransactions, boolean groupsCopied) {
+        boolean isReady() {
+            return lag == 0 && openTransactions == 0 && groupsCopied;
+        }
+
+        String text() {
+            return String.format(
+                    Locale.ROOT,
+                    "lag %,d, open transactions %d, group offsets %s",
+                    lag,
+                    openTransactions,
+                    groupsCopied ? "up to date" : "behind");
+        }
+    }
+}

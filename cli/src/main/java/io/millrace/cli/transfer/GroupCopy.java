@@ -1,0 +1,83 @@
+package io.millrace.cli.transfer;
+
+import static io.millrace.cli.command.AdminCommand.await;
+
+import io.millrace.cli.transfer.records.RequestRetries;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
+
+/** Copies the offsets of groups. A group that has moved to the target keeps the progress that it has made there. */
+final class GroupCopy {
+    private final Admin admin;
+    private final TransferWarnings warnings;
+    private final Map<String, GroupPositions> copied = new HashMap<>();
+
+    GroupCopy(Admin admin, TransferWarnings warnings) {
+        this.admin = admin;
+        this.warnings = warnings;
+    }
+
+    void copy(List<GroupPositions> groups) {
+        for (GroupPositions group : groups) {
+            if (!group.equals(copied.get(group.group())) && RequestRetries.call(() -> copyGroup(group))) {
+                copied.put(group.group(), group);
+            }
+        }
+    }
+
+    /** Whether the target has these offsets, or later ones. */
+    boolean hasCopied(List<GroupPositions> groups) {
+        return groups.stream().allMatch(group -> group.equals(copied.get(group.group())));
+    }
+
+    private boolean copyGroup(GroupPositions group) {
+        try {
+            Map<TopicPartition, OffsetAndMetadata> changes = changes(group);
+            if (changes.isEmpty()) {
+                return true;
+            }
+            if (group.share()) {
+                Map<TopicPartition, Long> starts = new HashMap<>();
+                changes.forEach((partition, start) -> starts.put(partition, start.offset()));
+                await(admin.alterShareGroupOffsets(group.group(), starts).all());
+            } else {
+                await(admin.alterConsumerGroupOffsets(group.group(), changes).all());
+            }
+            return true;
+        } catch (UnknownMemberIdException | GroupNotEmptyException | RebalanceInProgressException e) {
+            warnings.add(
+                    "Group " + group.group()
+                            + " has members in the target, so its latest offsets are not copied. They may read some records again.");
+            return false;
+        }
+    }
+
+    private Map<TopicPartition, OffsetAndMetadata> changes(GroupPositions group) {
+        Map<TopicPartition, OffsetAndMetadata> changes = new HashMap<>(group.offsets());
+        Map<TopicPartition, OffsetAndMetadata> before =
+                copied.getOrDefault(group.group(), group).offsets();
+        GroupPositions.read(admin, List.of(group.group()), group.share())
+                .getFirst()
+                .offsets()
+                .forEach((partition, present) -> {
+                    changes.remove(partition, present);
+                    OffsetAndMetadata wanted = changes.get(partition);
+                    if (wanted != null
+                            && present.offset() > wanted.offset()
+                            && !present.equals(before.get(partition))) {
+                        changes.remove(partition);
+                        warnings.add(
+                                "Group " + group.group()
+                                        + " is further in the target than in the source, and keeps those offsets. 'millrace group reset' changes them.");
+                    }
+                });
+        return changes;
+    }
+}

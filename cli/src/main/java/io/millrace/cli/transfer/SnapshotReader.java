@@ -1,0 +1,117 @@
+package io.millrace.cli.transfer;
+
+import static io.millrace.cli.command.AdminCommand.await;
+
+import io.millrace.cli.transfer.records.ClusterLogs;
+import io.millrace.cli.transfer.records.PartitionRange;
+import io.millrace.cli.transfer.records.RequestRetries;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.TopicConfig;
+
+/** Reads the topics and offsets of a running cluster. Changes nothing there. */
+public final class SnapshotReader {
+    private static final Set<String> INHERITED_KEYS = Set.of(
+            TopicConfig.CLEANUP_POLICY_CONFIG,
+            TopicConfig.RETENTION_MS_CONFIG,
+            TopicConfig.RETENTION_BYTES_CONFIG,
+            TopicConfig.DELETE_RETENTION_MS_CONFIG,
+            TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG,
+            TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG,
+            TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+            TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG,
+            TopicConfig.COMPRESSION_TYPE_CONFIG);
+
+    private final ClusterLogs cluster;
+    private final Admin admin;
+
+    public SnapshotReader(ClusterLogs cluster) {
+        this.cluster = cluster;
+        this.admin = cluster.admin();
+    }
+
+    public List<TopicDefinition> topics(TopicSelection selection) {
+        return RequestRetries.call(
+                () -> describe(selection.select(await(admin.listTopics().names()))));
+    }
+
+    /** Leaves out the topics that have been deleted. */
+    public List<TopicDefinition> stillExisting(List<TopicDefinition> topics) {
+        Set<String> names = await(admin.listTopics().names());
+        return topics.stream().filter(topic -> names.contains(topic.name())).toList();
+    }
+
+    private List<TopicDefinition> describe(Set<String> names) {
+        var descriptions = admin.describeTopics(names).topicNameValues();
+        var configs = admin.describeConfigs(
+                        names.stream().map(TopicCopy::resource).toList())
+                .values();
+        return names.stream()
+                .map(name -> definition(await(descriptions.get(name)), await(configs.get(TopicCopy.resource(name)))))
+                .toList();
+    }
+
+    private static TopicDefinition definition(TopicDescription topic, Config config) {
+        Map<String, String> own = new TreeMap<>();
+        Map<String, String> inherited = new TreeMap<>();
+        for (ConfigEntry entry : config.entries()) {
+            if (entry.value() != null && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+                own.put(entry.name(), entry.value());
+            } else if (entry.value() != null && INHERITED_KEYS.contains(entry.name())) {
+                inherited.put(entry.name(), entry.value());
+            }
+        }
+        return new TopicDefinition(
+                topic.name(),
+                Objects.requireNonNullElse(topic.topicId(), Uuid.ZERO_UUID),
+                topic.partitions().size(),
+                own,
+                inherited);
+    }
+
+    /** Reads the offsets of groups before those of the logs, so that no group is ahead of the records in the snapshot. */
+    public ClusterSnapshot snapshot(List<TopicDefinition> topics, ClusterPolicies policies) {
+        List<GroupPositions> groups = RequestRetries.call(this::groups);
+        List<TopicPartition> partitions =
+                topics.stream().flatMap(TopicDefinition::topicPartitions).toList();
+        Map<TopicPartition, Long> starts = cluster.offsets(partitions, OffsetSpec.earliest());
+        Map<TopicPartition, Long> ends = cluster.offsets(partitions, OffsetSpec.latest());
+        List<PartitionRange> ranges = new ArrayList<>();
+        for (TopicDefinition topic : topics) {
+            topic.topicPartitions()
+                    .forEach(partition -> ranges.add(new PartitionRange(
+                            partition,
+                            Objects.requireNonNull(starts.get(partition)),
+                            Objects.requireNonNull(ends.get(partition)),
+                            topic.compacted())));
+        }
+        var snapshot = new ClusterSnapshot(topics, ranges, groups, policies);
+        return snapshot.only(snapshot.topicNames());
+    }
+
+    private List<GroupPositions> groups() {
+        List<GroupPositions> groups = new ArrayList<>();
+        await(admin.listGroups().all()).stream()
+                .collect(Collectors.partitioningBy(
+                        group -> group.type().equals(Optional.of(GroupType.SHARE)),
+                        Collectors.mapping(GroupListing::groupId, Collectors.toCollection(TreeSet::new))))
+                .forEach((share, ids) -> groups.addAll(GroupPositions.read(admin, List.copyOf(ids), share)));
+        return groups;
+    }
+}

@@ -1,0 +1,38 @@
+package io.millrace.cli.transfer;
+
+import io.millrace.cli.command.PropertiesFile;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of the commands that copy into a cluster. */
+public final class TargetOptions {
+    @Option(
+            names = "--replication-factor",
+            paramLabel = "N",
+            description = "Replicas of each new partition. Default: default.replication.factor of the target.")
+    @Nullable
+    Short replicas;
+
+    @Option(
+            names = "--passwords",
+            paramLabel = "FILE",
+            description = "Properties file with a line USER=PASSWORD for each SCRAM user to copy.")
+    @Nullable
+    Path passwords;
+
+    @Option(
+            names = "--verify",
+            description =
+                    "At the end, read all records from both sides and compare them. Default: the last batch of each partition.")
+    boolean verifyAll;
+
+    public boolean verifiesAll() {
+        return verifyAll;
+    }
+
+    Map<String, String> readPasswords() {
+        return passwords == null ? Map.of() : PropertiesFile.read("--passwords", passwords);
+    }
+}

@@ -1,0 +1,181 @@
+package io.millrace.cli.transfer;
+
+import static io.millrace.cli.command.AdminCommand.await;
+
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.transfer.records.RequestRetries;
+import io.millrace.metadata.config.keys.ConfigKey;
+import io.millrace.metadata.config.keys.TopicConfigs;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+
+/** Creates the source's topics in the target, and keeps their partition counts and configurations up to date. */
+final class TopicCopy {
+    /** A topic key that only Millrace has. */
+    private static final String DURABILITY = "durability";
+
+    private final Admin admin;
+    private final Optional<Short> replicas;
+    private final TransferWarnings warnings;
+    private final Config defaults;
+    private final Map<String, TopicDefinition> copied = new HashMap<>();
+
+    /** @throws CliException if the target is not Millrace */
+    TopicCopy(Admin admin, Optional<Short> replicas, TransferWarnings warnings) {
+        this.admin = admin;
+        this.replicas = replicas;
+        this.warnings = warnings;
+        var probe = new NewTopic("defaults-" + UUID.randomUUID(), Optional.of(1), replicas);
+        this.defaults = await(admin.createTopics(List.of(probe), new CreateTopicsOptions().validateOnly(true))
+                .config(probe.name()));
+        if (defaults.get(DURABILITY) == null) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "The target is not a Millrace cluster, so it cannot keep offsets. Check --bootstrap. To copy to Apache Kafka, use MirrorMaker 2.");
+        }
+    }
+
+    static ConfigResource resource(String topic) {
+        return new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    }
+
+    static AlterConfigOp set(String key, String value) {
+        return new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+    }
+
+    /** @param check gets the partitions that the target already has, before anything is changed */
+    void copy(List<TopicDefinition> topics, Consumer<List<TopicPartition>> check) {
+        List<TopicDefinition> changed = topics.stream()
+                .filter(topic -> !topic.equals(copied.get(topic.name())))
+                .toList();
+        if (changed.isEmpty()) {
+            return;
+        }
+        changed.forEach(this::requireSameId);
+        Map<String, Integer> existing = RequestRetries.call(() -> partitionCounts(changed));
+        check.accept(changed.stream()
+                .flatMap(TopicDefinition::topicPartitions)
+                .filter(each -> each.partition() < existing.getOrDefault(each.topic(), 0))
+                .toList());
+        for (TopicDefinition topic : changed) {
+            Integer partitions = existing.get(topic.name());
+            if (partitions == null) {
+                await(admin.createTopics(List.of(new NewTopic(topic.name(), Optional.of(topic.partitions()), replicas)
+                                .configs(missingValues(topic, defaults))))
+                        .all());
+            } else {
+                updatePartitions(topic, partitions);
+                updateConfig(topic);
+            }
+            copied.put(topic.name(), topic);
+        }
+    }
+
+    private void requireSameId(TopicDefinition topic) {
+        if (!copied.getOrDefault(topic.name(), topic).id().equals(topic.id())) {
+            throw new CliException(
+                    ExitCode.FAILED,
+                    "Topic " + topic.name()
+                            + " was deleted and created again in the source. Delete it in the target, and run the command again.");
+        }
+    }
+
+    private Map<String, Integer> partitionCounts(List<TopicDefinition> topics) {
+        Set<String> names = await(admin.listTopics().names());
+        return await(admin.describeTopics(topics.stream()
+                                .map(TopicDefinition::name)
+                                .filter(names::contains)
+                                .toList())
+                        .allTopicNames())
+                .values()
+                .stream()
+                .collect(Collectors.toMap(
+                        TopicDescription::name, topic -> topic.partitions().size()));
+    }
+
+    private void updatePartitions(TopicDefinition topic, int partitions) {
+        if (partitions > topic.partitions()) {
+            throw new CliException(
+                    ExitCode.FAILED,
+                    "Topic " + topic.name() + " has " + partitions + " partitions in the target and "
+                            + topic.partitions()
+                            + " in the source, so keys would change their partitions. Delete it in the target, or leave it out with --exclude.");
+        }
+        if (partitions < topic.partitions()) {
+            await(admin.createPartitions(Map.of(topic.name(), NewPartitions.increaseTo(topic.partitions())))
+                    .all());
+        }
+    }
+
+    private void updateConfig(TopicDefinition topic) {
+        ConfigResource resource = resource(topic.name());
+        Config present = RequestRetries.call(
+                () -> await(admin.describeConfigs(List.of(resource)).values().get(resource)));
+        List<AlterConfigOp> changes = new ArrayList<>();
+        missingValues(topic, present).forEach((key, value) -> changes.add(set(key, value)));
+        for (String key : copied.getOrDefault(topic.name(), topic).own().keySet()) {
+            if (!topic.own().containsKey(key) && !topic.inherited().containsKey(key) && present.get(key) != null) {
+                changes.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE));
+            }
+        }
+        if (!changes.isEmpty()) {
+            await(admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
+        }
+    }
+
+    /** Inherited values are set where they differ. A shorter default retention would otherwise delete copied records. */
+    private Map<String, String> missingValues(TopicDefinition topic, Config present) {
+        Map<String, String> values = new TreeMap<>(topic.inherited());
+        values.putAll(topic.own());
+        for (ConfigEntry entry : present.entries()) {
+            if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
+                    || !topic.own().containsKey(entry.name())) {
+                values.remove(entry.name(), entry.value());
+            }
+        }
+        values.entrySet().removeIf(setting -> {
+            Optional<String> problem = problem(setting.getKey(), setting.getValue());
+            problem.ifPresent(reason ->
+                    warnings.add("Topic " + topic.name() + " is copied without " + setting + ": " + reason + '.'));
+            return problem.isPresent();
+        });
+        return values;
+    }
+
+    private static Optional<String> problem(String name, String value) {
+        if (name.endsWith(".throttled.replicas")) {
+            return Optional.of("it names brokers of the source");
+        }
+        Optional<ConfigKey> key = TopicConfigs.find(name);
+        if (key.isEmpty() || name.equals(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)) {
+            return Optional.of("Millrace does not support this key");
+        }
+        try {
+            key.get().parse(value);
+            return Optional.empty();
+        } catch (InvalidConfigurationException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.millrace.cli.transfer.records;
+
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.RecordImport;
+import io.millrace.protocol.TransactionMarker;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
+import org.apache.kafka.common.record.internal.RecordBatch;
+
+/** Splits, joins and creates record batches. Each batch is a buffer of its own that starts at index 0. */
+public final class RawBatches {
+    private RawBatches() {}
+
+    /** Returns the complete batches that overlap the range, with verified checksums and in format v2. */
+    public static List<ByteBuffer> split(ByteBuffer records, PartitionRange range) {
+        List<ByteBuffer> batches = new ArrayList<>();
+        int at = records.position();
+        for (RecordBatch batch : MemoryRecords.readableRecords(records.slice()).batches()) {
+            if (!batch.isValid()) {
+                throw new CliException(
+                        ExitCode.FAILED,
+                        range.partition() + " has a batch with a wrong checksum at offset " + batch.lastOffset()
+                                + ". Make a replica with an intact log the leader, or leave the topic out with --exclude.");
+            }
+            if (batch.lastOffset() >= range.start() && batch.baseOffset() < range.end()) {
+                batches.add(
+                        batch.magic() == RecordBatch.MAGIC_VALUE_V2
+                                ? records.slice(at, batch.sizeInBytes())
+                                : upgrade(batch));
+            }
+            at += batch.sizeInBytes();
+        }
+        return batches;
+    }
+
+    /** Converts a batch in a format from before Kafka 0.11, which old logs can still have. */
+    private static ByteBuffer upgrade(RecordBatch old) {
+        boolean appendTime = old.timestampType() == TimestampType.LOG_APPEND_TIME;
+        try (MemoryRecordsBuilder builder = MemoryRecords.builder(
+                ByteBuffer.allocate(old.sizeInBytes() + RecordBatchFormat.HEADER_SIZE),
+                RecordBatch.MAGIC_VALUE_V2,
+                Compression.of(old.compressionType()).build(),
+                appendTime ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
+                old.baseOffset(),
+                appendTime ? old.maxTimestamp() : RecordBatch.NO_TIMESTAMP)) {
+            old.forEach(record -> builder.appendWithOffset(record.offset(), record));
+            return builder.build().buffer();
+        }
+    }
+
+    public static ByteBuffer join(List<ByteBuffer> batches) {
+        ByteBuffer joined = ByteBuffer.allocate(
+                batches.stream().mapToInt(ByteBuffer::remaining).sum());
+        batches.forEach(batch -> joined.put(batch.duplicate()));
+        return joined.flip();
+    }
+
+    static long baseOffset(ByteBuffer batch) {
+        return RecordBatchFormat.baseOffset(batch, 0);
+    }
+
+    /** The offset behind the batch. */
+    public static long endOffset(ByteBuffer batch) {
+        return RecordBatchFormat.lastOffset(batch, 0) + 1;
+    }
+
+    /** Creates a batch without records that takes up offsets. Compaction leaves such batches, too, and consumers skip them. */
+    static ByteBuffer empty(long baseOffset, long endOffset) {
+        ByteBuffer batch = ByteBuffer.allocate(RecordBatchFormat.HEADER_SIZE);
+        DefaultRecordBatch.writeEmptyHeader(
+                batch,
+                RecordBatch.MAGIC_VALUE_V2,
+                RecordBatch.NO_PRODUCER_ID,
+                RecordBatch.NO_PRODUCER_EPOCH,
+                RecordBatch.NO_SEQUENCE,
+                baseOffset,
+                endOffset - 1,
+                RecordBatch.NO_PARTITION_LEADER_EPOCH,
+                TimestampType.CREATE_TIME,
+                RecordBatch.NO_TIMESTAMP,
+                false,
+                false);
+        return batch.flip();
+    }
+
+    public static ByteBuffer abortMarker(long offset, long producerId, short producerEpoch) {
+        ByteBuffer marker =
+                new TransactionMarker(false, 0).batch(System.currentTimeMillis(), producerId, producerEpoch);
+        return marker.putLong(RecordBatchFormat.BASE_OFFSET, offset);
+    }
+
+    /** Gives a batch of the source the producer id that it has in the target. */
+    static void mapProducerId(ByteBuffer batch) {
+        long producerId = RecordBatchFormat.producerId(batch, 0);
+        if (producerId >= 0) {
+            batch.putLong(RecordBatchFormat.PRODUCER_ID, RecordImport.importedProducerId(producerId));
+            batch.putInt(RecordBatchFormat.CRC, RecordBatchFormat.computeCrc(batch, 0));
+        }
+    }
+}

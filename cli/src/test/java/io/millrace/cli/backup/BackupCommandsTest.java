@@ -1,0 +1,139 @@
+package io.millrace.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.transfer.ClusterPolicies;
+import io.millrace.cli.transfer.PolicyReader;
+import io.millrace.cli.transfer.TransferWarnings;
+import io.millrace.cli.transfer.records.LocalCluster;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(180)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class BackupCommandsTest {
+    private LocalCluster source;
+    private LocalCluster target;
+
+    @BeforeAll
+    void start(@TempDir Path data) throws IOException {
+        source = new LocalCluster(data.resolve("source"), Map.of());
+        target = new LocalCluster(data.resolve("target"), Map.of());
+    }
+
+    @AfterAll
+    void stop() {
+        source.close();
+        target.close();
+    }
+
+    private static ClusterPolicies policies(LocalCluster cluster) {
+        var warnings = new TransferWarnings(new PrintWriter(new StringWriter()));
+        return new PolicyReader(cluster.logs().admin(), "cluster", warnings).read(ClusterPolicies.NONE);
+    }
+
+    @Test
+    void restoresRecordsGroupsAndPoliciesFromADirectory(@TempDir Path directory) throws Exception {
+        source.produce("orders", "deleted");
+        source.run("topic purge orders");
+        source.produce("orders", "a", "b");
+        source.run("consume orders --group billing --count 1");
+        source.run("consume orders --share workers --count 1");
+        source.run("acl add --user ann --topic orders* --read");
+        Admin admin = source.logs().admin();
+        var allUsers = new ClientQuotaEntity(Collections.singletonMap("user", null));
+        admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                        allUsers, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e9)))))
+                .all()
+                .get();
+        admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
+                        "ann", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), "secret")))
+                .all()
+                .get();
+        source.run("config set log.cleaner.backoff.ms=1234");
+        source.run("backup " + directory + " --topic ord*");
+
+        assertThat(target.run("restore " + directory)).contains("Restored 2 records", "do not reveal passwords: ann");
+        Path passwords = Files.writeString(directory.resolve("passwords"), "ann=secret");
+        assertThat(target.run("restore " + directory + " --verify --json --passwords " + passwords))
+                .contains("\"records\":0,", "\"verifiedRecords\":2,");
+
+        assertThat(target.read("orders")).containsExactly("1:a", "2:b");
+        assertThat(policies(target)).isEqualTo(policies(source));
+        assertThat(target.run("consume orders --group billing --until-end")).isEqualTo("b\n");
+        assertThat(target.run("consume orders --share workers --count 1")).isEqualTo("b\n");
+    }
+
+    @Test
+    void abortsTransactionsThatWereOpenDuringTheBackup(@TempDir Path directory) throws Exception {
+        try (var producer = source.producer(Map.of("transactional.id", "open"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("payments", "committed")).get();
+            producer.commitTransaction();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("payments", "open")).get();
+            source.produce("payments", "plain");
+            source.run("backup " + directory + " --topic payments");
+            producer.commitTransaction();
+        }
+
+        target.run("restore " + directory + " --topic payments --verify --config retention.ms=-1");
+
+        assertThat(target.read("payments")).containsExactly("0:committed", "3:plain");
+        assertThat(target.run("config get retention.ms --topic payments")).contains("-1");
+    }
+
+    @Test
+    void leavesTopicsWithOtherRecordsUnchanged(@TempDir Path directory) throws Exception {
+        source.produce("taken", "a", "b");
+        target.produce("taken", "mine");
+        String migrate = "migrate --once --topic taken --from " + source.bootstrap();
+        source.run("backup " + directory + " --topic taken");
+        source.run("topic purge taken");
+
+        assertThat(target.run(ExitCode.FAILED, "restore " + directory)).contains("taken-0 in the target is not a copy");
+        assertThat(target.run(ExitCode.FAILED, migrate)).contains("it has records before offset 2");
+        assertThat(source.run(ExitCode.USAGE, migrate)).contains("the same cluster");
+        assertThat(target.read("taken")).containsExactly("0:mine");
+    }
+
+    @Test
+    void rejectsMissingTruncatedAndDamagedFiles(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("file");
+        assertThat(target.run(ExitCode.NOT_FOUND, "restore " + file)).contains("There is no backup");
+        source.produce("damaged", "a");
+        source.run("backup " + file + " --topic damaged");
+        assertThat(source.run(ExitCode.USAGE, "backup " + file)).contains("exists already");
+        byte[] bytes = Files.readAllBytes(file);
+
+        Files.write(file, Arrays.copyOf(bytes, bytes.length - 1));
+        assertThat(target.run(ExitCode.FAILED, "restore " + file)).contains("bytes instead of " + bytes.length);
+        bytes[BackupFormatV1.HEADER_SIZE + 7]++;
+        Files.write(file, bytes);
+        assertThat(target.run(ExitCode.FAILED, "restore " + file)).contains("wrong checksum of records of damaged-0");
+        Files.writeString(file, "text");
+        assertThat(target.run(ExitCode.FAILED, "restore " + file)).contains("is not a backup");
+    }
+}

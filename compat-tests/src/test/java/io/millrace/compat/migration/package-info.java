@@ -1,0 +1,5 @@
+/** Migration from Apache Kafka. */
+@NullMarked
+package io.millrace.compat.migration;
+
+import org.jspecify.annotations.NullMarked;

@@ -146,6 +146,8 @@
               junit.jupiter.execution.parallel.config.executor-service=WORKER_THREAD_POOL
               junit.jupiter.execution.parallel.config.fixed.parallelism=${compat.parallelism}
               junit.jupiter.testclass.order.default=io.millrace.compat.LongestFirst
+              junit.jupiter.extensions.autodetection.enabled=true
+              junit.jupiter.extensions.autodetection.include=io.millrace.*
               junit.jupiter.execution.timeout.testable.method.default=180 s
               junit.jupiter.execution.timeout.lifecycle.method.default=120 s
             </configurationParameters>

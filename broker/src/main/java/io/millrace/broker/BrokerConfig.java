@@ -86,4 +86,9 @@ public record BrokerConfig(
     boolean hasTlsBetweenBrokers() {
         return listeners.getFirst().isTls();
     }
+
+    /** The console uses TLS if the first listener does. */
+    public String consoleScheme() {
+        return listeners.getFirst().isTls() ? "https" : "http";
+    }
 }

@@ -1,9 +1,11 @@
 package io.millrace.broker;
 
 import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.ListenerKeys;
 import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.config.TextInput;
 import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.security.ClusterSecrets;
@@ -18,7 +20,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,23 +136,22 @@ final class BrokerConfigParser {
                 values.find(BrokerConfigs.METRICS_LISTEN)
                         .map(String.class::cast)
                         .map(text -> ListenerConfigParser.http(BrokerConfigs.METRICS_LISTEN, text, insecure)),
-                console(values.string(BrokerConfigs.CONSOLE_LISTEN).trim(), listeners.getFirst(), insecure),
+                console(values.string(BrokerConfigs.CONSOLE_LISTEN).trim(), listeners.getFirst(), properties, insecure),
                 properties);
     }
 
-    /** The console has no login, so it is available only if clients of the first listener need none either. */
-    private static Optional<ListenerConfig> console(String text, ListenerConfig first, boolean insecure) {
-        return first.protocol() == SecurityProtocol.PLAINTEXT && !text.equals(OFF)
-                ? Optional.of(ListenerConfigParser.http(BrokerConfigs.CONSOLE_LISTEN, text, insecure))
-                : Optional.empty();
-    }
-
-    /** Whether the operator has turned the console off. */
-    static boolean isConsoleOff(StaticConfig properties) {
-        return EffectiveConfig.staticValues(properties)
-                .string(BrokerConfigs.CONSOLE_LISTEN)
-                .trim()
-                .equals(OFF);
+    /** The console has the security of the first listener. Other machines may reach it only with TLS and authentication. */
+    private static Optional<ListenerConfig> console(
+            String text, ListenerConfig first, StaticConfig properties, boolean insecure) {
+        if (text.equals(OFF)) {
+            return Optional.empty();
+        }
+        boolean secure = first.isTls()
+                && (first.isSasl()
+                        || ListenerKeys.values(properties, first.name())
+                                .string(BrokerTlsKeys.CLIENT_AUTH)
+                                .equals("required"));
+        return Optional.of(ListenerConfigParser.http(BrokerConfigs.CONSOLE_LISTEN, text, insecure || secure));
     }
 
     private static Optional<ClusterSecrets> joinKey(@Nullable String text, @Nullable String file) {

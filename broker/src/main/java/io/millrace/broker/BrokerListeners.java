@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import io.millrace.broker.console.ConsoleSecurity;
 import io.millrace.broker.network.NetworkServer;
 import io.millrace.broker.network.SaslListener;
 import io.millrace.broker.network.TlsListener;
@@ -17,6 +18,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.SocketFactory;
@@ -34,6 +36,7 @@ final class BrokerListeners {
     private final @Nullable BrokerKey brokerKey;
 
     private final Map<String, InetSocketAddress> addresses = Collections.synchronizedMap(new LinkedHashMap<>());
+    private volatile @Nullable ConsoleSecurity firstSecurity;
     private volatile Supplier<ClusterImage> image = () -> ClusterImage.EMPTY;
 
     /** @throws IOException if this broker needs the cluster key and does not have it */
@@ -60,10 +63,17 @@ final class BrokerListeners {
                 TlsListener encrypted = tls != null && listener.isTls() ? tls.listener(listener) : null;
                 SaslListener authenticated =
                         listener.isSasl() ? SaslSetup.listener(config, listener, tls, () -> image.get()) : null;
+                if (addresses.isEmpty()) {
+                    firstSecurity = new ConsoleSecurity(encrypted == null ? null : encrypted.clients(), authenticated);
+                }
                 addresses.put(
                         listener.name(), network.listen(listener.name(), listener.address(), encrypted, authenticated));
             }
         }
+    }
+
+    ConsoleSecurity firstSecurity() {
+        return Objects.requireNonNull(firstSecurity, "the listeners are not open");
     }
 
     /** Addresses of the open listeners, by name. */

@@ -14,7 +14,7 @@ import io.millrace.broker.cluster.NodeSettings;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.broker.console.ConsoleServer;
-import io.millrace.broker.console.ConsoleView;
+import io.millrace.broker.console.view.ConsoleSources;
 import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.broker.network.NetworkServer;
 import io.millrace.broker.network.peer.BrokerConnections;
@@ -43,7 +43,6 @@ import io.millrace.metadata.config.keys.BrokerTransactionKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.local.LogDirIds;
 import io.millrace.protocol.BrokerRequests;
-import io.millrace.replication.Replicas;
 import io.millrace.replication.Replication;
 import io.millrace.replication.follower.ReplicationEnvironment;
 import io.millrace.storage.LogStore;
@@ -129,6 +128,9 @@ final class BrokerStartup {
 
     private Started start() throws IOException {
         LogDirIds.requireNoLogsWithoutMetadata(config.metadataDirectory(), config.directories());
+        if (config.console().isPresent() && !config.console().get().isLoopback()) {
+            ConsoleServer.limitConnections();
+        }
         Network network = openNetwork();
         Metadata metadata = openMetadata(network);
         Storage storage = openStorage(metadata);
@@ -146,7 +148,7 @@ final class BrokerStartup {
         MonitoringSetup monitoring = new MonitoringSetup(
                 config, services.components(), network.server(), brokers.requests(), failure, opened);
         ClusterActivity activity = monitoring.activity();
-        serve(network, metadata, storage, brokers, services, shares, activity);
+        RequestDispatcher dispatcher = serve(network, metadata, storage, brokers, services, shares, activity);
         HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);
         Optional<InetSocketAddress> metricsAddress =
                 monitoring.startMetrics(metadata.node(), aborter, shares, pushedMetrics);
@@ -156,7 +158,7 @@ final class BrokerStartup {
                 failure,
                 metricsAddress,
                 clientProperties,
-                startConsole(network, metadata, storage, brokers));
+                startConsole(network, metadata, storage, dispatcher, activity));
     }
 
     private Network openNetwork() throws IOException {
@@ -349,7 +351,7 @@ final class BrokerStartup {
         services.follow();
     }
 
-    private void serve(
+    private RequestDispatcher serve(
             Network network,
             Metadata metadata,
             Storage storage,
@@ -377,28 +379,33 @@ final class BrokerStartup {
         network.server().serve(dispatcher);
         network.listeners().open(network.server());
         metadata.node().serve(storage.logDirs(), network.server()::refuseClients);
+        return dispatcher;
     }
 
     private CompletableFuture<Optional<InetSocketAddress>> startConsole(
-            Network network, Metadata metadata, Storage storage, Brokers brokers) throws IOException {
+            Network network, Metadata metadata, Storage storage, RequestDispatcher dispatcher, ClusterActivity activity)
+            throws IOException {
         if (config.console().isEmpty()) {
-            if (!BrokerConfigParser.isConsoleOff(config.properties())) {
-                LOG.info(
-                        "The web console is off: it has neither TLS nor a login, but clients of this broker need them");
-            }
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        ListenerConfig first = config.listeners().getFirst();
+        if (first.isSasl() && SaslSetup.passwordMechanism(config, first.name()).isEmpty()) {
+            LOG.info("The web console is off: its login needs SCRAM or PLAIN in sasl.enabled.mechanisms");
             return CompletableFuture.completedFuture(Optional.empty());
         }
         ListenerConfig address = config.console().get();
-        Replicas replicas = storage.logDirs().replicas();
-        ConsoleView view = new ConsoleView(
+        LeaderLogs leaders =
+                new LeaderLogs(metadata.log()::image, storage.logDirs().replicas(), activity.requests());
+        ConsoleSources sources = new ConsoleSources(
+                metadata.brokerId(),
                 metadata.log(),
-                storage.logDirs().logs(),
-                replicas,
                 network.server(),
-                brokers.requests(),
-                new LeaderLogs(metadata.log()::image, replicas, brokers.requests()),
+                dispatcher,
+                leaders,
+                activity,
                 metadata.node()::controllerId);
-        ConsoleServer console = opened.add(new ConsoleServer(address.address(), address.host(), view));
+        ConsoleServer console = opened.add(new ConsoleServer(
+                address.address(), address.host(), sources, network.listeners().firstSecurity()));
         console.start();
         return console.address();
     }

@@ -45,16 +45,19 @@ class BrokerConfigTest {
                 .contains(new ListenerConfig("HTTP", "0.0.0.0", 9464));
     }
 
-    /** The console has no login, so it must not open more than the first listener does. */
     @Test
-    void servesConsoleOnlyWhereClientsNeedNoLogin() {
+    void servesConsoleToOtherMachinesOnlyWithTlsAndAuthentication() {
         assertThat(parse(Map.of()).console()).contains(new ListenerConfig("HTTP", "127.0.0.1", 9080));
         assertThat(parse(Map.of("console.listen", "off")).console()).isEmpty();
-        assertThat(parse(Map.of("listen", "SASL_PLAINTEXT://127.0.0.1:0")).console())
-                .isEmpty();
-        assertThatThrownBy(() -> parse(Map.of("console.listen", "0.0.0.0:9080")))
-                .isInstanceOf(InvalidConfigurationException.class)
-                .hasMessageContaining("console.listen");
+        assertThat(parse(Map.of("listen", "SASL_SSL://127.0.0.1:0", "console.listen", "0.0.0.0:9080"))
+                        .console())
+                .isPresent();
+        for (String protocol : List.of("PLAINTEXT", "SASL_PLAINTEXT", "SSL")) {
+            assertThatThrownBy(() ->
+                            parse(Map.of("listen", protocol + "://127.0.0.1:0", "console.listen", "0.0.0.0:9080")))
+                    .isInstanceOf(InvalidConfigurationException.class)
+                    .hasMessageContaining("console.listen");
+        }
     }
 
     @Test

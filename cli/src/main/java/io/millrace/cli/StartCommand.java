@@ -71,7 +71,8 @@ final class StartCommand {
                     .ifPresent(file -> out.println("Clients log in with --client-config " + file
                             + ". Copy the file to use it on other machines."));
             out.flush();
-            var _ = broker.consoleAddress().thenAccept(console -> console.ifPresent(this::printConsole));
+            var _ = broker.consoleAddress()
+                    .thenAccept(console -> console.ifPresent(address -> printConsole(config.consoleScheme(), address)));
             return broker;
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, "The broker cannot start: " + describe(e) + '.', e);
@@ -79,8 +80,8 @@ final class StartCommand {
     }
 
     /** The console opens its port in the background, so that a start does not wait for it. */
-    private void printConsole(InetSocketAddress console) {
-        out.println("Console: http://" + format(console));
+    private void printConsole(String scheme, InetSocketAddress console) {
+        out.println("Console: " + scheme + "://" + format(console));
         out.flush();
     }
 

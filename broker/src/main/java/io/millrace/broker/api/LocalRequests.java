@@ -6,6 +6,7 @@ import io.millrace.protocol.RequestDecoder;
 import io.millrace.protocol.RequestFrame;
 import io.millrace.protocol.RequestHeader;
 import io.millrace.protocol.ResponseFrame;
+import io.millrace.security.acl.ClientAccess;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -15,23 +16,37 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the requests of a stand-alone broker to itself without a connection. On a listener with SASL but without TLS,
  * the broker could not prove that it is a broker.
  *
- * <p>Only for API keys whose handlers need neither timers nor the bytes of the request. Thread-safe.
+ * <p>Without a {@link User}, only for API keys whose handlers need no timers. Thread-safe.
  */
 public final class LocalRequests implements BrokerRequests {
     private static final String CLIENT_ID = "broker";
 
     private final Executor blocking;
+    private final @Nullable User user;
     private final CompletableFuture<RequestDispatcher> dispatcherFuture = new CompletableFuture<>();
+
+    /**
+     * A user in whose name requests are sent, so that ACLs and the audit log apply.
+     *
+     * @param eventLoop one thread, which runs the handlers and their timers
+     */
+    public record User(ClientAccess access, InetAddress address, ScheduledExecutorService eventLoop) {}
 
     /** @param blocking runs virtual threads */
     public LocalRequests(Executor blocking) {
+        this(blocking, null);
+    }
+
+    public LocalRequests(Executor blocking, @Nullable User user) {
         this.blocking = blocking;
+        this.user = user;
     }
 
     /** Starts serving requests, including those that were sent earlier. */
@@ -44,14 +59,16 @@ public final class LocalRequests implements BrokerRequests {
             int brokerId, ApiKeys key, short version, ApiMessage request, T response) {
         ByteBuffer frame =
                 RequestFrame.encode(key, version, 0, CLIENT_ID, request).position(Integer.BYTES);
-        return dispatcherFuture.thenComposeAsync(dispatcher -> dispatch(dispatcher, frame.slice(), response), blocking);
+        return dispatcherFuture.thenComposeAsync(
+                dispatcher -> dispatch(dispatcher, frame.slice(), response),
+                user == null ? blocking : user.eventLoop());
     }
 
     private <T extends ApiMessage> CompletableFuture<T> dispatch(
             RequestDispatcher dispatcher, ByteBuffer frame, T response) {
         ApiRequest request = new RequestDecoder(dispatcher.registry()).decode(frame);
         return dispatcher
-                .dispatch(new Context(request.header(), blocking), request)
+                .dispatch(new Context(request.header(), blocking, user), request)
                 .<T>thenApply(message -> read(request.header(), message, response))
                 .toCompletableFuture();
     }
@@ -65,7 +82,20 @@ public final class LocalRequests implements BrokerRequests {
         return response;
     }
 
-    private record Context(RequestHeader header, Executor blocking) implements RequestContext {
+    private record Context(
+            RequestHeader header,
+            Executor blocking,
+            @Nullable User user) implements RequestContext {
+        @Override
+        public ClientAccess access() {
+            return user == null ? ClientAccess.UNRESTRICTED : user.access();
+        }
+
+        @Override
+        public KafkaPrincipal principal() {
+            return access().principal();
+        }
+
         @Override
         public short apiVersion() {
             return header.apiVersion();
@@ -73,17 +103,17 @@ public final class LocalRequests implements BrokerRequests {
 
         @Override
         public String clientId() {
-            return header.clientId();
+            return user == null ? header.clientId() : user.access().clientId();
         }
 
         @Override
         public InetAddress clientAddress() {
-            return InetAddress.getLoopbackAddress();
+            return user == null ? InetAddress.getLoopbackAddress() : user.address();
         }
 
         @Override
         public boolean mayBeBroker() {
-            return true;
+            return user == null;
         }
 
         @Override
@@ -103,7 +133,10 @@ public final class LocalRequests implements BrokerRequests {
 
         @Override
         public ScheduledExecutorService eventLoop() {
-            throw new UnsupportedOperationException("Requests without a connection have no event loop");
+            if (user == null) {
+                throw new UnsupportedOperationException("Requests without a connection have no event loop");
+            }
+            return user.eventLoop();
         }
 
         @Override

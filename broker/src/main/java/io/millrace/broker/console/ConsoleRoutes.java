@@ -1,46 +1,75 @@
 package io.millrace.broker.console;
 
+import io.millrace.broker.console.access.AclsPage;
+import io.millrace.broker.console.access.QuotasPage;
+import io.millrace.broker.console.access.UsersPage;
+import io.millrace.broker.console.cluster.ClusterPage;
+import io.millrace.broker.console.cluster.MoveQueue;
+import io.millrace.broker.console.cluster.MovesPage;
+import io.millrace.broker.console.groups.GroupsPage;
+import io.millrace.broker.console.groups.LagHistory;
+import io.millrace.broker.console.groups.OffsetReset;
+import io.millrace.broker.console.records.ProducePage;
+import io.millrace.broker.console.records.RecordsPage;
+import io.millrace.broker.console.topics.TopicEdits;
+import io.millrace.broker.console.topics.TopicsPage;
+import io.millrace.broker.console.view.ConsoleException;
+import io.millrace.broker.console.view.ConsoleRequest;
+import io.millrace.broker.console.view.ConsoleView;
+import io.millrace.broker.console.view.JsonObject;
 import java.io.IOException;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the page that answers a request below {@code /api/}. Safe for any thread. */
-final class ConsoleRoutes {
-    /** Answers one kind of request. */
-    @FunctionalInterface
-    interface Route {
-        JsonObject answer(ConsoleRequest request) throws ConsoleException, IOException;
-    }
-
-    private final Map<String, Route> reads;
-    private final Map<String, Route> changes;
-
-    ConsoleRoutes(ConsoleView view) {
-        GroupOffsets offsets = new GroupOffsets(view);
-        TopicsPage topics = new TopicsPage(view, offsets, new TopicGrowth());
-        GroupsPage groups = new GroupsPage(view, offsets);
-        ClusterPage cluster = new ClusterPage(view);
-        this.reads = Map.of(
-                "overview", _ -> cluster.overview(),
-                "cluster", _ -> cluster.brokers(),
-                "topics", topics::list,
-                "topic", topics::describe,
-                "records", new RecordsPage(view)::read,
-                "groups", groups::list,
-                "group", groups::describe);
-        TopicEdits changes = new TopicEdits(view);
-        this.changes = Map.of(
-                "produce", new ProducePage(view)::send,
-                "create-topic", changes::create,
-                "add-partitions", changes::addPartitions,
-                "configure-topic", changes::configure,
-                "delete-topic", changes::delete,
-                "reset-offsets", new OffsetReset(view)::run);
-    }
-
-    /** Null if there is no such page. */
+/** Passes a request to its page. Both methods return null for an unknown name. */
+record ConsoleRoutes(LagHistory history, MoveQueue moves) {
     @Nullable
-    Route find(String name, boolean change) {
-        return (change ? changes : reads).get(name);
+    JsonObject read(String name, ConsoleView view, ConsoleRequest request) throws ConsoleException, IOException {
+        return switch (name) {
+            case "session" ->
+                new JsonObject().put("user", view.access().principal().getName());
+            case "overview" -> new ClusterPage(view).overview();
+            case "cluster" -> new ClusterPage(view).brokers();
+            case "moves" -> new MovesPage(view, moves).list();
+            case "topics" -> new TopicsPage(view).list(request);
+            case "topic-names" -> new TopicsPage(view).names(request);
+            case "topic" -> new TopicsPage(view).describe(request);
+            case "topic-config" -> new TopicsPage(view).configuration(request);
+            case "writers" -> JsonObject.of(view.activity().writers(view.access(), request.text("topic")), request);
+            case "clients" -> JsonObject.of(view.activity().clients(view.access()), request);
+            case "changes" ->
+                JsonObject.of(view.activity().changes(view.access(), request.number("since", 0)), request);
+            case "records" -> new RecordsPage(view).read(request);
+            case "groups" -> new GroupsPage(view, history).list(request);
+            case "group" -> new GroupsPage(view, history).describe(request);
+            case "users" -> new UsersPage(view).list(request);
+            case "acls" -> new AclsPage(view).list(request);
+            case "quotas" -> new QuotasPage(view).list(request);
+            case "throttled" -> new QuotasPage(view).throttled(request);
+            default -> null;
+        };
+    }
+
+    @Nullable
+    JsonObject change(String name, ConsoleView view, ConsoleRequest request) throws ConsoleException, IOException {
+        return switch (name) {
+            case "produce" -> new ProducePage(view).send(request);
+            case "send-again" -> new ProducePage(view).sendAgain(request);
+            case "create-topic" -> new TopicEdits(view).create(request);
+            case "add-partitions" -> new TopicEdits(view).addPartitions(request);
+            case "configure-topic" -> new TopicEdits(view).configure(request);
+            case "purge-topic" -> new TopicEdits(view).purge(request);
+            case "delete-topic" -> new TopicEdits(view).delete(request);
+            case "reset-offsets" -> new OffsetReset(view).run(request);
+            case "rebalance" -> new MovesPage(view, moves).rebalance(request);
+            case "drain" -> new MovesPage(view, moves).drain(request);
+            case "uncordon" -> new MovesPage(view, moves).uncordon(request);
+            case "set-user" -> new UsersPage(view).set(request);
+            case "delete-user" -> new UsersPage(view).delete(request);
+            case "add-acl" -> new AclsPage(view).add(request);
+            case "remove-acl" -> new AclsPage(view).remove(request);
+            case "set-quota" -> new QuotasPage(view).set(request);
+            case "cancel-moves" -> new MovesPage(view, moves).cancel();
+            default -> null;
+        };
     }
 }

@@ -3,7 +3,10 @@ package io.millrace.broker.console;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.millrace.broker.console.ConsoleRoutes.Route;
+import io.millrace.broker.console.view.ConsoleException;
+import io.millrace.broker.console.view.ConsoleSources;
+import io.millrace.broker.console.view.JsonObject;
+import io.millrace.security.tls.ListenerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -12,8 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,8 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConsoleServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
-    private static final int CONCURRENT_REQUESTS_MAX = 16;
-    private static final int BODY_BYTES_MAX = 4 << 20;
+
     private static final String API = "/api/";
     private static final Map<String, String> HEADERS = Map.of(
             "Content-Security-Policy",
@@ -38,15 +41,15 @@ public final class ConsoleServer implements AutoCloseable {
 
     private final InetSocketAddress configured;
     private final RequestGuard guard;
-    private final ConsoleView view;
-    private final Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
+    private final ConsoleSources sources;
+    private final ConsoleSecurity security;
     private final CompletableFuture<Optional<InetSocketAddress>> address = new CompletableFuture<>();
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("console").factory());
     /** Guarded by this object, as the two fields below. */
     private @Nullable HttpServer server;
 
-    private @Nullable ConsoleRoutes routes;
+    private @Nullable ConsoleApi api;
     private boolean closed;
 
     /** An answer in the making. */
@@ -61,10 +64,17 @@ public final class ConsoleServer implements AutoCloseable {
     }
 
     /** @param hostName the host in {@code console.listen} */
-    public ConsoleServer(InetSocketAddress address, String hostName, ConsoleView view) {
+    public ConsoleServer(InetSocketAddress address, String hostName, ConsoleSources sources, ConsoleSecurity security) {
         this.configured = address;
-        this.guard = new RequestGuard(hostName);
-        this.view = view;
+        this.guard = new RequestGuard(hostName, security.tls() != null);
+        this.sources = sources;
+        this.security = security;
+    }
+
+    /** Limits the connections, and the seconds for sending a request. The JDK reads this when its first HTTP server starts. */
+    public static void limitConnections() {
+        System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", "256");
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "30");
     }
 
     /** Starts to open the port. Returns at once. */
@@ -82,7 +92,8 @@ public final class ConsoleServer implements AutoCloseable {
             return;
         }
         try {
-            HttpServer opened = HttpServer.create(configured, 0);
+            ListenerTls tls = security.tls();
+            HttpServer opened = tls == null ? HttpServer.create(configured, 0) : ConsoleTls.server(configured, tls);
             opened.setExecutor(threads);
             opened.createContext("/", this::handle);
             opened.start();
@@ -100,16 +111,7 @@ public final class ConsoleServer implements AutoCloseable {
 
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            Answer answer;
-            if (permits.tryAcquire()) {
-                try {
-                    answer = answer(exchange);
-                } finally {
-                    permits.release();
-                }
-            } else {
-                answer = Answer.error(503, "The console has too many requests. Try again in a moment");
-            }
+            Answer answer = answer(exchange);
             HEADERS.forEach(exchange.getResponseHeaders()::set);
             exchange.getResponseHeaders().set("Content-Type", answer.type());
             byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
@@ -134,12 +136,7 @@ public final class ConsoleServer implements AutoCloseable {
         if (rejection.isPresent()) {
             return Answer.error(403, rejection.get());
         }
-        if (path.startsWith(API) && !view.network().authorizer().isUnrestricted(KafkaPrincipal.ANONYMOUS)) {
-            return Answer.error(
-                    403,
-                    "The console is off, because ACLs restrict clients without a login, and it has none. Use the"
-                            + " millrace command");
-        }
+
         if (path.startsWith(API)) {
             return call(exchange, path.substring(API.length()), change);
         }
@@ -147,21 +144,16 @@ public final class ConsoleServer implements AutoCloseable {
         return page == null ? Answer.error(404, "There is no such page") : new Answer(200, page.type(), page.content());
     }
 
-    private Answer call(HttpExchange exchange, String name, boolean change) throws IOException {
-        Route route = routes().find(name, change);
-        if (route == null) {
-            return Answer.error(404, "There is no such request");
-        }
-        byte[] body = change ? exchange.getRequestBody().readNBytes(BODY_BYTES_MAX + 1) : new byte[0];
-        if (body.length > BODY_BYTES_MAX) {
-            return Answer.error(413, "The request is larger than 4 MiB");
-        }
+    private Answer call(HttpExchange exchange, String name, boolean change) {
         try {
-            ConsoleRequest request = change
-                    ? new ConsoleRequest(JsonObject.parse(new String(body, StandardCharsets.UTF_8)))
-                    : ConsoleRequest.ofQuery(exchange.getRequestURI().getRawQuery());
-            return Answer.json(200, route.answer(request));
-        } catch (ConsoleException e) {
+            JsonObject json = api().answer(exchange, name, change);
+            return json == null ? Answer.error(404, "There is no such request") : Answer.json(200, json);
+        } catch (AuthenticationException e) {
+            exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer");
+            return Answer.error(401, String.valueOf(e.getMessage()));
+        } catch (AuthorizationException e) {
+            return Answer.error(403, e.getMessage() + " Ask an administrator for an ACL.");
+        } catch (ConsoleException | ApiException e) {
             return Answer.error(400, String.valueOf(e.getMessage()));
         } catch (IOException e) {
             return Answer.error(503, String.valueOf(e.getMessage()));
@@ -171,13 +163,14 @@ public final class ConsoleServer implements AutoCloseable {
         }
     }
 
-    private synchronized ConsoleRoutes routes() {
-        ConsoleRoutes created = routes;
-        if (created == null) {
-            created = new ConsoleRoutes(view);
-            routes = created;
+    private synchronized ConsoleApi api() throws IOException {
+        if (closed) {
+            throw new IOException("The broker is shutting down");
         }
-        return created;
+        if (api == null) {
+            api = new ConsoleApi(sources, security, threads);
+        }
+        return api;
     }
 
     @Override
@@ -187,8 +180,11 @@ public final class ConsoleServer implements AutoCloseable {
             if (server != null) {
                 server.stop(0);
             }
+            if (api != null) {
+                api.close();
+            }
         }
         address.complete(Optional.empty());
-        threads.shutdownNow();
+        threads.shutdown();
     }
 }

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * @param hostName the name in {@code console.listen}
+ * @param tls whether the console uses HTTPS. Then every name is allowed, because the browser checks it against the certificate
  */
-record RequestGuard(String hostName) {
+record RequestGuard(String hostName, boolean tls) {
     private static final Pattern IP_ADDRESS = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-fA-F:.]+]");
     private static final Pattern PORT = Pattern.compile(":\\d+$");
 
@@ -40,7 +41,7 @@ record RequestGuard(String hostName) {
                     "The console is only served under its IP address, localhost or the host in console.listen,"
                             + " not as " + host);
         }
-        if (sender.origin() != null && !sender.origin().equalsIgnoreCase("http://" + host)) {
+        if (sender.origin() != null && !sender.origin().equalsIgnoreCase((tls ? "https://" : "http://") + host)) {
             return Optional.of("Requests from pages of " + sender.origin() + " are not allowed");
         }
         String site = sender.fetchSite();
@@ -55,7 +56,8 @@ record RequestGuard(String hostName) {
     }
 
     private boolean isOwnName(String name) {
-        return name.equalsIgnoreCase("localhost")
+        return tls
+                || name.equalsIgnoreCase("localhost")
                 || IP_ADDRESS.matcher(name).matches()
                 || (!hostName.isEmpty() && name.equalsIgnoreCase(hostName));
     }

@@ -1,8 +1,7 @@
 /**
- * The web console. {@link io.millrace.broker.console.ConsoleServer} accepts HTTP requests, {@link
- * io.millrace.broker.console.RequestGuard} rejects those of other sites, and one class per page answers with JSON. The pages
- * themselves are static files, the resources of this package. What a page shows comes from the cluster metadata, from the logs
- * of this broker, and with requests from other brokers. Nothing is collected while nobody looks.
+ * The web console. {@code ConsoleServer} accepts HTTP requests, {@code RequestGuard} rejects those of other sites, {@code
+ * ConsoleLogins} finds the user, and {@code ConsoleRoutes} names the class of a subpackage that answers with JSON. The pages
+ * themselves are static files, the resources of this package.
  */
 @NullMarked
 package io.millrace.broker.console;

@@ -2,7 +2,10 @@ package io.millrace.broker.network;
 
 import io.millrace.broker.api.ConnectionClosedException;
 import io.millrace.broker.api.RequestDispatcher;
+import io.millrace.broker.audit.AuditLog;
 import io.millrace.broker.network.frame.SaslTokenDecoder;
+import io.millrace.protocol.ErrorMapping;
+import io.millrace.security.sasl.ConfiguredUsers;
 import io.millrace.security.sasl.SaslExchange;
 import io.millrace.security.sasl.SaslServers;
 import io.netty.channel.Channel;
@@ -15,6 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -88,7 +92,7 @@ public final class SaslListener {
         return mechanisms;
     }
 
-    long sessionMsMax() {
+    public long sessionMsMax() {
         return sessionMsMax;
     }
 
@@ -98,6 +102,26 @@ public final class SaslListener {
 
     SaslServers servers() {
         return servers;
+    }
+
+    /** Checks a password that did not come over a Kafka connection, with the same users and limits. Fails if it is wrong. */
+    public CompletableFuture<SaslExchange> logIn(InetAddress client, String user, String password) {
+        ConfiguredUsers configured =
+                mechanisms.contains(SaslExchange.PLAIN) ? servers.configured() : ConfiguredUsers.NONE;
+        SaslExchange exchange =
+                new SaslExchange(SaslExchange.PLAIN, new SaslServers(servers.users(), configured, null, null));
+        return evaluate(client, exchange, Utils.utf8("\0" + user + "\0" + password))
+                .whenCompleteAsync(
+                        (_, failure) -> {
+                            if (failure != null) {
+                                AuditLog.loginFailed(
+                                        client,
+                                        "console: "
+                                                + ErrorMapping.cause(failure).getMessage());
+                            }
+                        },
+                        CompletableFuture.delayedExecutor(FAILURE_DELAY_MS, TimeUnit.MILLISECONDS))
+                .thenApply(_ -> exchange);
     }
 
     /** Counts a new connection until it has authenticated, or closes it if there are too many. */

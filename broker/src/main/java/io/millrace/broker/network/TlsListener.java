@@ -56,6 +56,10 @@ public final class TlsListener {
         handshakes.allowCoreThreadTimeOut(true);
     }
 
+    public ListenerTls clients() {
+        return clients;
+    }
+
     /** Sets up the pipeline of a new connection, on its event loop. */
     void accepted(Channel channel, InetAddress address, FrameReader reader, Connection connection) {
         channel.pipeline()

@@ -3,6 +3,9 @@ package io.millrace.broker.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.broker.console.view.ConsoleException;
+import io.millrace.broker.console.view.ConsoleRequest;
+import io.millrace.broker.console.view.JsonObject;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -33,19 +36,14 @@ class ConsoleJsonTest {
                 .isEqualTo(9_007_199_254_740_993L);
     }
 
+    @Test
+    void rejectsDeepNesting() {
+        assertThatThrownBy(() -> JsonObject.parse("{\"a\":".repeat(100) + 1 + "}".repeat(100)))
+                .isInstanceOf(ConsoleException.class);
+    }
+
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                "{",
-                "[]",
-                "{\"a\":}",
-                "{\"a\":1,}",
-                "{\"a\":1} x",
-                "{\"a\":\"\\u12\"}",
-                "{\"a\":\"",
-                "{\"a\":[[[[[[[[[[1]]]]]]]]]]}"
-            })
+    @ValueSource(strings = {"", "{", "[]", "{\"a\":}", "{\"a\":1,}", "{\"a\":1} x", "{\"a\":\"\\u12\"}", "{\"a\":\""})
     void rejectsInvalidJson(String text) {
         assertThatThrownBy(() -> JsonObject.parse(text)).isInstanceOf(ConsoleException.class);
     }

@@ -12,7 +12,7 @@ class RequestGuardTest {
     private static final String JSON = "application/json";
     private static final String HOST = "127.0.0.1:9080";
 
-    private final RequestGuard guard = new RequestGuard("millrace.example");
+    private final RequestGuard guard = new RequestGuard("millrace.example", false);
 
     @ParameterizedTest
     @ValueSource(strings = {HOST, "localhost:9080", "[::1]:9080", "10.0.0.7", "MILLRACE.example:9080"})

@@ -230,7 +230,9 @@ final class Browser implements AutoCloseable {
     public void close() {
         socket.abort();
         http.close();
+        List<ProcessHandle> children = chromium.process().descendants().toList();
         chromium.process().destroy();
         chromium.result(PATIENCE);
+        children.forEach(ProcessHandle::destroyForcibly); // they would write to the profile while it is deleted
     }
 }

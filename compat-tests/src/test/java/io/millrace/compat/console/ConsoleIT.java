@@ -7,6 +7,7 @@ import io.millrace.compat.FreePort;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.Prerequisite;
 import io.millrace.compat.StartedBroker;
+import io.millrace.compat.StartedCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -16,9 +17,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.StreamsConfig;
+import org.apache.kafka.streams.kstream.Consumed;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,12 +39,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Uses each page for what it is there for. */
 @DisabledIf("io.millrace.compat.BrokerUnderTest#isApacheKafka")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+// The fault tests change network interfaces, at which Chromium aborts its requests.
+@ResourceLock(StartedCluster.UNDER_LOAD)
 class ConsoleIT {
-    private static final String ATTACK = "<img src=x onerror=alert(1)><script>alert(2)</script>";
+    private static final String ATTACK = "<img src=x onerror=alert(1)><script>alert(2)</script>\033[31m";
+    private static final String SHOWN = ATTACK.replace("\033", "\\u001b");
 
     private static StartedBroker broker;
     private static Browser browser;
@@ -41,13 +58,17 @@ class ConsoleIT {
     static void start(@TempDir Path profile) throws IOException {
         Prerequisite.command("chromium");
         int port = FreePort.next();
-        address = "http://127.0.0.1:" + port + "/";
         broker = StartedBroker.start("ConsoleIT", Map.of("console.listen", Integer.toString(port)));
         browser = new Browser(profile);
-        // The console opens its port after the broker is ready.
-        await().atMost(Duration.ofSeconds(60))
+        address = awaitConsole(port);
+    }
+
+    /** The console opens its port after the broker is ready. */
+    private static String awaitConsole(int port) {
+        await().atMost(JavaClients.LIMIT)
                 .ignoreExceptions()
                 .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
+        return "http://127.0.0.1:" + port + "/";
     }
 
     @AfterAll
@@ -69,8 +90,11 @@ class ConsoleIT {
     void showsRunningBrokers() {
         browser.open(address);
         browser.awaitText("1 of 1"); // the verdict on health depends on the free space of this machine
-        browser.press("Brokers");
+        browser.press("Cluster");
         browser.awaitText("127.0.0.1:" + broker.port());
+        browser.press("Rebalance");
+        browser.press("Preview");
+        browser.awaitText("The cluster is balanced");
     }
 
     @Test
@@ -84,7 +108,11 @@ class ConsoleIT {
         browser.press("Delete");
         browser.enter("Enter its name to confirm", "made-here");
         browser.press("Delete for good");
-        browser.awaitText("There are no topics yet");
+        browser.awaitText("Create topic");
+        browser.enter("Search", "made-here");
+        browser.awaitText("No topic has this in its name");
+        browser.press("Changes");
+        browser.awaitText("made-here");
     }
 
     @Test
@@ -102,8 +130,9 @@ class ConsoleIT {
             browser.enter("Search", "ONERROR");
             browser.press("Read");
             browser.awaitText("1 found, 1 read");
-            browser.click("tr.record");
-            browser.awaitText("name: " + ATTACK);
+            browser.click("button.record");
+            browser.awaitText("Read from here");
+            browser.awaitText(SHOWN);
             assertThat(browser.evaluate(
                                     "document.querySelectorAll('main img, dialog img, main script, dialog script').length")
                             .asInt())
@@ -134,6 +163,158 @@ class ConsoleIT {
         } finally {
             delete(topic);
         }
+    }
+
+    @Test
+    void sendsFilteredRecordsAgainAndPurges() throws Exception {
+        JavaClients clients = new JavaClients(broker.bootstrap());
+        String failed = clients.createTopic("failed", 1);
+        String target = clients.createTopic("target", 1);
+        String protobuf = "\010\021\022\003tea";
+        try (var producer = clients.producer(Map.of("client.id", ATTACK))) {
+            producer.send(new ProducerRecord<>(failed, "other")).get();
+            producer.send(new ProducerRecord<>(failed, "key", protobuf)).get();
+        }
+        browser.open(address + "#/messages/" + failed);
+        browser.enter("Filter (CEL)", "value['1'] == 17");
+        browser.press("Read");
+        browser.awaitText("1 found, 2 read");
+        browser.awaitText("Protobuf");
+        browser.press("Send 1 again");
+        browser.enter("To topic", target);
+        browser.press("Send");
+        browser.awaitText("Sent 1 of 1");
+        assertThat(clients.readAll(target, 1))
+                .map(copy -> copy.key() + copy.value())
+                .containsExactly("key" + protobuf);
+
+        browser.open(address + "#/clients");
+        browser.awaitText(SHOWN);
+        browser.open(address + "#/topic/" + failed);
+        browser.awaitText(SHOWN);
+        browser.press("Purge");
+        browser.enter("Enter its name to confirm", failed);
+        browser.press("Purge for good");
+        browser.awaitText("Records\n0\n");
+    }
+
+    @Test
+    void showsMembersOfShareAndStreamsGroups(@TempDir Path state) {
+        String topic = new JavaClients(broker.bootstrap()).createTopic("members", 1);
+        StreamsBuilder topology = new StreamsBuilder();
+        topology.stream(topic, Consumed.with(Serdes.String(), Serdes.String())).foreach((_, _) -> {});
+        var config = new StreamsConfig(Map.of(
+                "bootstrap.servers",
+                broker.bootstrap(),
+                "application.id",
+                "application",
+                "group.protocol",
+                "streams",
+                "state.dir",
+                state.toString()));
+        try (var streams = new KafkaStreams(topology.build(), config);
+                var share = new KafkaShareConsumer<>(
+                        Map.of("bootstrap.servers", broker.bootstrap(), "group.id", "workers"),
+                        new StringDeserializer(),
+                        new StringDeserializer())) {
+            streams.start();
+            share.subscribe(List.of(topic));
+            for (String group : List.of("workers", "application")) {
+                browser.open(address + "#/group/" + group);
+                await(group).atMost(JavaClients.LIMIT).pollInSameThread().until(() -> {
+                    share.poll(Duration.ofMillis(200));
+                    return browser.evaluate("document.body.innerText").asText().contains(topic + "-0");
+                });
+            }
+        }
+    }
+
+    @Test
+    void drainsBroker() {
+        int port = FreePort.next();
+        try (StartedBroker first =
+                        StartedBroker.start("ConsoleIT-first", Map.of("console.listen", Integer.toString(port)));
+                var admin = new JavaClients(first.bootstrap()).admin()) {
+            int drained = JavaClients.done(admin.describeCluster().nodes())
+                    .iterator()
+                    .next()
+                    .id();
+
+            try (var _ = StartedBroker.start(
+                    "ConsoleIT-second", Map.of("join", first.bootstrap(), "console.listen", "off"))) {
+                browser.open(awaitConsole(port));
+                browser.awaitText("2 of 2");
+                Map<Integer, List<Integer>> replicas =
+                        IntStream.range(0, 12).boxed().collect(Collectors.toMap(index -> index, _ -> List.of(drained)));
+                JavaClients.done(admin.createTopics(List.of(new NewTopic("moved", replicas)))
+                        .all());
+                browser.awaitText("Partitions\n12\n");
+                browser.press("Cluster");
+                browser.press("Drain");
+                browser.press("Preview");
+                browser.awaitText("12 partitions to change");
+                browser.press("Apply");
+                browser.awaitText("The plan has started");
+                browser.press("Close");
+                browser.awaitText("cordoned");
+                await().atMost(JavaClients.LIMIT.multipliedBy(2))
+                        .ignoreExceptions()
+                        .untilAsserted(() -> assertThat(JavaClients.at(
+                                                JavaClients.done(admin.describeTopics(List.of("moved"))
+                                                        .allTopicNames()),
+                                                "moved")
+                                        .partitions())
+                                .flatMap(TopicPartitionInfo::replicas)
+                                .noneMatch(replica -> replica.id() == drained));
+            }
+        }
+    }
+
+    @Test
+    void logsInAndGrantsAccess() {
+        int port = FreePort.next();
+        Map<String, String> settings = Map.of(
+                "console.listen",
+                Integer.toString(port),
+                "super.users",
+                "User:ops",
+                "sasl.enabled.mechanisms",
+                "PLAIN",
+                "listener.security.protocol.map",
+                "PLAINTEXT:SASL_PLAINTEXT",
+                "listener.name.plaintext.plain.sasl.jaas.config",
+                PlainLoginModule.class.getName() + " required user_ops=\"secret\";");
+        try (var _ = StartedBroker.start("ConsoleIT-login", settings)) {
+            browser.open(awaitConsole(port) + "#/access");
+            logIn("ops", "wrong");
+            browser.awaitText("unknown user or wrong password");
+            logIn("ops", "secret");
+            browser.press("Create user");
+            browser.enter("Name", "reader");
+            browser.enter("Password", "other");
+            browser.enter("Repeat the password", "other");
+            browser.press("Save");
+            browser.press("Add ACL");
+            browser.enter("User (* for all)", "reader");
+            browser.enter("Operation", "DESCRIBE");
+            browser.enter("Resource type", "CLUSTER");
+            browser.press("Add");
+            browser.press("Set quota");
+            browser.enter("User", "reader");
+            browser.enter("Limit per broker", "5000");
+            browser.press("Set");
+            browser.awaitText("5.0 kB/s");
+            browser.press("Log out");
+            logIn("reader", "other");
+            browser.awaitText("cluster kafka-cluster");
+            browser.awaitText("User:reader needs the operation DESCRIBE_CONFIGS");
+        }
+    }
+
+    private static void logIn(String user, String password) {
+        browser.enter("User", user);
+        browser.enter("Password", password);
+        browser.press("Log in");
     }
 
     private static void delete(String topic) {

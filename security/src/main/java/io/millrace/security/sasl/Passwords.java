@@ -47,7 +47,7 @@ public final class Passwords {
         }
     }
 
-    static ScramFormatter formatter(ScramMechanism mechanism) {
+    public static ScramFormatter formatter(ScramMechanism mechanism) {
         try {
             return new ScramFormatter(org.apache.kafka.common.security.scram.internals.ScramMechanism.forMechanismName(
                     mechanism.mechanismName()));

@@ -1,46 +1,76 @@
-import { h, show } from './dom.js';
-import { overview, brokers } from './overview.js';
-import { topics, topic } from './topics.js';
-import { messages } from './messages.js';
+// Shows the page that the address names (#/PAGE/NAME?QUERY), or the login.
+import { access } from './access.js';
+import { clients, changes } from './activity.js';
+import { get, post, TOKEN } from './api.js';
+import { cluster } from './cluster.js';
+import { h, show, button, card, heading } from './dom.js';
+import { reason } from './format.js';
+import { form, input } from './forms.js';
 import { groups, group } from './groups.js';
+import { messages } from './messages.js';
+import { overview } from './overview.js';
+import { topic } from './topic.js';
+import { topics } from './topics.js';
 
-const pages = { '': overview, topics, topic, messages, groups, group, brokers };
-const menu = { '': 'overview', topic: 'topics', group: 'groups' };
-let current = { stop() {} };
+const pages = new Map(Object.entries({ overview, topics, topic, messages, groups, group, cluster, clients, changes, access }));
+const main = document.getElementsByTagName('main')[0];
+const account = h('div', { class: 'account' });
+let current = new AbortController();
 
-// A page gets its place, a parameter, and `every`, which repeats a task until the user leaves the page.
-async function open() {
-  current.stop();
-  const [name, parameter] = location.hash.replace(/^#\/?/, '').split('/');
-  let left = false;
-  const timers = [];
-  current = { stop() { left = true; timers.forEach(clearTimeout); } };
-  const place = h('div', {}, h('p', { class: 'muted loading' }, 'Loading…'));
-  show(document.getElementById('page'), place);
+/** @param {(page: Page) => Content} build */
+function render(build, name = '', query = '') {
+  current.abort();
+  current = new AbortController();
+  document.querySelectorAll('dialog').forEach(dialog => dialog.close());
+  const place = h('div');
+  show(place, build({ place, name, query: new URLSearchParams(query), signal: current.signal }));
+  main.replaceChildren(place);
+  main.focus();
+  scrollTo(0, 0);
   document.body.dataset.address = location.hash;
-  document.querySelectorAll('nav a[data-page]').forEach(link => {
-    if (link.dataset.page === (menu[name] ?? name)) link.setAttribute('aria-current', 'page');
-    else link.removeAttribute('aria-current');
-  });
-  const every = async (ms, task) => {
-    if (left) return;
-    try {
-      if (!document.hidden) await task();
-      place.querySelector('.failure')?.remove();
-    } catch (error) { if (!left) fail(place, error); }
-    if (!left) timers.push(setTimeout(() => every(ms, task), ms));
-  };
-  try {
-    await (pages[name] ?? overview)(place, parameter ? decodeURIComponent(parameter) : '', every);
-    document.title = `${place.querySelector('h1')?.textContent ?? 'Console'} · Millrace`;
-  } catch (error) { fail(place, error); }
+  document.body.classList.toggle('login', build === login);
+  document.title = `${place.querySelector('h1')?.textContent} · Millrace`;
 }
 
-function fail(place, error) {
-  place.querySelectorAll('.failure, .loading').forEach(old => old.remove());
-  const text = error instanceof TypeError ? 'The broker does not answer. Is it running?' : error.message;
-  place.prepend(h('div', { class: 'problem error failure', role: 'alert' }, text));
+function open() {
+  const [path, query] = location.hash.split('?');
+  const [, wanted, name = ''] = path.split('/');
+  const page = pages.has(wanted) ? wanted : 'overview';
+  for (const link of document.querySelectorAll('nav a[data-page]')) {
+    link.ariaCurrent = link.getAttribute('data-page')?.startsWith(page) ? 'page' : null;
+  }
+  // Unlike decodeURIComponent, this accepts an address that was cut within an escape sequence.
+  render(pages.get(page) ?? overview, new URLSearchParams(`name=${name}`).get('name') ?? '', query);
 }
 
+function login() {
+  return card('', [heading('Log in to Millrace'), form([
+    input('User', 'user', { required: true, autocomplete: 'username' }),
+    input('Password', 'password', { required: true, type: 'password', autocomplete: 'current-password' }),
+    h('p', { class: 'note' }, 'Use the same user and password as in a Kafka client.'),
+  ], 'Log in', async values => {
+    localStorage.setItem(TOKEN, (await post('login', values)).token);
+    await start();
+  })]);
+}
+
+function requireLogin() {
+  localStorage.removeItem(TOKEN);
+  if (document.body.classList.contains('login')) return;
+  render(login);
+  main.querySelector('input')?.focus();
+}
+
+async function start() {
+  const { user } = await get('session');
+  show(account, user !== 'ANONYMOUS' && [h('span', {}, user),
+    localStorage.getItem(TOKEN) && button('Log out', () => post('logout', {}).finally(requireLogin), 'small')]);
+  open();
+}
+
+document.querySelector('nav')?.append(account);
 addEventListener('hashchange', open);
-open();
+addEventListener('unauthenticated', requireLogin);
+start().catch(error => {
+  if (!document.body.classList.contains('login')) show(main, h('p', { class: 'problem error' }, reason(error)));
+});

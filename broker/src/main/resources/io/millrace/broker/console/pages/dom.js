@@ -1,105 +1,94 @@
 // Builds elements. Everything that comes from the cluster becomes a text node, never markup.
-export function h(tag, attributes, ...children) {
-  const element = document.createElement(tag);
-  for (const [name, value] of Object.entries(attributes ?? {})) {
-    if (name.startsWith('on')) element.addEventListener(name.slice(2), value);
-    else if (value === true) element.setAttribute(name, '');
-    else if (value !== false && value != null) element.setAttribute(name, value);
+import { number, visible } from './format.js';
+
+/** @param {Content} content @returns {(Node | string)[]} */
+function nodes(content) {
+  if (Array.isArray(content)) return content.flatMap(nodes);
+  if (content == null || content === false) return [];
+  return [content instanceof Node ? content : visible(String(content))];
+}
+
+/** @type {<E extends Element>(element: E, attributes: Attributes, children?: Content) => E} */
+export const fill = (element, attributes, children) => {
+  for (const [name, value] of Object.entries(attributes)) {
+    if (typeof value === 'function') element.addEventListener(name.slice('on'.length), value);
+    else if (value !== false && value != null) element.setAttribute(name, value === true ? '' : String(value));
   }
-  element.append(...children.flat(9).filter(child => child != null && child !== false));
+  element.append(...nodes(children));
   return element;
-}
+};
 
-// Replaces the content of an element. The keyboard focus stays where it was.
+/** @type {<T extends keyof HTMLElementTagNameMap>(tag: T, attributes?: Attributes, ...children: Content[]) => HTMLElementTagNameMap[T]} */
+export const h = (tag, attributes = {}, ...children) => fill(document.createElement(tag), attributes, children);
+
+/** Replaces the content of an element, and keeps focus and scroll positions. @param {Element} place @param {Content[]} content */
 export function show(place, ...content) {
-  const focusable = () => [...place.querySelectorAll('a, button, input, select, [tabindex]')];
-  const focused = focusable().indexOf(document.activeElement);
-  place.replaceChildren(...content.flat(9).filter(Boolean));
-  if (focused >= 0) focusable()[focused]?.focus({ preventScroll: true });
+  const focusable = () => [...place.querySelectorAll('a, button, input, select')];
+  const focused = focusable().findIndex(element => element === document.activeElement);
+  const scrolled = [...place.querySelectorAll('.table')].map(box => ({ left: box.scrollLeft, top: box.scrollTop }));
+  place.replaceChildren(...nodes(content));
+  place.querySelectorAll('.table').forEach((box, index) => box.scrollTo(scrolled[index]));
+  const successor = focusable()[focused];
+  if (successor instanceof HTMLElement) successor.focus({ preventScroll: true });
 }
 
-// A column whose name starts with # has numbers.
-export function table(columns, rows, ifEmpty) {
-  if (!rows.length) return h('p', { class: 'muted' }, ifEmpty);
-  const kind = column => ({ class: column.startsWith('#') ? 'num' : null });
+/**
+ * A column whose name starts with # is aligned for numbers.
+ * @type {<Row>(rows: Row[], columns: Record<string, (row: Row) => Content>, ifEmpty?: string) => HTMLElement}
+ */
+export const table = (rows, columns, ifEmpty) => {
+  if (!rows.length) return h('p', { class: 'empty' }, ifEmpty);
+  const all = Object.entries(columns).map(([name, cell]) => ({ name: name.replace('#', ''), cell, kind: name[0] === '#' && 'num' }));
   return h('div', { class: 'table' }, h('table', {},
-    h('thead', {}, h('tr', {}, columns.map(column => h('th', { scope: 'col', ...kind(column) }, column.replace('#', ''))))),
-    h('tbody', {}, rows.map(row => h('tr', {}, row.map((cell, i) => h('td', kind(columns[i]), cell)))))));
-}
+    h('thead', {}, h('tr', {}, all.map(column => h('th', { scope: 'col', class: column.kind }, column.name)))),
+    h('tbody', {}, rows.map(row => h('tr', {}, all.map(column => h('td', { class: column.kind }, column.cell(row))))))));
+};
 
-export const card = (label, value) => h('div', { class: 'card' }, h('div', { class: 'label' }, label), h('div', { class: 'value' }, value));
-export const field = (label, input, grow) => h('label', { class: grow ? 'grow' : null }, label, input);
-export const tag = (text, level) => h('span', { class: level ? `tag ${level}` : 'tag' }, text);
-export const link = (page, name) => h('a', { href: `#/${page}/${encodeURIComponent(name)}` }, name);
-export const select = (attributes, options) => h('select', attributes, options.map(([value, label]) => h('option', { value }, label)));
+/**
+ * A table that says which rows are missing.
+ * @type {<Row>(found: Rows<Row>, columns: Record<string, (row: Row) => Content>, ifEmpty: string) => Content}
+ */
+export const report = (found, columns, ifEmpty) => [
+  table(found.rows, columns, ifEmpty),
+  found.total > found.rows.length && note(`The first ${found.rows.length} of ${number(found.total)}.`),
+  found.missingBrokers?.map(id => note(`Broker ${id} does not answer, so its part is missing.`)),
+];
 
-// Draws one or two lines. A point has a number for each.
-export function chart(points) {
-  const create = (name, attributes) => {
-    const element = document.createElementNS('http://www.w3.org/2000/svg', name);
-    Object.entries(attributes).forEach(([key, value]) => element.setAttribute(key, value));
-    return element;
-  };
-  const width = Math.max(1, points.length - 1), peak = Math.max(1, ...points.flat());
-  const line = i => points.map((point, x) => `${x ? 'L' : 'M'}${x} ${97 - 92 * point[i] / peak}`).join('');
-  const svg = create('svg', { class: 'chart', viewBox: `0 0 ${width} 100`, preserveAspectRatio: 'none', 'aria-hidden': 'true' });
-  if (points[0]?.length > 1) svg.append(create('path', { class: 'second', d: line(1) }));
-  svg.append(create('path', { class: 'first', d: line(0) }));
-  return svg;
-}
+/** @param {string} title @param {Content[]} actions */
+export const heading = (title, ...actions) => h('header', {}, h('h1', {}, title), h('div', { class: 'row' }, actions));
 
-export function dialog(...content) {
-  const element = h('dialog', { onclose: () => element.remove() }, content);
-  document.body.append(element);
-  element.showModal();
-  return element;
-}
+/** @param {string} title @param {Content} content @param {Content[]} actions */
+export const card = (title, content, ...actions) => h('section', { class: 'card' },
+  title && h('header', {}, h('h2', {}, title), h('div', { class: 'row' }, actions)), content);
 
-// Opens a form in a dialog. `submit` gets the values, and returns true to close it.
-export function ask(title, fields, action, submit) {
-  const message = h('p', { class: 'message', role: 'status' });
-  const button = h('button', { class: 'primary' }, action);
-  const form = h('form', { onsubmit: async event => {
-    event.preventDefault();
-    button.disabled = true;
-    message.className = 'message';
-    try {
-      if (await submit(Object.fromEntries(new FormData(form)), message, button)) opened.close();
-    } catch (error) {
-      message.className = 'message error';
-      message.textContent = error.message;
-    } finally { button.disabled = false; }
-  } }, h('h2', {}, title), fields, message, h('div', { class: 'row' }, button, h('button', { type: 'button', onclick: () => opened.close() }, 'Close')));
-  const opened = dialog(form);
-}
+/** @param {Record<string, Content>} values by label */
+export const figures = values => h('dl', { class: 'figures' },
+  Object.entries(values).map(([label, value]) => h('div', { class: 'card' }, h('dt', {}, label), h('dd', {}, value))));
 
-export const number = value => value == null ? '–' : value.toLocaleString('en-US');
-export const time = ms => new Date(ms).toLocaleString('sv-SE');
-export function bytes(value) {
-  let unit = 0;
-  for (; value >= 1000 && unit < 5; unit++) value /= 1000;
-  return `${value >= 100 || unit === 0 ? Math.round(value) : value.toFixed(1)} ${['B', 'kB', 'MB', 'GB', 'TB', 'PB'][unit]}`;
-}
-export function duration(ms) {
-  if (ms < 0) return 'unknown';
-  if (ms < 1000) return ms === 0 ? '–' : `${Math.round(ms)} ms`;
-  const seconds = ms / 1000;
-  return seconds < 120 ? `${Math.round(seconds)} s` : seconds < 7200 ? `${Math.round(seconds / 60)} min`
-    : seconds < 172800 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86400)} days`;
-}
+/** @param {Content[]} content */
+export const note = (...content) => h('p', { class: 'note' }, content);
 
-// Characters that are invisible, or that change the order of others, are shown as escape sequences.
-export const visible = text => text
-  .replace(/[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g, c => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`);
+/** @param {string} text */
+export const tag = (text, level = '') => h('span', { class: `tag ${level}` }, text);
 
-export async function get(name, parameters = {}) {
-  return answer(await fetch(`api/${name}?${new URLSearchParams(parameters)}`));
-}
-export async function post(name, body) {
-  return answer(await fetch(`api/${name}`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) }));
-}
-async function answer(response) {
-  const json = await response.json();
-  if (!response.ok) throw new Error(json.error);
-  return json;
-}
+/** @param {string} label @param {() => unknown} onclick */
+export const button = (label, onclick, kind = '') => h('button', { type: 'button', class: kind, onclick }, label);
+
+/** @param {string} page @param {string} name */
+export const link = (page, name) => h('a', { href: `#/${page}/${encodeURIComponent(name)}`, title: name, class: 'name' }, name);
+
+/** @param {string} label @param {string} topic @param {number} partition @param {number} offset */
+export const recordLink = (label, topic, partition, offset) =>
+  h('a', { href: `#/messages/${encodeURIComponent(topic)}?partition=${partition}&from=offset&value=${offset}` }, label);
+
+/** The first items of a list, and the number of the others. @param {Content[]} items */
+export const some = (items, limit = 2) => items.length === 0 ? '–'
+  : [items.slice(0, limit).map((item, index) => [index > 0 && ', ', item]), items.length > limit && ` and ${items.length - limit} more`];
+
+/** @param {number} share from 0 to 1 @param {string} label */
+export const bar = (share, label) => h('span', { class: 'bar' },
+  h('progress', { value: share, 'aria-label': label }), `${Math.floor(share * 100)} %`);
+
+/** @param {Problem} problem */
+export const problem = ({ level, title, action, record }) => h('div', { class: `problem ${level}` }, h('strong', {}, title),
+  h('p', {}, action, ' ', record && recordLink('Show the next record', record.topic, record.partition, record.offset)));

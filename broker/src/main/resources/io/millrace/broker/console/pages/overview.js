@@ -1,73 +1,75 @@
-import { h, show, table, card, chart, tag, link, bytes, number, duration, get } from './dom.js';
+import { get } from './api.js';
+import { chart } from './chart.js';
+import { h, card, figures, heading, link, note, problem, table } from './dom.js';
+import { bytes, duration, number, rate } from './format.js';
+import { live } from './live.js';
 
-const POINTS = 150, INTERVAL_MS = 2000, ROWS = 5;
+const POINTS = 150, ROWS = 5;
 
-export async function overview(place, _, every) {
-  const history = [];
-  const state = h('div', {}), behind = h('div', {}), growing = h('div', {});
-  let before;
-  await every(INTERVAL_MS, async () => {
+/** @param {Page} page @returns {Content} */
+export function overview(page) {
+  /** @type {Traffic[]} */
+  let samples = [];
+  const state = live(page, async () => {
     const now = await get('overview');
-    if (before) {
-      const seconds = (now.nowMs - before.nowMs) / 1000;
-      history.push([(now.receivedBytes - before.receivedBytes) / seconds, (now.sentBytes - before.sentBytes) / seconds]);
-      if (history.length > POINTS) history.shift();
-    }
-    show(state, problems(now), numbers(now, before, history.at(-1)), traffic(now, history));
-    if (!before) show(place, h('header', {}, h('h1', {}, 'Overview'), h('span', { class: 'muted' }, `Cluster ${now.clusterId}`)), state, h('div', { class: 'halves' }, behind, growing));
-    before = now;
-  });
-  await every(5000, async () => {
-    const groups = (await get('groups')).groups.filter(group => group.lag).slice(0, ROWS);
-    show(behind, h('div', { class: 'card' }, h('h2', {}, 'Groups with the most lag'), table(['Group', '#Records', '#Time'],
-      groups.map(group => [link('group', group.id), number(group.lag), duration(group.behindMs)]), 'All groups have read everything.')));
-    const topics = (await get('topics', { sort: 'growth' })).topics.filter(topic => topic.bytesPerSecond).slice(0, ROWS);
-    show(growing, h('div', { class: 'card' }, h('h2', {}, 'Topics that grow fastest'), table(['Topic', '#Growth', '#Size'],
-      topics.map(topic => [link('topic', topic.name), `${bytes(topic.bytesPerSecond)}/s`, bytes(topic.bytes)]), 'No topic has grown in the last seconds.')));
-  });
+    if (now.traffic) samples = [...samples.slice(-POINTS), now.traffic];
+    const healthy = `All brokers are running and all replicas are in sync.${now.traffic ? ' The disks have space.' : ''}`;
+    return [
+      now.problems.length ? now.problems.map(problem) : problem({ level: 'good', title: 'The cluster is healthy', action: healthy }),
+      figures({
+        'Brokers running': `${now.running} of ${now.brokers}`,
+        Topics: number(now.topics),
+        Partitions: number(now.partitions),
+        Connections: number(now.traffic?.connections ?? null),
+      }),
+      now.traffic && card(`Traffic of broker ${now.broker}`, traffic(samples), note(`Cluster ${now.clusterId}`)),
+    ];
+  }, 2000);
+  return [heading('Overview'), state, h('div', { class: 'halves' },
+    card('Groups with the most lag', live(page, laggingGroups)), card('Topics that grow fastest', live(page, growingTopics)))];
 }
 
-const problems = now => now.problems.length
-  ? now.problems.map(problem => h('div', { class: `problem ${problem.level}` }, h('strong', {}, problem.title), h('p', {}, problem.action)))
-  : h('div', { class: 'problem good' }, h('strong', {}, 'The cluster is healthy'), h('p', {}, 'All brokers are running, all replicas are in sync, and the disks have space.'));
-
-function numbers(now, before, rates) {
-  return h('div', { class: 'cards' },
-    card('Brokers running', `${now.running} of ${now.brokers}`), card('Topics', number(now.topics)), card('Partitions', number(now.partitions)), card('Connections', number(now.connections)),
-    card('Received', rates ? `${bytes(rates[0])}/s` : '…'), card('Sent', rates ? `${bytes(rates[1])}/s` : '…'),
-    card('Produce latency, 99 %', latency(now, before, 'Produce')), card('Failed requests', number(now.requests.reduce((sum, api) => sum + api.errors, 0))));
+async function laggingGroups() {
+  return table((await get('groups')).groups.filter(group => group.lag).slice(0, ROWS), {
+    Group: group => link('group', group.id),
+    '#Records': group => number(group.lag),
+    '#Time': group => duration(group.behindMs),
+  }, 'No group has unread records.');
 }
 
+async function growingTopics() {
+  return table((await get('topics', { sort: 'growth' })).topics.filter(topic => topic.bytesPerSecond).slice(0, ROWS), {
+    Topic: topic => link('topic', topic.name),
+    '#Written': topic => rate(topic.bytesPerSecond),
+    '#Size': topic => bytes(topic.bytes),
+  }, 'Nothing was written in the last minute.');
+}
+
+/** @param {Traffic[]} samples counters since the start of the broker */
+function traffic(samples) {
+  const now = samples[samples.length - 1], before = samples.at(-15);
+  const points = samples.slice(1).map((sample, i) => {
+    const increases = [sample.receivedBytes - samples[i].receivedBytes, sample.sentBytes - samples[i].sentBytes];
+    const seconds = (sample.nowMs - samples[i].nowMs) / 1000;
+    return [Date.now() - now.nowMs + sample.nowMs, ...increases.map(increase => Math.max(0, increase / seconds))];
+  });
+  const last = points.at(-1);
+  return [figures({
+    Received: last ? rate(last[1]) : '…',
+    Sent: last ? rate(last[2]) : '…',
+    'Produce p99': latency(now, before, 'Produce'),
+    'Fetch p99, with waiting': latency(now, before, 'Fetch'),
+    'Failed requests': number(now.requests.reduce((sum, api) => sum + api.errors, 0)),
+  }), chart(points, ['Received', 'Sent'], rate)];
+}
+
+/** @param {Traffic} now @param {Traffic | undefined} before @param {string} api */
 function latency(now, before, api) {
-  const find = answer => answer?.requests.find(request => request.api === api)?.buckets;
-  const buckets = find(now)?.map((count, i) => count - (find(before)?.[i] ?? 0));
-  const total = buckets?.reduce((sum, count) => sum + count, 0);
-  if (!total) return '–';
+  const [counts, earlier] = [now, before].map(sample => sample?.requests.find(request => request.api === api)?.buckets ?? []);
+  const buckets = counts.map((count, i) => count - (earlier[i] ?? 0));
+  const total = buckets.reduce((sum, count) => sum + count, 0);
+  if (total <= 0) return '–';
   let seen = 0;
   const bucket = buckets.findIndex(count => (seen += count) >= total * 0.99);
-  return bucket < now.bucketMicros.length ? `≤ ${now.bucketMicros[bucket] / 1000} ms` : '> 10 s';
-}
-
-function traffic(now, history) {
-  return h('div', { class: 'card' }, h('h2', {}, `Traffic of broker ${now.broker}`), chart(history), h('p', { class: 'muted label' },
-    history.length > 1 ? [h('span', { class: 'first' }, '━ received '), h('span', {}, '━ sent '), `in the last ${duration(history.length * INTERVAL_MS)}. Peak: ${bytes(Math.max(...history.flat()))}/s`] : 'The graph starts in a few seconds.'));
-}
-
-export async function brokers(place, _, every) {
-  await every(5000, async () => {
-    const state = await get('cluster');
-    show(place, h('header', {}, h('h1', {}, 'Brokers'), h('span', { class: 'muted' }, `Cluster ${state.clusterId}`)),
-      h('div', { class: 'card' }, table(['Broker', 'State', 'Address', 'Rack', '#Leader of', '#Replicas', '#Not in sync'], state.brokers.map(broker =>
-        [broker.id, [broker.running ? tag('running') : tag('down', 'error'), ' ', broker.controller && tag('controller')],
-          broker.addresses.join(', '), broker.rack ?? '–', number(broker.leaders), number(broker.replicas), broker.behind ? tag(number(broker.behind), 'warning') : 0]), 'No brokers')),
-      h('div', { class: 'card' }, h('h2', {}, 'Disks'), table(['Broker', 'Log directory', 'Used', '#Free', '#Size'], state.directories.map(disk), 'No broker answers')));
-  });
-}
-
-function disk(dir) {
-  const used = dir.totalBytes > 0 ? 1 - dir.usableBytes / dir.totalBytes : 0;
-  const fill = h('div', {});
-  fill.style.width = `${used * 100}%`;
-  return [dir.broker, dir.path, dir.online ? [`${Math.round(used * 100)} %`, h('div', { class: 'bar' }, fill)] : tag('failed', 'error'),
-    dir.totalBytes > 0 ? bytes(dir.usableBytes) : '–', dir.totalBytes > 0 ? bytes(dir.totalBytes) : '–'];
+  return bucket < now.bucketMicros.length ? `≤ ${now.bucketMicros[bucket] / 1000} ms` : `> ${now.bucketMicros[bucket - 1] / 1e6} s`;
 }

@@ -49,7 +49,7 @@ final class BrokerNodeKeys {
                                 + " Prometheus."),
                 broker(BrokerConfigs.CONSOLE_LISTEN, STRING, "127.0.0.1:9080", ValidValues.any())
                         .doc("PORT or HOST:PORT of the web console, or off. Change it if the port is taken. The console"
-                                + " has no login, so it is off if clients of the first listener need one."),
+                                + " has the TLS settings, users and ACLs of the first listener."),
                 broker(BrokerConfigs.ADVERTISED_LISTENERS, LIST, null, ValidValues.notEmpty())
                         .doc("Addresses that the broker gives to clients, as NAME://HOST:PORT. Set it if clients"
                                 + " need other addresses than those in listeners, for example behind NAT."),

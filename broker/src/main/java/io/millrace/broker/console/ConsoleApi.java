@@ -1,0 +1,105 @@
+package io.millrace.broker.console;
+
+import com.sun.net.httpserver.HttpExchange;
+import io.millrace.broker.api.LocalRequests;
+import io.millrace.broker.console.cluster.MoveQueue;
+import io.millrace.broker.console.groups.LagHistory;
+import io.millrace.broker.console.view.ConsoleException;
+import io.millrace.broker.console.view.ConsoleRequest;
+import io.millrace.broker.console.view.ConsoleSources;
+import io.millrace.broker.console.view.ConsoleView;
+import io.millrace.broker.console.view.JsonObject;
+import io.millrace.security.acl.ClientAccess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the requests below {@code /api/} for their users. Created at the first one. Safe for any thread. */
+final class ConsoleApi implements AutoCloseable {
+    private static final int CONCURRENT_REQUESTS_MAX = 16;
+    private static final int BODY_BYTES_MAX = 4 << 20;
+    private static final int LOGIN_BYTES_MAX = 16 << 10;
+
+    private final ConsoleSources sources;
+    private final Executor blocking;
+    private final ConsoleLogins logins;
+    private final LagHistory history;
+    private final ConsoleRoutes routes;
+    /** Taken after authentication, so that clients without a login cannot use them up. */
+    private final Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
+
+    private final ScheduledExecutorService eventLoop = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofVirtual().name("console-requests").factory());
+    private final ScheduledThreadPoolExecutor background = new ScheduledThreadPoolExecutor(
+            2, Thread.ofVirtual().name("console-background").factory());
+
+    ConsoleApi(ConsoleSources sources, ConsoleSecurity security, Executor blocking) {
+        this.sources = sources;
+        this.blocking = blocking;
+        this.logins = new ConsoleLogins(security, sources.metadata()::image);
+        this.history = new LagHistory();
+        this.routes = new ConsoleRoutes(history, new MoveQueue(background));
+        background.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        history.start(
+                new ConsoleView(
+                        sources, ClientAccess.UNRESTRICTED, sources.activity().requests()),
+                background);
+    }
+
+    /** Returns null if there is no such request. */
+    @Nullable
+    JsonObject answer(HttpExchange exchange, String name, boolean change) throws ConsoleException, IOException {
+        InetAddress client = exchange.getRemoteAddress().getAddress();
+        if (change && name.equals("login")) {
+            return logins.logIn(client, body(exchange, LOGIN_BYTES_MAX));
+        }
+        if (change && name.equals("logout")) {
+            return logins.logOut(exchange);
+        }
+        ConsoleView view = view(logins.principal(exchange), client);
+        if (!permits.tryAcquire()) {
+            throw new IOException("The console has too many requests. Try again in a moment");
+        }
+        try {
+            history.markUsed();
+            return change
+                    ? routes.change(name, view, body(exchange, BODY_BYTES_MAX))
+                    : routes.read(
+                            name,
+                            view,
+                            ConsoleRequest.ofQuery(exchange.getRequestURI().getRawQuery()));
+        } finally {
+            permits.release();
+        }
+    }
+
+    private ConsoleView view(KafkaPrincipal user, InetAddress client) {
+        ClientAccess access =
+                new ClientAccess(sources.network().authorizer(), user, client.getHostAddress()).withClientId("console");
+        LocalRequests local = new LocalRequests(blocking, new LocalRequests.User(access, client, eventLoop));
+        local.serve(sources.dispatcher());
+        return new ConsoleView(sources, access, local);
+    }
+
+    private static ConsoleRequest body(HttpExchange exchange, int bytesMax) throws ConsoleException, IOException {
+        byte[] body = exchange.getRequestBody().readNBytes(bytesMax + 1);
+        if (body.length > bytesMax) {
+            throw new ConsoleException("The request is larger than " + bytesMax + " bytes");
+        }
+        return new ConsoleRequest(JsonObject.parse(Utils.utf8(body)));
+    }
+
+    /** Interrupts no thread: that would close the segment file that it reads. */
+    @Override
+    public void close() {
+        background.shutdown();
+        eventLoop.shutdown();
+    }
+}

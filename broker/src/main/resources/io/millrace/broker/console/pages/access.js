@@ -1,0 +1,115 @@
+import { IDENTITY } from './activity.js';
+import { get, post } from './api.js';
+import { h, button, card, heading, note, report, tag } from './dom.js';
+import { duration, number, rate, words } from './format.js';
+import { ask, confirmChange, field, input, searchBox, select } from './forms.js';
+import { live } from './live.js';
+
+const RESOURCES = ['TOPIC', 'GROUP', 'CLUSTER', 'TRANSACTIONAL_ID', 'DELEGATION_TOKEN', 'USER'];
+const OPERATIONS = ['READ', 'WRITE', 'DESCRIBE', 'CREATE', 'DELETE', 'ALTER', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS',
+  'CLUSTER_ACTION', 'IDEMPOTENT_WRITE', 'CREATE_TOKENS', 'DESCRIBE_TOKENS', 'ALL'];
+const QUOTAS = {
+  producer_byte_rate: 'Produced bytes per second',
+  consumer_byte_rate: 'Consumed bytes per second',
+  request_percentage: 'Percent of a request thread',
+  controller_mutation_rate: 'Created or deleted partitions per second',
+  connection_creation_rate: 'Connections per second, for an IP address',
+};
+
+/** @param {Page} page @returns {Content} */
+export function access(page) {
+  const search = searchBox('User, client or resource');
+  return [heading('Access', search), h('div', { class: 'short' },
+    card('Users', live(page, () => users(search.value)), button('Create user', () => setPassword(), 'small')),
+    card('ACLs', live(page, () => acls(search.value)), button('Add ACL', addAcl, 'small')),
+    card('Quotas', live(page, () => quotas(search.value)), button('Set quota', setQuota, 'small')),
+    card('Throttled clients', live(page, () => throttled(search.value)), note('Since the brokers started')))];
+}
+
+/** @param {string} search */
+async function users(search) {
+  return report(await get('users', { search }), {
+    User: user => h('span', { class: 'name', title: user.name }, user.name),
+    Permissions: user => user.unrestricted ? tag('full access', 'warning') : 'by ACLs',
+    Mechanisms: user => user.mechanisms.join(', '),
+    '#Action': ({ name }) => [button('Change password', () => setPassword(name), 'small'), ' ',
+      button('Delete', () => confirmChange('Delete user', `This disconnects the clients of ${name}. Its ACLs stay.`, 'delete-user', { name }), 'small danger')],
+  }, 'No user with a password was found.');
+}
+
+/** @param {string} [name] none for a new user */
+function setPassword(name) {
+  ask(name ? 'Change password' : 'Create user', [
+    input('Name', 'name', { required: true, value: name, readonly: name != null }),
+    input('Password', 'password', { required: true, type: 'password', autocomplete: 'new-password' }),
+    input('Repeat the password', 'repeated', { required: true, type: 'password', autocomplete: 'new-password' }),
+  ], 'Save', ({ repeated, ...values }) => {
+    if (repeated !== values.password) throw new Error('The passwords differ. Enter them again.');
+    return post('set-user', { ...values, create: name == null });
+  });
+}
+
+/** @param {Acl} acl */
+const resource = acl => `${words(acl.type)} ${acl.pattern === 'PREFIXED' ? 'with prefix ' : ''}${acl.name}`;
+
+/** @param {string} search */
+async function acls(search) {
+  const found = await get('acls', { search });
+  return report(found, {
+    Principal: acl => acl.principal,
+    Operation: acl => [tag(words(acl.permission), acl.permission === 'DENY' ? 'error' : ''), ' ', words(acl.operation)],
+    Resource: acl => h('div', { class: 'wrap' }, resource(acl)),
+    Host: acl => acl.host,
+    '#Action': acl => button('Remove', () => confirmChange('Remove ACL',
+      `${acl.principal}: ${words(acl.permission)} ${words(acl.operation)} on ${resource(acl)}`, 'remove-acl', acl), 'small danger'),
+  }, found.enforced ? 'No ACL was found.' : 'There are no ACLs, so every client has full access.');
+}
+
+/** @param {string} label @param {string} name @param {string[]} constants */
+const choice = (label, name, constants) => field(label, select({ name }, Object.fromEntries(constants.map(each => [each, words(each)]))));
+
+function addAcl() {
+  ask('Add ACL', [
+    h('div', { class: 'pairs' },
+      input('User (* for all)', 'user', { required: true }), input('Host', 'host', { value: '*' }),
+      choice('Permission', 'permission', ['ALLOW', 'DENY']), choice('Operation', 'operation', OPERATIONS),
+      choice('Resource type', 'type', RESOURCES), choice('Pattern', 'pattern', ['LITERAL', 'PREFIXED'])),
+    input('Resource name', 'name', { placeholder: '* for all; empty for the cluster' }),
+    note('The first ACL of a cluster makes you a super user, and restricts all other users to their ACLs.'),
+  ], 'Add', ({ user, ...values }) => post('add-acl', { ...values, principal: `User:${user.replace(/^User:/, '')}` }));
+}
+
+/** @param {Quota} quota */
+const owner = quota => Object.entries(quota.entity).map(([type, name]) => name == null ? `each ${type}` : `${type} ${name}`).join(', ');
+
+/** @param {string} search */
+async function quotas(search) {
+  return report(await get('quotas', { search }), {
+    'Applies to': owner,
+    Quota: quota => quota.key,
+    '#Limit per broker': quota => quota.key.endsWith('byte_rate') ? rate(quota.value) : number(quota.value),
+    '#Action': quota => button('Remove',
+      () => confirmChange('Remove quota', `${quota.key} of ${owner(quota)}`, 'set-quota', { ...quota, value: null }), 'small danger'),
+  }, 'No quota was found.');
+}
+
+function setQuota() {
+  ask('Set quota', [
+    note('Enter a user, a client id, both, or an IP address. * sets the default for each one.'),
+    h('div', { class: 'pairs' }, input('User', 'user'), input('Client id', 'client-id')), input('IP address', 'ip'),
+    field('Quota', select({ name: 'key' }, QUOTAS)),
+    input('Limit per broker', 'value', { type: 'number', min: 0, step: 'any', required: true }),
+  ], 'Set', ({ key, value, ...names }) => {
+    const entity = Object.entries(names).filter(([, name]) => name).map(([type, name]) => [type, name === '*' ? null : name]);
+    return post('set-quota', { key, value, entity: Object.fromEntries(entity) });
+  });
+}
+
+/** @param {string} search */
+async function throttled(search) {
+  return report(await get('throttled', { search }), {
+    ...IDENTITY,
+    '#Traffic now': client => rate(client.bytesInPerSecond + client.bytesOutPerSecond),
+    '#Delayed by': client => duration(client.throttleMs),
+  }, 'No client was throttled.');
+}

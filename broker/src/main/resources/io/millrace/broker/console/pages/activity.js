@@ -1,0 +1,44 @@
+// The pages about the use of the cluster: clients and changes.
+import { get } from './api.js';
+import { h, card, heading, note, report, tag } from './dom.js';
+import { bytes, duration, number, rate, time } from './format.js';
+import { searchBox, select } from './forms.js';
+import { live } from './live.js';
+
+const HOUR_MS = 3_600_000;
+
+/** The columns that name a client. @type {Record<string, (client: Identity) => Content>} */
+export const IDENTITY = {
+  'Client id': client => h('span', { class: 'name', title: client.clientId }, client.clientId || '–'),
+  User: client => client.principal.replace(/^User:/, ''),
+  Address: client => client.address,
+};
+
+/** @param {Page} page @returns {Content} */
+export function clients(page) {
+  const search = searchBox('Client id, user or address');
+  const list = live(page, async () => report(await get('clients', { search: search.value }), {
+    ...IDENTITY,
+    '#Sends': client => rate(client.bytesInPerSecond),
+    '#Receives': client => rate(client.bytesOutPerSecond),
+    '#Requests/s': client => number(client.requestsPerSecond),
+    '#Total': client => bytes(client.bytesIn + client.bytesOut),
+    '#Throttled': client => client.throttleMs ? tag(duration(client.throttleMs), 'warning') : '–',
+  }, search.value ? 'No client matches.' : 'No client has connected yet.'));
+  return [heading('Clients', search), card('', list),
+    note('The busiest clients come first. Rates cover the last minute, totals the time since the brokers started.')];
+}
+
+/** @param {Page} page @returns {Content} */
+export function changes(page) {
+  const search = searchBox('Name, key or user');
+  const hours = select({ 'aria-label': 'Period' }, { 1: 'Last hour', 24: 'Last 24 hours', 48: 'Last 2 days', 168: 'Last 7 days' });
+  hours.value = '48';
+  const list = live(page, async () => report(await get('changes', { search: search.value, since: Date.now() - Number(hours.value) * HOUR_MS }), {
+    Time: change => time(change.timeMs),
+    Object: change => [tag(change.kind), ' ', h('span', { class: 'name', title: change.name }, change.name)],
+    Change: change => h('div', { class: 'wrap' }, change.change),
+    By: change => change.principal ? [IDENTITY.User(change), note(IDENTITY['Client id'](change), ` at ${change.address}`)] : '–',
+  }, 'No change was found in this period.'));
+  return [heading('Changes', search, hours), card('', list)];
+}

@@ -1,0 +1,96 @@
+import { get, post } from './api.js';
+import { h, bar, button, card, heading, link, note, problem, report, table, tag } from './dom.js';
+import { bytes, duration, number, plural } from './format.js';
+import { ask, askWithPreview, check, confirmChange } from './forms.js';
+import { live } from './live.js';
+
+const STARTED = 'The plan has started. It continues if you close this page.';
+
+/** @param {Page} page @returns {Content} */
+export function cluster(page) {
+  return [
+    heading('Cluster', button('Rebalance', rebalance, 'primary')),
+    live(page, async () => {
+      const state = await get('cluster');
+      return [card('Brokers', brokers(state.brokers)), card('Disks', disks(state.directories))];
+    }),
+    card('Moves and lagging replicas', live(page, moves, 2000)),
+  ];
+}
+
+/** @param {Broker[]} all */
+const brokers = all => table(all, {
+  Broker: broker => broker.id,
+  State: broker => [broker.running ? tag('running') : tag('down', 'error'), ' ',
+    broker.controller && tag('controller'), ' ', broker.cordoned && tag('cordoned', 'warning')],
+  Address: broker => [broker.addresses.map(address => h('div', {}, address)), broker.rack && note(`Rack ${broker.rack}`)],
+  '#Leaders': broker => number(broker.leaders),
+  '#Replicas': broker => number(broker.replicas),
+  '#Not in sync': broker => broker.behind ? tag(number(broker.behind), 'warning') : 0,
+  '#Action': broker => [broker.cordoned && button('Uncordon', () => uncordon(broker.id), 'small'), ' ', button('Drain', () => drain(broker.id), 'small')],
+});
+
+/** @param {Disk[]} all */
+const disks = all => table(all, {
+  Broker: disk => disk.broker,
+  'Log directory': disk => h('div', { class: 'wrap' }, disk.directory),
+  'Volume used': disk => disk.online ? disk.totalBytes > 0 && bar(1 - disk.usableBytes / disk.totalBytes, 'Used space') : tag('failed', 'error'),
+  '#Logs': disk => bytes(disk.logBytes),
+  '#Free': disk => disk.totalBytes > 0 ? `${bytes(disk.usableBytes)} of ${bytes(disk.totalBytes)}` : '–',
+  '#Full in': disk => disk.observedSeconds === 0 ? 'no trend yet'
+    : [disk.fullInSeconds < 0 ? 'not filling up' : duration(disk.fullInSeconds * 1000), note(`trend of ${duration(disk.observedSeconds * 1000)}`)],
+}, 'No broker answers.');
+
+async function moves() {
+  const { planned, done, active, failure, replicas } = await get('moves');
+  const cancel = () => confirmChange('Cancel moves', 'All partitions that are still moving keep their old replicas.', 'cancel-moves', {});
+  return [
+    failure && problem({ level: 'error', title: 'The last plan has stopped. Start it again', action: failure }),
+    planned + active > 0 && h('div', { class: 'row toolbar' },
+      note(`${plural(active, 'partition')} moving`, planned > 0 && `, ${done} of ${planned} done`),
+      planned > 0 && bar(done / planned, 'Progress of the plan'), button('Cancel moves', cancel, 'small danger')),
+    report(replicas, {
+      Topic: row => link('topic', row.topic),
+      '#Partition': row => row.partition,
+      '#Broker': row => row.broker,
+      State: row => row.moving ? tag('moving here') : tag('not in sync', 'warning'),
+      Copied: row => row.copied == null ? 'unknown' : bar(row.bytes ? row.copied / row.bytes : 1, 'Copied'),
+      '#Size': row => bytes(row.bytes),
+    }, 'All replicas are in sync.'),
+  ];
+}
+
+/** @param {Plan} plan @param {string} ifEmpty */
+const preview = (plan, ifEmpty) => [
+  plan.total > 0 && h('p', {}, `${plural(plan.total, 'partition')} to change, ${bytes(plan.bytes)} to copy.`),
+  report(plan, {
+    Partition: move => h('span', { class: 'name' }, move.partition),
+    Before: move => move.before.join(', '),
+    After: move => move.after.join(', '),
+    '#Copy': move => bytes(move.bytes),
+  }, ifEmpty),
+  plan.staying ? problem({
+    level: 'warning',
+    title: `${plural(plan.staying, 'replica')} cannot move`,
+    action: 'Their partitions are on every other broker, have no leader, or are moving already. Add a broker, or accept fewer replicas.',
+  }) : null,
+];
+
+function rebalance() {
+  askWithPreview('Rebalance', h('p', {}, 'Distributes replicas, leaders and data evenly, ten partitions at a time.'), STARTED,
+    async (_, apply) => preview(await post('rebalance', { apply }), 'The cluster is balanced.'));
+}
+
+/** @param {number} broker */
+function drain(broker) {
+  askWithPreview(`Drain broker ${broker}`, [
+    h('p', {}, 'Moves its replicas to the other brokers, and cordons it so that it gets no new ones.'),
+    check('Accept fewer replicas where no other broker is left', h('input', { type: 'checkbox', name: 'fewerReplicas', value: 'true' })),
+  ], STARTED, async (values, apply) => preview(await post('drain', { ...values, broker, apply }), 'There is nothing to move.'));
+}
+
+/** @param {number} broker */
+function uncordon(broker) {
+  ask(`Uncordon broker ${broker}`, h('p', {}, 'It gets new replicas again. Rebalance to move existing ones to it.'),
+    'Uncordon', () => post('uncordon', { broker }));
+}

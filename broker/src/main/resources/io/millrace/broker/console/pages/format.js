@@ -1,0 +1,64 @@
+// Formats values as text.
+
+/** @param {number | null} value */
+export const number = value => value == null ? '–' : value.toLocaleString('en-US', { maximumFractionDigits: value < 10 ? 2 : 0 });
+
+/** @param {number} count @param {string} noun */
+export const plural = (count, noun) => `${number(count)} ${noun}${count === 1 ? '' : 's'}`;
+
+/** Local time in the order of ISO 8601. @param {number} ms */
+export const time = ms => new Date(ms).toLocaleString('sv-SE');
+
+/** @param {number} value */
+export function bytes(value) {
+  let unit = 0;
+  for (; value >= 1000 && unit < 5; unit++) value /= 1000;
+  return `${value >= 100 || unit === 0 ? Math.round(value) : value.toFixed(1)} ${['B', 'kB', 'MB', 'GB', 'TB', 'PB'][unit]}`;
+}
+
+/** @param {number} bytesPerSecond */
+export const rate = bytesPerSecond => `${bytes(bytesPerSecond)}/s`;
+
+/** @param {number} ms negative if unknown */
+export function duration(ms) {
+  if (ms < 0) return 'unknown';
+  if (ms > 0 && ms < 1000) return `${Math.round(ms)} ms`;
+  const seconds = ms / 1000;
+  if (seconds < 120) return `${Math.round(seconds)} s`;
+  if (seconds < 7200) return `${Math.round(seconds / 60)} min`;
+  return seconds < 172800 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86400)} days`;
+}
+
+/** Turns a constant such as DESCRIBE_CONFIGS or PreparingRebalance into words. @param {string} name */
+export const words = name => name.replace(/([a-z])([A-Z])/g, '$1 $2').replaceAll('_', ' ').toLowerCase();
+
+/** @param {unknown} error */
+export const reason = error => error instanceof Error ? error.message : String(error);
+
+const INVISIBLE = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g;
+
+/** Escapes characters that are invisible, or that change the order of others. @param {string} text */
+export const visible = text => text.replace(INVISIBLE, c => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`);
+
+/** Indents JSON without parsing it, which would round large numbers. @param {string} json */
+export function indented(json) {
+  let depth = 0;
+  const line = () => `\n${'  '.repeat(Math.max(0, depth))}`;
+  return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"?|\{\}|\[\]|[{}[\],:]|\s+/g, token => {
+    switch (token) {
+      case '{': case '[': depth++; return token + line();
+      case '}': case ']': depth--; return line() + token;
+      case ',': return token + line();
+      case ':': return ': ';
+      default: return token.trim();
+    }
+  });
+}
+
+/** Lines with the position, 16 bytes, and their ASCII characters. @param {string} hex */
+export function hexDump(hex) {
+  return (hex.match(/.{1,32}/g) ?? []).map((line, index) => {
+    const ascii = line.replace(/../g, pair => pair >= '20' && pair < '7f' ? String.fromCharCode(parseInt(pair, 16)) : '.');
+    return `${(index * 16).toString(16).padStart(6, '0')}  ${line.replace(/../g, '$& ').padEnd(48)} ${ascii}`;
+  }).join('\n');
+}

@@ -1,0 +1,99 @@
+import { IDENTITY } from './activity.js';
+import { get, post } from './api.js';
+import { h, button, card, figures, heading, link, note, report, table, tag } from './dom.js';
+import { bytes, duration, number, rate, time } from './format.js';
+import { ask, check, input } from './forms.js';
+import { live } from './live.js';
+
+const USUAL_KEYS = ['cleanup.policy', 'durability', 'max.message.bytes', 'min.insync.replicas', 'retention.bytes', 'retention.ms'];
+
+/** @param {Page} page @returns {Content} */
+export function topic(page) {
+  const { name } = page;
+  const allKeys = h('input', { type: 'checkbox' });
+  return [
+    heading(name, h('a', { class: 'button primary', href: `#/messages/${encodeURIComponent(name)}` }, 'Read messages'),
+      button('Purge', () => destroy(name, 'Purge'), 'danger'), button('Delete', () => destroy(name, 'Delete'), 'danger')),
+    live(page, async () => summary(await get('topic', { topic: name }))),
+    card('Writers', live(page, () => writers(name)), note('Since the brokers started')),
+    card('Configuration', live(page, () => configuration(name, allKeys.checked)), check('All keys', allKeys)),
+  ];
+}
+
+/** @param {Reads['topic']} topic */
+function summary(topic) {
+  const partitions = table(topic.layout, {
+    Partition: row => row.partition,
+    Leader: row => row.leader ?? tag('none', 'error'),
+    Replicas: row => row.replicas.map(id => [row.inSync.includes(id) ? tag(String(id)) : tag(`${id} behind`, 'warning'), ' ']),
+    '#Start': row => number(row.start),
+    '#End': row => number(row.end),
+  });
+  const groups = table(topic.groups.toSorted((a, b) => b.lag - a.lag), {
+    Group: reader => link('group', reader.group),
+    '#Lag': reader => number(reader.lag),
+    '#Time': reader => duration(reader.behindMs),
+  }, 'No group has committed offsets here.');
+  return [figures({
+    Records: number(topic.layout.reduce((sum, row) => sum + (row.end ?? 0) - (row.start ?? 0), 0)),
+    'Size of all replicas': bytes(topic.bytes),
+    Written: rate(topic.bytesPerSecond),
+    'Records per second': number(topic.recordsPerSecond),
+  }), h('div', { class: 'halves short' }, card('Groups', groups),
+    card(`Partitions (${number(topic.partitions)})`, partitions, button('Add partitions', () => addPartitions(topic), 'small')))];
+}
+
+/** @param {string} topic */
+async function writers(topic) {
+  return report(await get('writers', { topic }), {
+    ...IDENTITY,
+    '#Records': writer => number(writer.records),
+    '#Size': writer => bytes(writer.bytes),
+    '#Last write': writer => time(writer.lastWriteMs),
+  }, 'No client has written to this topic.');
+}
+
+/** @param {string} topic @param {boolean} all */
+async function configuration(topic, all) {
+  const settings = (await get('topic-config', { topic })).rows.filter(row => all || row.own || USUAL_KEYS.includes(row.key));
+  return table(settings.sort((a, b) => a.key.localeCompare(b.key)), {
+    Key: row => row.key,
+    Value: row => [row.value, inUnits(row)],
+    Source: row => row.own ? tag('this topic') : 'default',
+    '#Action': row => button('Edit', () => configure(topic, row), 'small'),
+  });
+}
+
+/** @param {TopicSetting} setting */
+function inUnits({ key, value }) {
+  const amount = Number(value);
+  if (!Number.isSafeInteger(amount) || amount < 1000 || !/\.(ms|bytes)$/.test(key)) return null;
+  return h('span', { class: 'note' }, ` (${key.endsWith('.ms') ? duration(amount) : bytes(amount)})`);
+}
+
+/** @param {string} topic @param {TopicSetting} setting */
+function configure(topic, { key, value, documentation }) {
+  ask(key, [note(documentation), input('Value (empty: the default)', 'value', { value })],
+    'Set', values => post('configure-topic', { topic, key, ...values }));
+}
+
+/** @param {Topic} topic */
+function addPartitions({ name, partitions }) {
+  ask('Add partitions', [
+    h('p', {}, 'Records with a key go to other partitions afterwards. The number can never be lowered.'),
+    input('Number of partitions', 'partitions', { type: 'number', required: true, min: partitions + 1, value: partitions + 1 }),
+  ], 'Add', values => post('add-partitions', { topic: name, ...values }));
+}
+
+/** @param {string} topic @param {'Purge' | 'Delete'} verb */
+function destroy(topic, verb) {
+  const purge = verb === 'Purge';
+  ask(`${verb} topic`, [
+    h('p', {}, purge ? `This deletes all records of ${topic}. The topic and its configuration stay.` : `This deletes ${topic} with all its records.`),
+    input('Enter its name to confirm', 'confirm'),
+  ], `${verb} for good`, async values => {
+    await post(purge ? 'purge-topic' : 'delete-topic', { topic, ...values });
+    if (!purge) location.hash = '#/topics';
+    return true;
+  }).classList.add('danger');
+}

@@ -1,0 +1,99 @@
+// The types that the console's scripts share, and the JSON that the broker sends them.
+
+type Content = Node | string | number | false | null | undefined | Content[];
+type Attributes = Record<string, string | number | boolean | null | undefined | ((event: Event) => unknown)>;
+type Values = Record<string, string>;
+
+interface Page {
+  place: HTMLElement;
+  /** The topic or group in the address. */
+  name: string;
+  query: URLSearchParams;
+  /** Aborted when the user leaves the page. */
+  signal: AbortSignal;
+}
+
+interface Rows<Row> { total: number; rows: Row[]; missingBrokers?: number[] }
+interface Problem {
+  level: string; title: string; action: string;
+  record?: { topic: string; partition: number; offset: number };
+}
+interface Lag { lag: number; behindMs: number }
+interface Traffic {
+  nowMs: number; connections: number; receivedBytes: number; sentBytes: number; bucketMicros: number[];
+  requests: { api: string; errors: number; buckets: number[] }[];
+}
+interface Topic {
+  name: string; partitions: number; replicas: number; unhealthy: number;
+  bytes: number; bytesPerSecond: number; recordsPerSecond: number; groups: (Lag & { group: string })[];
+}
+interface Partition {
+  partition: number; leader: number | null; replicas: number[]; inSync: number[]; start: number | null; end: number | null;
+}
+interface TopicSetting { key: string; value: string | null; own: boolean; documentation: string | null }
+interface Group extends Lag { id: string; state: string; type: string; topics: string[] }
+interface Broker {
+  id: number; running: boolean; controller: boolean; cordoned: boolean; rack: string | null; addresses: string[];
+  leaders: number; replicas: number; behind: number;
+}
+interface Disk {
+  broker: number; directory: string; online: boolean; totalBytes: number; usableBytes: number; logBytes: number;
+  observedSeconds: number; fullInSeconds: number;
+}
+interface Identity { principal: string; clientId: string; address: string }
+interface ClientUsage extends Identity {
+  bytesInPerSecond: number; bytesOutPerSecond: number; requestsPerSecond: number; bytesIn: number; bytesOut: number; throttleMs: number;
+}
+interface Payload { size: number; cut: boolean; format: string; text?: string; hex?: string; decoded?: string }
+interface StoredRecord {
+  partition: number; offset: number; timestamp: number;
+  key: Payload | null; value: Payload | null; headers: { key: string; value: Payload | null }[];
+}
+interface Acl { principal: string; host: string; operation: string; permission: string; type: string; name: string; pattern: string }
+interface Quota { entity: Record<string, string | null>; key: string; value: number }
+interface Plan extends Rows<{ partition: string; before: number[]; after: number[]; bytes: number }> { bytes: number; staying?: number }
+
+/** The answers to GET /api/NAME. */
+interface Reads {
+  session: { user: string };
+  overview: {
+    clusterId: string; broker: number; brokers: number; running: number; topics: number; partitions: number;
+    traffic: Traffic | null; problems: Problem[];
+  };
+  cluster: { brokers: Broker[]; directories: Disk[] };
+  moves: {
+    planned: number; done: number; active: number; failure: string | null;
+    replicas: Rows<{ topic: string; partition: number; broker: number; moving: boolean; copied: number | null; bytes: number }>;
+  };
+  topics: { total: number; topics: Topic[] };
+  topic: Topic & { layout: Partition[] };
+  'topic-names': Rows<string>;
+  'topic-config': Rows<TopicSetting>;
+  writers: Rows<Identity & { records: number; bytes: number; lastWriteMs: number }>;
+  clients: Rows<ClientUsage>;
+  throttled: Rows<ClientUsage>;
+  changes: Rows<Identity & { timeMs: number; kind: string; name: string; change: string }>;
+  records: { records: StoredRecord[]; at: string; scanned: number; left: number; unavailable: number; filterError: string | null };
+  groups: { total: number; groups: Group[] };
+  group: Group & {
+    nowMs: number; history: number[][]; causes: Problem[];
+    members: { id: string; client: string; host: string; partitions: string[] }[];
+    partitions: (Lag & { topic: string; partition: number; committed: number; end: number })[];
+  };
+  users: Rows<{ name: string; mechanisms: string[]; unrestricted: boolean }>;
+  acls: Rows<Acl> & { enforced: boolean };
+  quotas: Rows<Quota>;
+}
+
+type PlainChange = 'logout' | 'create-topic' | 'add-partitions' | 'configure-topic' | 'purge-topic' | 'delete-topic'
+  | 'uncordon' | 'cancel-moves' | 'set-user' | 'delete-user' | 'add-acl' | 'remove-acl' | 'set-quota';
+
+/** The answers to POST /api/NAME. */
+interface Changes extends Record<PlainChange, object> {
+  login: { token: string };
+  produce: { partition: number; offset: number };
+  'send-again': { sent: number; failure?: string };
+  'reset-offsets': { partitions: { partition: number; before: number | null; after: number; lag: number }[] };
+  rebalance: Plan;
+  drain: Plan;
+}

@@ -56,11 +56,13 @@ public final class RestoreCommand extends ResultCommand {
 
     @Override
     public Integer call() {
-        config.forEach(TopicConfigs.catalogue()::parse);
+
         try {
             Path file = BackupPaths.toRead(path);
+            Map<String, Object> properties = client.withUserProperties(client.connect()); // also sets the log level
+            config.forEach(TopicConfigs.catalogue()::parse);
             try (FileChannel channel = FileChannel.open(file)) {
-                TransferReport report = restore(new BackupReader(file, channel));
+                TransferReport report = restore(new BackupReader(file, channel), properties);
                 report.add("The backup was " + file, "file", file.toString());
                 print(report.text(json));
             }
@@ -70,11 +72,11 @@ public final class RestoreCommand extends ResultCommand {
         return ExitCode.DONE;
     }
 
-    private TransferReport restore(BackupReader backup) {
+    private TransferReport restore(BackupReader backup, Map<String, Object> properties) {
         ClusterSnapshot all = backup.snapshot().withTopicConfig(config);
         ClusterSnapshot chosen = all.only(selection.select(all.topicNames()))
                 .with(selection.isWholeCluster() ? all.policies() : ClusterPolicies.NONE);
-        try (var target = new ClusterLogs(client.withUserProperties(client.connect()))) {
+        try (var target = new ClusterLogs(properties)) {
             var warnings = new TransferWarnings(err());
             var copy = new ClusterCopy(backup, target, options, new PartitionWorkers(err()), warnings);
             copy.copy(chosen);

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
@@ -21,6 +22,7 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
  *
  * @param directories the log directories; the first one also holds the metadata
  * @param advertised addresses for clients that differ from the listener's own, by listener name
+ * @param newClusterId the id of the cluster, if this broker founds one
  * @param join brokers whose cluster this one joins
  * @param joinKey the key of that cluster, if the operator provides it
  * @param adminPassword the password of the first user, if the operator provides it
@@ -32,6 +34,7 @@ public record BrokerConfig(
         List<Path> directories,
         List<ListenerConfig> listeners,
         Map<String, ListenerConfig> advertised,
+        Optional<Uuid> newClusterId,
         List<ListenerConfig> join,
         Optional<ClusterSecrets> joinKey,
         Optional<Password> adminPassword,
@@ -79,7 +82,8 @@ public record BrokerConfig(
         return ClusterSettings.node(
                 values(),
                 metadataDirectory(),
-                join.stream().map(ListenerConfig::hostAndPort).toList());
+                join.stream().map(ListenerConfig::hostAndPort).toList(),
+                newClusterId);
     }
 
     /** Whether the brokers of the cluster use TLS among each other. They connect to the first listener. */

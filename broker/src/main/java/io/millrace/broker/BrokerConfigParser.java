@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * listen                   the same as listeners. HOST:PORT stands for PLAINTEXT://HOST:PORT
  * join                     HOST:PORT,... of brokers whose cluster this one joins
  * join.key, join.key.file  the key of that cluster, or a file that contains it
+ * cluster.id               the id of a new cluster. An existing cluster keeps its id
  * admin.password           the password of the first user
  * insecure                 true allows listeners without TLS and authentication that other machines can reach
  * </pre>
@@ -38,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class BrokerConfigParser {
     private static final String DATA_DIR = "data.dir";
     private static final String LISTEN = "listen";
+    private static final String CLUSTER_ID = "cluster.id";
     private static final String JOIN = "join";
     private static final String JOIN_KEY = "join.key";
     private static final String JOIN_KEY_FILE = "join.key.file";
@@ -45,7 +48,7 @@ final class BrokerConfigParser {
     private static final String INSECURE = "insecure";
     private static final String OFF = "off";
     private static final List<String> START_KEYS =
-            List.of(DATA_DIR, LISTEN, JOIN, JOIN_KEY, JOIN_KEY_FILE, ADMIN_PASSWORD, INSECURE);
+            List.of(DATA_DIR, LISTEN, CLUSTER_ID, JOIN, JOIN_KEY, JOIN_KEY_FILE, ADMIN_PASSWORD, INSECURE);
 
     private BrokerConfigParser() {}
 
@@ -115,6 +118,8 @@ final class BrokerConfigParser {
 
     private static BrokerConfig parse(Map<String, String> merged) {
         boolean insecure = insecure(merged.remove(INSECURE));
+        Optional<Uuid> newClusterId =
+                Optional.ofNullable(merged.remove(CLUSTER_ID)).map(BrokerConfigParser::clusterId);
         List<ListenerConfig> join = ListenerConfigParser.join(merged.remove(JOIN));
         Optional<ClusterSecrets> joinKey = joinKey(merged.remove(JOIN_KEY), merged.remove(JOIN_KEY_FILE));
         Optional<Password> adminPassword =
@@ -130,6 +135,7 @@ final class BrokerConfigParser {
                 directories(values),
                 listeners,
                 parser.advertised(listOrEmpty(values, BrokerConfigs.ADVERTISED_LISTENERS), listeners),
+                newClusterId,
                 join,
                 joinKey,
                 adminPassword,
@@ -165,6 +171,14 @@ final class BrokerConfigParser {
             throw new InvalidConfigurationException("Invalid value for configuration "
                     + (file == null ? JOIN_KEY : JOIN_KEY_FILE) + ": " + e.getMessage());
         }
+    }
+
+    private static Uuid clusterId(String text) {
+        if (!text.trim().matches("[\\w-]{22}") || Uuid.RESERVED.contains(Uuid.fromString(text.trim()))) {
+            throw new InvalidConfigurationException("Invalid value " + text + " for configuration " + CLUSTER_ID
+                    + ": must be a random UUID in 22 characters of Base64. Remove it to get a random id");
+        }
+        return Uuid.fromString(text.trim());
     }
 
     private static boolean insecure(@Nullable String text) {

@@ -1,5 +1,7 @@
 package io.millrace.broker;
 
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.controller.QuorumState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -42,6 +44,16 @@ public final class BrokerServer implements AutoCloseable {
         return broker.node().identity().clusterId();
     }
 
+    /** The cluster metadata as this broker has applied it. */
+    public ClusterImage image() {
+        return broker.node().metadata().image();
+    }
+
+    /** The voters and observers of the metadata quorum. */
+    public CompletableFuture<QuorumState> quorum() {
+        return broker.node().quorum();
+    }
+
     /** The bound address of each listener, by name, in the order of the configuration. */
     public Map<String, InetSocketAddress> addresses() {
         return broker.addresses();
@@ -79,6 +91,11 @@ public final class BrokerServer implements AutoCloseable {
     @Override
     public void close() {
         broker.node().shutDownControlled();
+        opened.close();
+    }
+
+    /** As {@link #close}, for a cluster whose brokers all stop: no other broker could take over leadership. */
+    public void closeWithCluster() {
         opened.close();
     }
 }

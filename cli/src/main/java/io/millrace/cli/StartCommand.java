@@ -8,6 +8,8 @@ import io.millrace.cli.command.PropertiesFile;
 import io.millrace.cli.command.StopSignal;
 import io.millrace.cli.logging.AuditLogging;
 import io.millrace.cli.logging.ConsoleLogging;
+import io.millrace.cli.service.ContainerConfig;
+import io.millrace.cli.service.SystemdNotification;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -48,6 +50,7 @@ final class StartCommand {
                 var broker = startBroker(options)) {
             signal.onSignal(() -> stopped.complete(Optional.empty()));
             var _ = broker.broken().thenAccept(reason -> stopped.complete(Optional.of(reason)));
+            notifySupervisor(options);
             stopped.get().ifPresent(reason -> {
                 throw new CliException(ExitCode.FAILED, "The broker has stopped: " + reason + '.');
             });
@@ -57,6 +60,15 @@ final class StartCommand {
             Thread.currentThread().interrupt();
         }
         return ExitCode.DONE;
+    }
+
+    private void notifySupervisor(StartOptions options) throws InterruptedException {
+        if (options.container()) {
+            out.println(ContainerConfig.RUNNING_LINE);
+            out.flush();
+        } else if (System.getenv(SystemdNotification.SOCKET_VARIABLE) != null) {
+            SystemdNotification.ready();
+        }
     }
 
     /** Starts a broker and prints the line that says it is ready. */
@@ -97,12 +109,12 @@ final class StartCommand {
 
     private static BrokerConfig config(StartOptions options) {
         try {
-            return BrokerConfig.of(
-                    options.configFile()
-                            .map(file -> PropertiesFile.read("--config", file))
-                            .orElse(Map.of()),
-                    System.getenv(),
-                    options.settings());
+            Map<String, String> file = options.configFile()
+                    .map(path -> PropertiesFile.read("--config", path))
+                    .orElse(Map.of());
+            return options.container()
+                    ? ContainerConfig.of(file, System.getenv(), options.settings())
+                    : BrokerConfig.of(file, System.getenv(), options.settings());
         } catch (InvalidConfigurationException e) {
             throw new CliException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
         }

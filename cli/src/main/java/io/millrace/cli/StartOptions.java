@@ -23,7 +23,12 @@ import java.util.Set;
  * @param logLevel of Millrace's own loggers
  */
 record StartOptions(
-        Optional<Path> configFile, Map<String, String> settings, String logLevel, boolean help, List<String> warnings) {
+        Optional<Path> configFile,
+        Map<String, String> settings,
+        String logLevel,
+        boolean container,
+        boolean help,
+        List<String> warnings) {
     private static final Set<String> NOT_REPEATABLE = Set.of("--data", "--join-key-file", "--config", "--log-level");
 
     static final String HELP = """
@@ -47,6 +52,9 @@ record StartOptions(
           --set KEY=VALUE       Set a configuration key. May be repeated.
           --insecure            Allow clients on other machines without TLS and
                                 authentication.
+          --container           Use the defaults of the container image, which include
+                                --insecure, and read the KAFKA_ variables of Apache
+                                Kafka's image.
           --log-level LEVEL     Log level on stderr: error, warn, info, debug or trace.
                                 Default: info.
           -h, --help            Show this help.
@@ -79,6 +87,7 @@ record StartOptions(
         Optional<Path> configFile = Optional.empty();
         Map<String, String> settings = new LinkedHashMap<>();
         String logLevel = "INFO";
+        boolean container = false;
         boolean help = false;
         Set<String> seen = new HashSet<>();
         List<String> warnings = new ArrayList<>();
@@ -97,12 +106,13 @@ record StartOptions(
                 case "--config" -> configFile = Optional.of(Path.of(value(option, rest)));
                 case "--set" -> set(value(option, rest), settings, warnings);
                 case "--insecure" -> settings.put("insecure", "true");
+                case "--container" -> container = true;
                 case "--log-level" -> logLevel = logLevel(value(option, rest));
                 case "-h", "--help" -> help = true;
                 default -> throw usageError("Unknown option '" + argument + "'");
             }
         }
-        return new StartOptions(configFile, settings, logLevel, help, warnings);
+        return new StartOptions(configFile, settings, logLevel, container, help, warnings);
     }
 
     private static String append(String list, String value) {

@@ -80,7 +80,10 @@ final class ClusterBootstrap {
                 mayFoundCluster ? client.awaitAdmissionOrNoCluster() : Optional.of(client.awaitAdmission());
         if (admitted.isEmpty()) {
             LOG.info("None of {} belongs to a cluster: this broker founds one", settings.join());
-            identity.assign(metaDirectory, settings.nodeId().orElse(NodeIdentity.FIRST_BROKER_ID), Uuid.randomUuid());
+            identity.assign(
+                    metaDirectory,
+                    settings.nodeId().orElse(NodeIdentity.FIRST_BROKER_ID),
+                    settings.newClusterId().orElseGet(Uuid::randomUuid));
             return Optional.empty();
         }
         if (identity.removedBrokerId().isEmpty()) {

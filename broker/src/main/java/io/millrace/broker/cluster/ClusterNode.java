@@ -61,7 +61,8 @@ public final class ClusterNode implements AutoCloseable {
 
     /** Opens a broker that is the only one of its cluster. */
     public static ClusterNode openStandalone(NodeSettings settings, PeerConnectionRouter router) throws IOException {
-        NodeIdentity identity = NodeIdentity.readOrCreate(settings.metaDirectory(), settings.nodeId());
+        NodeIdentity identity =
+                NodeIdentity.readOrCreate(settings.metaDirectory(), settings.nodeId(), settings.newClusterId());
         UpgradableMetadataLog metadata = UpgradableMetadataLog.openStandalone(settings.metaDirectory());
         try {
             identity.requireCluster(metadata.image());

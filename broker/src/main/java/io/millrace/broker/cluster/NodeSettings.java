@@ -14,6 +14,7 @@ import org.apache.kafka.common.Uuid;
  * Settings of this broker as a part of its cluster.
  *
  * @param nodeId {@code node.id}; empty for the id of the data directory, or one that the cluster assigns
+ * @param newClusterId {@code cluster.id}, which is used if this broker founds a cluster
  * @param join HOST:PORT of brokers whose cluster this one joins
  * @param durable whether topics without a {@code durability} of their own are kept on disk
  * @param heartbeatMs {@code broker.heartbeat.interval.ms}
@@ -23,6 +24,7 @@ import org.apache.kafka.common.Uuid;
 public record NodeSettings(
         Path metaDirectory,
         OptionalInt nodeId,
+        Optional<Uuid> newClusterId,
         Optional<String> rack,
         List<String> join,
         boolean durable,

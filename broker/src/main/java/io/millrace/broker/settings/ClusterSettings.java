@@ -10,20 +10,24 @@ import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
 import io.millrace.metadata.controller.ReplicaRepair;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
 
 /** Settings of the broker as a part of its cluster, and of the active controller. */
 public final class ClusterSettings {
     private ClusterSettings() {}
 
     /** @param join HOST:PORT of brokers whose cluster this one joins */
-    public static NodeSettings node(ConfigValues values, Path metaDirectory, List<String> join) {
+    public static NodeSettings node(
+            ConfigValues values, Path metaDirectory, List<String> join, Optional<Uuid> newClusterId) {
         return new NodeSettings(
                 metaDirectory,
                 values.find(BrokerConfigs.NODE_ID)
                         .map(id -> OptionalInt.of((Integer) id))
                         .orElse(OptionalInt.empty()),
+                newClusterId,
                 values.find(BrokerConfigs.BROKER_RACK).map(String.class::cast),
                 join,
                 "disk".equals(values.string(TopicConfigs.DURABILITY)),

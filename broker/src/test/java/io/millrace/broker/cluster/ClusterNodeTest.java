@@ -80,6 +80,7 @@ class ClusterNodeTest {
                 directory.resolve(name),
                 OptionalInt.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 List.of(join),
                 true,
                 100,

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.common.Uuid;
 
@@ -41,9 +42,15 @@ public record NodeIdentity(int brokerId, Uuid clusterId, Uuid directoryId) {
      * @throws IOException if the directory belongs to a broker with another id
      */
     public static NodeIdentity readOrCreate(Path metaDirectory, OptionalInt configuredId) throws IOException {
+        return readOrCreate(metaDirectory, configuredId, Optional.empty());
+    }
+
+    /** As {@link #readOrCreate(Path, OptionalInt)}, with the id that a new cluster gets instead of a random one. */
+    public static NodeIdentity readOrCreate(Path metaDirectory, OptionalInt configuredId, Optional<Uuid> newClusterId)
+            throws IOException {
         MetadataDirectory directory = MetadataDirectory.create(metaDirectory);
         if (!Files.exists(directory.identity())) {
-            return create(directory, configuredId.orElse(FIRST_BROKER_ID), Uuid.randomUuid());
+            return create(directory, configuredId.orElse(FIRST_BROKER_ID), newClusterId.orElseGet(Uuid::randomUuid));
         }
         NodeIdentity identity = read(directory.identity());
         if (!identity.isMember()) {

@@ -29,6 +29,8 @@
     <module>simulation</module>
     <module>benchmarks</module>
     <module>distribution</module>
+    <module>embedded</module>
+    <module>testcontainers</module>
     <module>compat-tests/classpaths/apache-kafka</module>
     <module>compat-tests/classpaths/kafka-connect</module>
     <module>compat-tests/classpaths/kafka-tools</module>
@@ -41,6 +43,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- only the libraries for tests are published: the other modules have no stable API -->
+    <maven.deploy.skip>true</maven.deploy.skip>
     <kafka.version>4.4.0</kafka.version>
     <ratis.version>3.3.0</ratis.version>
     <netty.version>4.2.18.Final</netty.version>
@@ -514,6 +518,73 @@
                   <environmentVariables>
                     <MAVEN_OPTS>--sun-misc-unsafe-memory-access=allow</MAVEN_OPTS>
                   </environmentVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Builds and tests the packages, on Debian or Ubuntu. packages/build and check use it. -->
+      <id>packages</id>
+      <modules>
+        <module>packages</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- Adds sources and Javadoc. "mvn deploy" writes a repository to target/maven, and installs nothing. -->
+      <id>release</id>
+      <properties>
+        <maven.install.skip>true</maven.install.skip>
+        <altDeploymentRepository>release::file://${maven.multiModuleProjectDirectory}/target/maven</altDeploymentRepository>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <doclint>all,-missing</doclint>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <skip>${maven.deploy.skip}</skip>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-install-plugin</artifactId>
+            <version>3.1.4</version>
+          </plugin>
+          <plugin>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <version>3.1.4</version>
+            <executions>
+              <execution>
+                <!-- the published modules need this pom -->
+                <id>parent</id>
+                <inherited>false</inherited>
+                <goals>
+                  <goal>deploy</goal>
+                </goals>
+                <configuration>
+                  <skip>false</skip>
                 </configuration>
               </execution>
             </executions>

@@ -223,6 +223,18 @@ class LauncherTest {
     }
 
     @Test
+    void packagePrefersItsRuntimeAndCacheToJavaHome() throws Exception {
+        Files.delete(sandbox.clone.resolve("pom.xml"));
+        sandbox.write("lib/a.jar", "");
+        sandbox.fakeJdk("clone/runtime", "25.0.1");
+        Path cache = sandbox.write("runtime/millrace.aot", "cache");
+
+        sandbox.with("MILLRACE_AOT", "").run(Files.copy(launcher, sandbox.clone.resolve("bin/millrace")), "start");
+
+        assertThat(sandbox.calls("java")).singleElement().asString().contains("-XX:AOTCache=" + cache);
+    }
+
+    @Test
     void reportsInstallationWithoutJars() throws Exception {
         Path home = sandbox.root.resolve("empty");
         Files.createDirectories(home.resolve("bin"));

@@ -1,0 +1,14 @@
+#!/bin/bash
+# Writes the file with which the millrace command logs in as admin, if the cluster has passwords.
+set -eu
+[ -n "${MILLRACE_CLIENT_CONFIG-}" ] || exit 0
+# Backslashes and quotes are escaped twice: for JAAS, and for the properties file.
+password=$(printf %s "$MILLRACE_ADMIN_PASSWORD" | sed 's/[\\"]/\\&/g; s/\\/\\\\/g')
+umask 077
+cat >"$MILLRACE_CLIENT_CONFIG" <<END
+security.protocol=SASL_SSL
+sasl.mechanism=SCRAM-SHA-512
+sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="$password";
+ssl.truststore.type=PEM
+ssl.truststore.location=/etc/millrace/tls/ca.crt
+END

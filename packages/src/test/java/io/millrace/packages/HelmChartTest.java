@@ -1,0 +1,127 @@
+package io.millrace.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Renders the chart with TLS, and runs its pods from the image. */
+class HelmChartTest {
+    private static final String DOMAIN = "millrace-brokers.default.svc.cluster.local";
+
+    private final Path directory;
+    private final String release;
+
+    @AutoClose
+    private final ImageRunner image;
+
+    HelmChartTest(@TempDir Path directory) throws Exception {
+        this.directory = directory;
+        image = new ImageRunner(directory);
+        release = "millrace '" + BuiltPackages.endingWith("chart.tgz") + "' --set tls.secretName=certificate ";
+        ChildProcess.run("sh", "-ec", """
+            mkdir "$0"; cd "$0"
+            openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=millrace -addext "subjectAltName=DNS:*.$1" -keyout tls.key -out ca.crt
+            cat tls.key ca.crt >tls-combined.pem
+            """, directory.resolve("certificate").toString(), DOMAIN);
+    }
+
+    @Test
+    void podServesClientsAndProbes() throws Exception {
+        var chart = RenderedChart.parse(
+                run(
+                        image.host("operator"),
+                        "helm template " + release
+                                + "--set replicas=1,serviceMonitor.enabled=true --set-json 'config={\"log.retention.bytes\":10000000000,\"durability\":\"memory\"}'"));
+        JsonNode brokers = chart.find("StatefulSet", "millrace");
+        var pod = pod(chart, brokers, "millrace-0");
+
+        var broker = pod.start(RenderedChart.arguments(brokers));
+        broker.awaitOutput("is ready");
+
+        for (JsonNode probe : RenderedChart.container(brokers).findValues("httpGet")) {
+            run(
+                    pod,
+                    "curl -fsS --retry 6 http://127.0.0.1:9464"
+                            + probe.path("path").asText());
+        }
+        assertThat(pod.start("sh", "-c", ImageTest.FIRST_RECORD).finish()).contains("hello\n");
+        assertThat(chart.find("ServiceMonitor", "millrace").at("/spec/selector/matchLabels"))
+                .isEqualTo(chart.find("Service", "millrace-brokers").at("/metadata/labels"));
+        broker.terminate();
+    }
+
+    @Test
+    @Tag("slow")
+    void apiServerAcceptsTheChartAndScalingDownKeepsAllRecords() throws Exception {
+        var chart = installAndRenderScaleDown();
+        JsonNode set = chart.find("StatefulSet", "millrace");
+        var pods = List.of(pod(chart, set, "millrace-0"), pod(chart, set, "millrace-1"), pod(chart, set, "millrace-2"));
+        List<ChildProcess> brokers = new ArrayList<>();
+        for (var pod : pods) {
+            brokers.add(pod.start(RenderedChart.arguments(set)));
+        }
+        for (var broker : brokers) {
+            broker.awaitOutput("is ready");
+        }
+        var first = pods.getFirst();
+        first.start(
+                        "bash",
+                        "-ec",
+                        "millrace topic create orders --partitions 3 --replication-factor 1; printf '{\"key\":\"%s\",\"value\":\"v\"}\\n' {1..30} | millrace produce orders --format json")
+                .finish();
+        first.start("bash", "/etc/millrace/config/scale-down.sh", "drain", "1").awaitOutput("no majority");
+
+        runJob(chart, "millrace-drain");
+        brokers.getLast().terminate();
+        runJob(chart, "millrace-remove");
+
+        assertThat(first.start("cluster", "status").finish())
+                .contains("millrace-1")
+                .doesNotContain("millrace-2");
+        assertThat(first.start("consume", "orders", "--until-end").finish()).isEqualTo("v\n".repeat(30));
+        pods.getLast().start(RenderedChart.arguments(set)).awaitOutput("is ready");
+        assertThat(first.start("cluster", "status").finish()).containsPattern("millrace-2.* running");
+    }
+
+    /** Returns the installed objects, followed by those of an upgrade to two brokers. The API server has validated all of them. */
+    private RenderedChart installAndRenderScaleDown() throws Exception {
+        var operator = image.host("operator");
+        try (var server = operator.beside("exec src/test/sh/run-api-server " + directory)) {
+            server.awaitOutput("The API server is ready");
+            run(operator, "helm install " + release);
+            String installed = run(operator, "helm get manifest millrace");
+            String upgraded = run(
+                    operator,
+                    "helm template --dry-run=server --is-upgrade " + release + "--set replicas=2 | tee ~/upgrade.yaml");
+            run(
+                    operator,
+                    "kubectl apply --server-side --force-conflicts --dry-run=server --validate=strict --warnings-as-errors -f ~/upgrade.yaml");
+            assertThat(RenderedChart.parse(upgraded).find("Secret", "millrace-credentials"))
+                    .isEqualTo(RenderedChart.parse(installed).find("Secret", "millrace-credentials"));
+            return RenderedChart.parse(installed + upgraded);
+        }
+    }
+
+    private void runJob(RenderedChart chart, String name) throws Exception {
+        JsonNode job = chart.find("Job", name);
+        pod(chart, job, name).start(RenderedChart.arguments(job)).finish();
+    }
+
+    private ImageRunner.Host pod(RenderedChart chart, JsonNode workload, String name) throws Exception {
+        var pod = image.host(name, name + '.' + DOMAIN);
+        chart.prepare(pod, workload, directory);
+        return pod;
+    }
+
+    private String run(ImageRunner.Host host, String script) throws Exception {
+        return host.beside("export HOME=" + directory + "; export KUBECONFIG=~/kubeconfig; " + script)
+                .finish();
+    }
+}

@@ -1,0 +1,104 @@
+package io.millrace.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Installs the archive and the Debian package in a throwaway system without Java. */
+class InstallationTest {
+    /** The system's package database is empty, although it has the files of the dependencies. */
+    private static final String INSTALL = "dpkg --force-depends --install /packages/*.deb";
+
+    private static final String NOTIFY_SOCKET = """
+        umask 0; exec python3 -u -c '
+        import socket
+        notify = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+        notify.bind("/run/notify")
+        print("listening")
+        while True: print(notify.recv(100))'
+        """;
+
+    /** Runs the unit's command as the unit's user. */
+    private static final String SERVICE = """
+        setting() { sed -n "s/^$1=//p" /etc/systemd/system/multi-user.target.wants/millrace.service; }
+        NOTIFY_SOCKET=/run/notify exec setpriv --reuid $(setting User) --regid $(setting Group) --clear-groups $(setting ExecStart)
+        """;
+
+    private final Path root;
+
+    @AutoClose
+    private final ChildProcess system;
+
+    InstallationTest(@TempDir Path root) throws IOException {
+        this.root = root;
+        system = new ChildProcess(
+                List.of("src/test/sh/run-system", root.toString(), BuiltPackages.DIRECTORY.toString()));
+        system.awaitOutput("ready\n");
+    }
+
+    @Test
+    void archiveRunsWithItsOwnRuntimeAndAotCache() throws Exception {
+        assertThat(Files.size(BuiltPackages.endingWith(".tar.gz"))).isLessThan(100_000_000);
+        run("tar xf /packages/*.tar.gz -C /tmp; ln -sf /tmp/millrace-*/bin/millrace /usr/bin");
+
+        try (var broker = start("exec millrace start")) {
+            broker.awaitOutput("Console: http");
+
+            assertThat(run(ImageTest.FIRST_RECORD)).contains("hello\n");
+            assertThat(broker.terminate()).doesNotContain("preparing fast starts");
+        }
+    }
+
+    @Test
+    void debianPackageKeepsDataAndConfigurationThroughUpgradeAndRemoval() throws Exception {
+        run(INSTALL);
+        assertThat(run("systemd-analyze verify millrace.service")).doesNotContain("millrace.service");
+        try (var systemd = start(NOTIFY_SOCKET)) {
+            systemd.awaitOutput("listening");
+            try (var service = start(SERVICE)) {
+                service.awaitOutput("is ready");
+                systemd.awaitOutput("READY=1");
+                assertThat(run(ImageTest.FIRST_RECORD)).contains("hello\n");
+                assertThat(service.terminate()).doesNotContain("preparing fast starts");
+            }
+
+            run("echo num.partitions=7 >>/etc/millrace/millrace.properties; " + INSTALL);
+            run("dpkg --remove millrace; test ! -e /usr/lib/millrace; " + INSTALL);
+
+            try (var service = start(SERVICE)) {
+                service.awaitOutput("is ready");
+                assertThat(run("kcat -b 127.0.0.1 -C -t greetings -e -m 60")).contains("hello\n");
+                assertThat(run("cat /etc/millrace/millrace.properties")).contains("num.partitions=7");
+                service.terminate();
+            }
+        }
+        run("dpkg --purge millrace; test ! -e /etc/millrace; test -d /var/lib/millrace/topics/greetings-0");
+    }
+
+    private String run(String script) throws Exception {
+        return start(script).finish();
+    }
+
+    /** With AOTMode=on the JVM fails if it cannot use its cache. */
+    private ChildProcess start(String script) throws IOException {
+        return ChildProcess.enter(
+                system.forked().pid(),
+                List.of(
+                        "--mount",
+                        "--net",
+                        "--ipc",
+                        "--pid",
+                        "chroot",
+                        root.toString(),
+                        "env",
+                        "PATH=/usr/bin:/usr/sbin",
+                        "MILLRACE_JAVA_OPTS=-XX:AOTMode=on"),
+                script);
+    }
+}

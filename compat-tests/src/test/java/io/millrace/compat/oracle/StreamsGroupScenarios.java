@@ -17,6 +17,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.CopartitionGroup;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskIds;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
@@ -232,8 +233,27 @@ final class StreamsGroupScenarios {
                 .setTopics(List.of(e.atLeast(10) ? topic.setTopicId(e.id(input(e))) : topic.setName(input(e))));
     }
 
+    private static TaskOffset offset(int partition, long offset) {
+        return new TaskOffset().setSubtopologyId("0").setPartition(partition).setOffset(offset);
+    }
+
     private static List<Scenario> views() {
         return List.of(
+                Scenario.of(STREAMS_GROUP_HEARTBEAT, "task offsets are described", e -> {
+                    int epoch = member(e, "a");
+                    for (var heartbeat : List.of(
+                            beat(e, "a", epoch)
+                                    .setTaskOffsets(List.of(offset(1, 7), offset(0, 5)))
+                                    .setTaskEndOffsets(List.of(offset(0, 50))),
+                            beat(e, "a", epoch),
+                            beat(e, "a", epoch).setTaskOffsets(List.of(offset(1, 8))),
+                            beat(e, "a", epoch).setTaskEndOffsets(List.of()),
+                            beat(e, "a", epoch + 7).setTaskOffsets(List.of(offset(0, 99))),
+                            join(e, "a", source(input(e))))) {
+                        e.send(heartbeat);
+                        describe(e);
+                    }
+                }),
                 Scenario.of(STREAMS_GROUP_DESCRIBE, "classic, not there, without a name", e -> {
                     var classic = Membership.joinAndSync(e, e.name("classic")).group();
                     e.send(new StreamsGroupDescribeRequestData().setGroupIds(List.of(classic, e.name("none"), "")));

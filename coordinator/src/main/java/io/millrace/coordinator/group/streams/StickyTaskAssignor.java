@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Spreads tasks evenly over the members, and moves as few as possible. A task that has to move prefers a process with
- * its standby. First the tasks with state are spread, then the others, then standby tasks.
+ * its standby, and then the member that reports the newest state of it. First the tasks with state are spread,
+ * then the others, then standby tasks.
  */
 final class StickyTaskAssignor {
     static final String NAME = "sticky";
@@ -55,6 +56,11 @@ final class StickyTaskAssignor {
 
         Load(StreamsMember member) {
             this.member = member;
+        }
+
+        /** The changelog offset of the member's state of the task; -1 if it has reported none. */
+        long offset(StreamsTask task) {
+            return member.taskOffsets().offsets().getOrDefault(task, -1L);
         }
 
         boolean isOnProcessOf(Load other) {
@@ -115,6 +121,7 @@ final class StickyTaskAssignor {
                 .filter(hasRoom)
                 .min(Comparator.<Load, Boolean>comparing(
                                 load -> standbys.stream().noneMatch(load::isOnProcessOf))
+                        .thenComparing(load -> load.offset(task), Comparator.reverseOrder())
                         .thenComparingInt(load -> load.active.size()))
                 .orElseThrow();
     }

@@ -19,6 +19,7 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.KeyValue
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TaskIds;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TaskOffset;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopicInfo;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Topology;
 import org.jspecify.annotations.Nullable;
@@ -98,8 +99,19 @@ public final class StreamsGroupDescribe {
                                 ? null
                                 : new Endpoint().setHost(endpoint.host()).setPort(endpoint.port()))
                 .setClientTags(pairs(member.metadata().clientTags()))
+                .setTaskOffsets(offsets(member.taskOffsets().offsets()))
+                .setTaskEndOffsets(offsets(member.taskOffsets().endOffsets()))
                 .setAssignment(assignment(member.assignment().assigned()))
                 .setTargetAssignment(assignment(group.targetAssignment(member.memberId())));
+    }
+
+    private static List<TaskOffset> offsets(Map<StreamsTask, Long> offsets) {
+        return offsets.entrySet().stream()
+                .map(entry -> new TaskOffset()
+                        .setSubtopologyId(entry.getKey().subtopology())
+                        .setPartition(entry.getKey().partition())
+                        .setOffset(entry.getValue()))
+                .toList();
     }
 
     private static Assignment assignment(StreamsTasks tasks) {

@@ -58,6 +58,7 @@ public final class StreamsGroupHeartbeat {
         if (known == null || !metadata.equals(before.metadata())) {
             update.append(new StreamsGroupRecord.MemberMetadata(request.groupId(), memberId, metadata));
         }
+        update.reportTaskOffsets(request);
         update.refresh(known == null || metadata.affectsAssignment(before.metadata()));
         ReportedTasks reported = ReportedTasks.of(request);
         if (!reported.tasks().isEmpty() && update.topologyCheck().isReady()) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,6 +101,12 @@ public final class StreamsGroupUpdate {
         int delayMs = config.initialRebalanceDelayMs().of(image, group.groupId());
         Signals signals = group.signals();
         signal(new Signals(now.steadyMs() + delayMs, signals.endpointEpoch(), null));
+    }
+
+    void reportTaskOffsets(StreamsGroupHeartbeatRequestData request) {
+        group = group.withMember(
+                request.memberId(),
+                member -> member.withTaskOffsets(member.taskOffsets().with(request, topologyCheck())));
     }
 
     void renewSession(String memberId) {

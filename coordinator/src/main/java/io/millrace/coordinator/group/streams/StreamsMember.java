@@ -18,7 +18,8 @@ public record StreamsMember(
         StreamsMemberMetadata metadata,
         StreamsMemberAssignment assignment,
         long sessionDeadlineMs,
-        long rebalanceDeadlineMs) {
+        long rebalanceDeadlineMs,
+        TaskOffsets taskOffsets) {
     static final long NO_DEADLINE = Long.MAX_VALUE;
 
     /** Member epoch of a static member that has left temporarily. */
@@ -26,7 +27,12 @@ public record StreamsMember(
 
     static StreamsMember create(String memberId) {
         return new StreamsMember(
-                memberId, StreamsMemberMetadata.EMPTY, StreamsMemberAssignment.NONE, NO_DEADLINE, NO_DEADLINE);
+                memberId,
+                StreamsMemberMetadata.EMPTY,
+                StreamsMemberAssignment.NONE,
+                NO_DEADLINE,
+                NO_DEADLINE,
+                TaskOffsets.NONE);
     }
 
     int epoch() {
@@ -38,18 +44,22 @@ public record StreamsMember(
     }
 
     StreamsMember withMetadata(StreamsMemberMetadata next) {
-        return new StreamsMember(memberId, next, assignment, sessionDeadlineMs, rebalanceDeadlineMs);
+        return new StreamsMember(memberId, next, assignment, sessionDeadlineMs, rebalanceDeadlineMs, taskOffsets);
     }
 
     StreamsMember withAssignment(StreamsMemberAssignment next) {
-        return new StreamsMember(memberId, metadata, next, sessionDeadlineMs, rebalanceDeadlineMs);
+        return new StreamsMember(memberId, metadata, next, sessionDeadlineMs, rebalanceDeadlineMs, taskOffsets);
+    }
+
+    StreamsMember withTaskOffsets(TaskOffsets next) {
+        return new StreamsMember(memberId, metadata, assignment, sessionDeadlineMs, rebalanceDeadlineMs, next);
     }
 
     StreamsMember withSessionDeadline(long deadlineMs) {
-        return new StreamsMember(memberId, metadata, assignment, deadlineMs, rebalanceDeadlineMs);
+        return new StreamsMember(memberId, metadata, assignment, deadlineMs, rebalanceDeadlineMs, taskOffsets);
     }
 
     StreamsMember withRebalanceDeadline(long deadlineMs) {
-        return new StreamsMember(memberId, metadata, assignment, sessionDeadlineMs, deadlineMs);
+        return new StreamsMember(memberId, metadata, assignment, sessionDeadlineMs, deadlineMs, taskOffsets);
     }
 }

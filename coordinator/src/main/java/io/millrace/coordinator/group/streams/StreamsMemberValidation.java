@@ -2,7 +2,6 @@ package io.millrace.coordinator.group.streams;
 
 import io.millrace.coordinator.group.consumer.RequestRejection;
 import io.millrace.coordinator.group.record.StreamsMemberAssignment;
-import io.millrace.coordinator.group.record.StreamsTask;
 import io.millrace.coordinator.group.record.StreamsTasks;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -87,7 +86,7 @@ final class StreamsMemberValidation {
     static @Nullable RequestRejection validateTasks(TopologyCheck topology, StreamsTasks tasks) {
         return Stream.of(tasks.active(), tasks.standby(), tasks.warmup())
                 .flatMap(role -> role.stream())
-                .filter(task -> !exists(topology, task))
+                .filter(task -> !topology.contains(task))
                 .findFirst()
                 .map(task -> new RequestRejection(
                         Errors.INVALID_REQUEST,
@@ -95,9 +94,5 @@ final class StreamsMemberValidation {
                                 + " is invalid. Number of tasks for this subtopology: "
                                 + topology.tasks().getOrDefault(task.subtopology(), 0)))
                 .orElse(null);
-    }
-
-    private static boolean exists(TopologyCheck topology, StreamsTask task) {
-        return task.partition() >= 0 && task.partition() < topology.tasks().getOrDefault(task.subtopology(), 0);
     }
 }

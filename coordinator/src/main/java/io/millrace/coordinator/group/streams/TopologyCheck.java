@@ -1,5 +1,6 @@
 package io.millrace.coordinator.group.streams;
 
+import io.millrace.coordinator.group.record.StreamsTask;
 import io.millrace.coordinator.group.record.StreamsTopology;
 import io.millrace.coordinator.group.record.StreamsTopology.InternalTopic;
 import io.millrace.coordinator.group.record.StreamsTopology.Subtopology;
@@ -50,6 +51,10 @@ public record TopologyCheck(
         return obstacle == null
                 ? compare(topology, counts, existing)
                 : failed(Status.INCORRECTLY_PARTITIONED_TOPICS, obstacle);
+    }
+
+    boolean contains(StreamsTask task) {
+        return task.partition() >= 0 && task.partition() < tasks.getOrDefault(task.subtopology(), 0);
     }
 
     private static TopologyCheck compare(

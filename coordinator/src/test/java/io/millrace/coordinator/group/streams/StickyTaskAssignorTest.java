@@ -29,6 +29,20 @@ class StickyTaskAssignorTest {
     }
 
     @Test
+    void taskWithoutOwnerGoesToTheMemberWithItsNewestState() {
+        StreamsTask task = new StreamsTask("0", 0);
+        List<StreamsMember> members = List.of(
+                member("a", "p1", Map.of()),
+                member("b", "p2", Map.of()).withTaskOffsets(new TaskOffsets(Map.of(task, 5L), Map.of())),
+                member("c", "p3", Map.of()).withTaskOffsets(new TaskOffsets(Map.of(task, 9L), Map.of())));
+
+        Map<String, StreamsTasks> assignment =
+                new StickyTaskAssignor(members, Map.of(), List.of()).assign(Set.of(task), Set.of(), 0);
+
+        assertThat(assignment).containsEntry("c", new StreamsTasks(Set.of(task), Set.of(), Set.of()));
+    }
+
+    @Test
     void spreadsTasksEvenlyAndMovesAsFewAsPossible() {
         long seed = ModelSeeds.random();
         Random random = new Random(seed);

@@ -3,6 +3,7 @@ package io.millrace.broker.share;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.coordinator.share.delivery.DeadLetters;
+import io.millrace.protocol.DecompressionLimits;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogSlice;
 import java.io.IOException;
@@ -105,7 +106,8 @@ record DeadLetterRecords(String groupId, String topic, Partition partition, bool
         long reached = firstOffset;
         int size = 0;
         for (RecordBatch batch : readBatches(firstOffset).batches()) {
-            try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
+            try (CloseableIterator<Record> records =
+                    batch.streamingIterator(BufferSupplier.NO_CACHING, DecompressionLimits.STORED_RECORD_BYTES_MAX)) {
                 while (records.hasNext() && size <= bytesMax) {
                     Record record = records.next();
                     reached = record.offset();

@@ -2,6 +2,7 @@ package io.millrace.broker.telemetry;
 
 import io.millrace.broker.telemetry.PushedSample.Kind;
 import io.millrace.broker.telemetry.PushedSample.Series;
+import io.millrace.protocol.DecompressionLimits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -61,6 +62,10 @@ final class OtlpDecoder {
     }
 
     private static byte[] decompress(ByteBuffer metrics, CompressionType compression, int bytesMax) throws IOException {
+        if (compression == CompressionType.SNAPPY
+                && !DecompressionLimits.hasValidSnappySizes(metrics, metrics.position())) {
+            throw new IOException("A Snappy block has an invalid size");
+        }
         try (InputStream in = Compression.of(compression)
                 .build()
                 .wrapForInput(metrics.duplicate(), RecordBatch.CURRENT_MAGIC_VALUE, BufferSupplier.create())) {

@@ -10,6 +10,7 @@ import io.millrace.broker.telemetry.PushedSample.Kind;
 import io.millrace.broker.telemetry.PushedSample.Series;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.InvalidRecordException;
@@ -94,6 +95,14 @@ class PushedMetricsTest {
                             Kind.GAUGE,
                             7));
         }
+    }
+
+    @Test
+    void rejectsSnappyBlockWithFalseSizeBeforeAllocatingIt() {
+        ByteBuffer block = ByteBuffer.wrap(HexFormat.of().parseHex("80808080070061"));
+
+        assertThatThrownBy(() -> OtlpDecoder.decode(CLIENT, block, CompressionType.SNAPPY, 10_000))
+                .isInstanceOf(InvalidRecordException.class);
     }
 
     @Test

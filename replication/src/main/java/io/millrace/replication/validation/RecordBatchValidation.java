@@ -1,5 +1,6 @@
 package io.millrace.replication.validation;
 
+import io.millrace.protocol.DecompressionLimits;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.replication.partition.TopicSettings;
 import java.nio.ByteBuffer;
@@ -50,6 +51,12 @@ public final class RecordBatchValidation {
         }
         if (rejected == null && RecordBatchFormat.compressionId(records, at) == CompressionType.NONE.id) {
             rejected = checkRecords(records, at, settings, nowMs);
+        }
+        if (rejected == null
+                && RecordBatchFormat.compressionId(records, at) == CompressionType.SNAPPY.id
+                && !DecompressionLimits.hasValidSnappySizes(records, at + RecordBatchFormat.RECORDS)) {
+            rejected = RejectedBatch.of(
+                    Errors.CORRUPT_MESSAGE, "The record batch has a Snappy block whose size is invalid or too large.");
         }
         return rejected;
     }

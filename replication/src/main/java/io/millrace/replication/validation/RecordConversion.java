@@ -2,8 +2,10 @@ package io.millrace.replication.validation;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.replication.partition.TopicSettings;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.Iterator;
+import java.util.Objects;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.compress.GzipCompression;
@@ -19,7 +21,6 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decompresses a batch and checks its records. Writes the batch again if the topic has another compression type, or if
@@ -63,31 +64,28 @@ public final class RecordConversion {
                     .batches()
                     .iterator()
                     .next();
-            CompressionType target = settings.compression();
-            RecordValidation validation = newValidation(batch);
-            ByteBuffer converted = target == null || target == batch.compressionType()
-                    ? check(batch, records, validation)
-                    : compress(batch, target, validation);
-            return result(converted, validation);
+            RecordValidation validation = check(batch, records);
+            RejectedBatch invalid = validation.result();
+            if (invalid != null) {
+                return rejected(invalid);
+            }
+            CompressionType target = Objects.requireNonNullElse(settings.compression(), batch.compressionType());
+            if (!consecutive || target != batch.compressionType()) {
+                return result(compress(batch, target));
+            }
+            RecordBatchValidation.correctTimestamps(records, records.position(), validation.maxTimestamp());
+            return result(records);
         } catch (TooLarge tooLarge) {
             return rejected(RejectedBatch.of(Errors.MESSAGE_TOO_LARGE, String.valueOf(tooLarge.getMessage())));
         } catch (InvalidRecordException malformed) {
             return rejected(RejectedBatch.of(Errors.INVALID_RECORD, String.valueOf(malformed.getMessage())));
-        } catch (RuntimeException broken) {
+        } catch (IOException | RuntimeException broken) {
             // Decompressors throw many types of exceptions for corrupt data.
             return rejected(RejectedBatch.of(Errors.CORRUPT_MESSAGE, "The records cannot be decompressed."));
         }
     }
 
-    private RecordValidation newValidation(MutableRecordBatch batch) {
-        return new RecordValidation(settings, nowMs, batch.timestampType() == TimestampType.LOG_APPEND_TIME);
-    }
-
-    private Converted result(ByteBuffer converted, RecordValidation validation) {
-        RejectedBatch rejected = validation.result();
-        if (rejected != null) {
-            return rejected(rejected);
-        }
+    private Converted result(ByteBuffer converted) {
         int size = converted.remaining();
         return size > settings.log().maxMessageBytes()
                 ? rejected(RejectedBatch.of(Errors.MESSAGE_TOO_LARGE, RecordBatchValidation.tooLarge(size, settings)))
@@ -98,19 +96,33 @@ public final class RecordConversion {
         return new Converted.Rejected(reason);
     }
 
-    private ByteBuffer check(MutableRecordBatch batch, ByteBuffer records, RecordValidation validation) {
-        try (CloseableIterator<Record> iterator =
-                batch.skipKeyValueIterator(BufferSupplier.NO_CACHING, recordBytesMax())) {
-            checkRecords(iterator, validation, batch, null);
+    private RecordValidation check(MutableRecordBatch batch, ByteBuffer records) throws IOException {
+        int at = records.position();
+        boolean logAppendTime = RecordBatchFormat.isLogAppendTime(records, at);
+        long baseTimestamp = RecordBatchFormat.baseTimestamp(records, at);
+        int count = RecordBatchFormat.recordCount(records, at);
+        RecordValidation validation = new RecordValidation(settings, nowMs, logAppendTime);
+        ByteBuffer compressed = records.duplicate().position(at + RecordBatchFormat.RECORDS);
+        try (InputStream in = Compression.of(batch.compressionType())
+                .build()
+                .wrapForInput(compressed, batch.magic(), BufferSupplier.NO_CACHING)) {
+            RecordStream stream = new RecordStream(in, recordBytesMax());
+            for (int index = 0; index < count; index++) {
+                RecordStream.Fields fields = stream.next();
+                if (stream.position() > decompressedBytesMax) {
+                    throw new TooLarge(
+                            "The record batch has more than " + decompressedBytesMax + " bytes when decompressed.");
+                }
+                consecutive &= fields.offsetDelta() == index;
+                long timestamp = logAppendTime ? batch.maxTimestamp() : baseTimestamp + fields.timestampDelta();
+                validation.check(index, timestamp, fields.hasKey());
+            }
+            stream.requireEnd();
         }
-        if (!consecutive) {
-            return compress(batch, batch.compressionType(), newValidation(batch));
-        }
-        RecordBatchValidation.correctTimestamps(records, records.position(), validation.maxTimestamp());
-        return records;
+        return validation;
     }
 
-    private ByteBuffer compress(MutableRecordBatch batch, CompressionType target, RecordValidation validation) {
+    private ByteBuffer compress(MutableRecordBatch batch, CompressionType target) {
         int estimate = Math.min(settings.log().maxMessageBytes(), 2 * batch.sizeInBytes());
         ByteBufferOutputStream out = new ByteBufferOutputStream(Math.max(estimate, RecordBatchFormat.HEADER_SIZE));
         try (MemoryRecordsBuilder builder = new MemoryRecordsBuilder(
@@ -129,37 +141,16 @@ public final class RecordConversion {
                         0);
                 CloseableIterator<Record> iterator =
                         batch.streamingIterator(BufferSupplier.NO_CACHING, recordBytesMax())) {
-            checkRecords(iterator, validation, batch, new Copy(builder, out));
+            iterator.forEachRemaining(entry -> append(entry, builder, out));
             return builder.build().buffer();
         }
     }
 
-    private void checkRecords(
-            Iterator<Record> records, RecordValidation validation, MutableRecordBatch batch, @Nullable Copy copy) {
-        long bytes = 0;
-        for (int index = 0; records.hasNext(); index++) {
-            Record entry = records.next();
-            bytes += entry.sizeInBytes();
-            if (bytes > decompressedBytesMax) {
-                throw new TooLarge(
-                        "The record batch has more than " + decompressedBytesMax + " bytes when decompressed.");
-            }
-            consecutive &= entry.offset() == batch.baseOffset() + index;
-            validation.check(index, entry.timestamp(), entry.hasKey());
-            if (copy != null) {
-                append(entry, copy);
-            }
-        }
-    }
-
-    /** The new batch and the buffer that it is written to. */
-    private record Copy(MemoryRecordsBuilder builder, ByteBufferOutputStream out) {}
-
     /** Fails as soon as the new batch exceeds max.message.bytes, rather than after writing all of it. */
-    private void append(Record entry, Copy copy) {
-        copy.builder().append(entry);
-        if (copy.out().position() > settings.log().maxMessageBytes()) {
-            throw new TooLarge(RecordBatchValidation.tooLarge(copy.out().position(), settings));
+    private void append(Record entry, MemoryRecordsBuilder builder, ByteBufferOutputStream out) {
+        builder.append(entry);
+        if (out.position() > settings.log().maxMessageBytes()) {
+            throw new TooLarge(RecordBatchValidation.tooLarge(out.position(), settings));
         }
     }
 

@@ -13,11 +13,14 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +90,10 @@ class RecordBatchValidationOracleTest {
             assertThat(kafkaResult.error()).as(description).isNotEqualTo(Errors.NONE);
             return;
         }
+        if (decompressed && error == Errors.INVALID_RECORD && !isReadable(batch)) {
+            // Kafka does not compare the size of a compressed record with its fields, although its consumer does.
+            return;
+        }
         assertThat(error).as(description).isEqualTo(kafkaResult.error());
         if (compressed && !decompressed) {
             return;
@@ -104,6 +111,17 @@ class RecordBatchValidationOracleTest {
             case Converted.Batch _ -> null;
             case Converted.Rejected rejected -> rejected.reason();
         };
+    }
+
+    private static boolean isReadable(ByteBuffer batch) {
+        try (var records = MemoryRecords.readableRecords(batch)
+                .firstBatch()
+                .streamingIterator(BufferSupplier.NO_CACHING, 1 << 20)) {
+            records.forEachRemaining(_ -> {});
+            return true;
+        } catch (KafkaException unreadable) {
+            return false;
+        }
     }
 
     private ByteBuffer batch() {

@@ -35,6 +35,14 @@ public class RecordBatchValidationTest {
     }
 
     @Test
+    void rejectsSnappyBlockWithFalseSize() {
+        ByteBuffer batch = TestBatches.batch(Compression.snappy().build(), TestBatches.recordWithoutKey(NOW, "v"));
+        int firstBlockSize = RecordBatchFormat.RECORDS + 16;
+
+        assertRejected(TestBatches.withChecksum(batch.putInt(firstBlockSize, 500 << 20)), Errors.CORRUPT_MESSAGE);
+    }
+
+    @Test
     void rejectsEmptyAndIncompleteBatch() {
         assertRejected(ByteBuffer.allocate(0), Errors.INVALID_RECORD);
         assertRejected(TestBatches.batch(3, NOW).limit(40), Errors.INVALID_RECORD);

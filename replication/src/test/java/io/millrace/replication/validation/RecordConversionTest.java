@@ -6,11 +6,13 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.replication.validation.RecordConversion.Converted;
 import io.millrace.storage.LogConfig;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -19,6 +21,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,6 +106,34 @@ class RecordConversionTest {
             assertThat(error(new RecordConversion(settings(target), NOW).convert(batch)))
                     .isEqualTo(Errors.INVALID_RECORD);
         }
+    }
+
+    @Test
+    void rejectsRecordWhoseSizeDiffersFromItsFields() throws IOException {
+        byte[] plain = Utils.toArray(TestBatches.batch(1, NOW));
+plain[RecordBatchFormat.RECORDS] += 2;
+        var out = new ByteArrayOutputStream();
+        out.write(plain, 0, RecordBatchFormat.RECORDS);
+        try (var gzip = new GZIPOutputStream(out)) {
+            gzip.write(plain, RecordBatchFormat.RECORDS, plain.length - RecordBatchFormat.RECORDS);
+        }
+        ByteBuffer batch = ByteBuffer.wrap(out.toByteArray())
+                .putInt(RecordBatchFormat.LENGTH, out.size() - RecordBatchFormat.LOG_OVERHEAD)
+                .putShort(RecordBatchFormat.ATTRIBUTES, CompressionType.GZIP.id);
+
+        assertThat(error(new RecordConversion(settings(CompressionType.GZIP), NOW).convert(batch)))
+                .isEqualTo(Errors.INVALID_RECORD);
+    }
+
+    @Test
+    void rejectsRecordWithTooManyHeaders() {
+        Header[] headers = new Header[RecordStream.HEADERS_MAX + 1];
+        Arrays.fill(headers, new RecordHeader("", null));
+        ByteBuffer batch =
+                TestBatches.batch(Compression.lz4().build(), new SimpleRecord(NOW, (byte[]) null, null, headers));
+
+        assertThat(error(new RecordConversion(settings(CompressionType.LZ4), NOW).convert(batch)))
+                .isEqualTo(Errors.INVALID_RECORD);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.millrace.storage.compact;
 
+import io.millrace.protocol.DecompressionLimits;
 import io.millrace.protocol.RecordBatchFormat;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
@@ -73,7 +74,7 @@ final class BatchRewriter implements AutoCloseable {
     }
 
     private void forEach(MutableRecordBatch records, Consumer<Record> action) {
-        try (var each = records.streamingIterator(decompression)) {
+        try (var each = records.streamingIterator(decompression, DecompressionLimits.STORED_RECORD_BYTES_MAX)) {
             each.forEachRemaining(action);
         }
     }

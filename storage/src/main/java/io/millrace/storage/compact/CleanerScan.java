@@ -1,5 +1,6 @@
 package io.millrace.storage.compact;
 
+import io.millrace.protocol.DecompressionLimits;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.segment.AbortedTransaction;
@@ -84,7 +85,7 @@ final class CleanerScan {
                     .batches()
                     .iterator()
                     .next();
-            try (var each = records.streamingIterator(decompression)) {
+            try (var each = records.streamingIterator(decompression, DecompressionLimits.STORED_RECORD_BYTES_MAX)) {
                 if (!addKeys(each, from, keys)) {
                     return false;
                 }

@@ -61,7 +61,7 @@ record ShareGroups(
     List<ApiHandler<?>> handlers(GroupCoordinator groups) {
         ShareGroupOffsets offsets = new ShareGroupOffsets(groups, states, latest, requests.image());
         return List.of(
-                new DescribeShareGroupOffsetsHandler(offsets),
+                new DescribeShareGroupOffsetsHandler(offsets, requests),
                 new AlterShareGroupOffsetsHandler(offsets),
                 new DeleteShareGroupOffsetsHandler(offsets),
                 new ShareGroupHeartbeatHandler(groups),

@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.millrace.broker.BrokerConfig;
 import io.millrace.broker.BrokerServer;
@@ -8,9 +9,15 @@ import io.millrace.cli.command.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,6 +76,29 @@ class GroupCommandsTest {
                 .containsPattern("jobs +0 +3\n");
         assertThat(run("group reset workers --from 1")).containsPattern("jobs +0 +1\n");
         assertThat(run("consume jobs --share workers --count 1")).isEqualTo("r1\n");
+    }
+
+    @Test
+    void describesLockedDeliveredAndWaitingRecordsOfAShareGroup() {
+        run("consume jobs --share workers --release --count 1");
+        Map<String, Object> config =
+                Map.of("bootstrap.servers", bootstrap, "group.id", "workers", "share.acknowledgement.mode", "explicit");
+        try (var member = new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of("jobs"));
+            List<ConsumerRecord<String, String>> records = new ArrayList<>();
+            while (records.isEmpty()) {
+                member.poll(Duration.ofSeconds(1)).forEach(records::add);
+            }
+            member.acknowledge(records.get(2));
+            member.acknowledge(records.get(4));
+            member.commitSync();
+
+            assertThat(run("group describe workers --json")).contains("\"locked\":3,\"delivered\":2,\"waiting\":0");
+        }
+
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(run("group describe workers"))
+                        .containsPattern("LOCKED +DELIVERED +WAITING\njobs +0 +0 +3 +0 +0 +2 +3\n"));
     }
 
     @Test

@@ -15,12 +15,11 @@ import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;
 import io.millrace.storage.PartitionLog;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.protocol.Errors;
@@ -49,7 +48,7 @@ public final class SharePartition {
     private final Object lock = new Object();
 
     private final ShareStateWriter writer;
-    private final Set<ShareFetchWaiter> waiters = new LinkedHashSet<>();
+    private final SequencedSet<ShareFetchWaiter> waiters = new LinkedHashSet<>();
     /** Null until the state is loaded. */
     private @Nullable ShareDeliveries deliveries;
 
@@ -330,9 +329,8 @@ public final class SharePartition {
     }
 
     private void wakeOne() {
-        for (ShareFetchWaiter waiter : new ArrayList<>(waiters)) {
-            waiters.remove(waiter);
-            if (waiter.wake()) {
+        while (!waiters.isEmpty()) {
+            if (waiters.removeFirst().wake()) {
                 return;
             }
         }

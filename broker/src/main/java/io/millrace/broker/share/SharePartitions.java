@@ -47,6 +47,14 @@ public final class SharePartitions {
         return partitions.get(key);
     }
 
+    /** Counts the records that members have now. Does not block the caller. */
+    public CompletableFuture<Long> lockedCount(SharePartitionKey key) {
+        SharePartition partition = partitions.get(key);
+        return partition == null || partition.isStale()
+                ? CompletableFuture.completedFuture(0L)
+                : CompletableFuture.supplyAsync(() -> partition.counts().locked(), environment.blocking());
+    }
+
     /** A topic as one share group reads it. */
     public record GroupTopic(String group, String topic) {}
 

@@ -69,7 +69,10 @@ final class GroupDescribeCommand extends AdminCommand {
             printStreamsGroup(admin);
             return;
         }
-        ShareGroupReport report = ShareGroupReport.of(admin, description);
+        ShareGroupReport report;
+        try (var leaders = new ShareCountsClient(client, warning -> err().println("millrace: " + warning))) {
+            report = ShareGroupReport.of(admin, leaders, description);
+        }
         if (json) {
             printJson(report.json());
         } else {

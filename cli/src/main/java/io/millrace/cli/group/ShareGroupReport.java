@@ -3,11 +3,13 @@ package io.millrace.cli.group;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
+import io.millrace.protocol.ShareCountsField;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ShareGroupDescription;
@@ -19,14 +21,17 @@ import org.jspecify.annotations.Nullable;
  * What {@code millrace group describe} shows of a share group: where it is in each partition, how many records wait or
  * are being processed, and how many members read the partition.
  */
-record ShareGroupReport(ShareGroupDescription group, Map<TopicPartition, SharePartitionOffsetInfo> offsets) {
-    static ShareGroupReport of(Admin admin, ShareGroupDescription group) {
+record ShareGroupReport(
+        ShareGroupDescription group,
+        Map<TopicPartition, SharePartitionOffsetInfo> offsets,
+        Map<TopicPartition, ShareCountsField> counts) {
+    static ShareGroupReport of(Admin admin, ShareCountsClient leaders, ShareGroupDescription group) {
         String groupId = group.groupId();
         Map<TopicPartition, SharePartitionOffsetInfo> offsets =
                 new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
         offsets.putAll(AdminCommand.await(admin.listShareGroupOffsets(Map.of(groupId, new ListShareGroupOffsetsSpec()))
                 .partitionsToOffsetInfo(groupId)));
-        return new ShareGroupReport(group, offsets);
+        return new ShareGroupReport(group, offsets, leaders.counts(admin, groupId, offsets.keySet()));
     }
 
     private long members(TopicPartition partition) {
@@ -44,26 +49,49 @@ record ShareGroupReport(ShareGroupDescription group, Map<TopicPartition, SharePa
         return info == null ? null : info.lag().orElse(null);
     }
 
+    private @Nullable Long count(TopicPartition partition, ToLongFunction<ShareCountsField> value) {
+        ShareCountsField field = counts.get(partition);
+        return field == null ? null : value.applyAsLong(field);
+    }
+
     String text() {
         String header = "Group " + group.groupId() + "  type share  state " + group.groupState() + "  members "
                 + group.members().size() + "\n\n";
         if (offsets.isEmpty()) {
             return header + "The group has not read any partition.\n";
         }
-        var table = new Table("TOPIC", "PARTITION", "START", "UNFINISHED", "MEMBERS");
-        offsets.forEach((partition, info) ->
-                table.row(partition.topic(), partition.partition(), start(info), unfinished(info), members(partition)));
+        var table = new Table("TOPIC", "PARTITION", "START", "UNFINISHED", "MEMBERS", "LOCKED", "DELIVERED", "WAITING");
+        offsets.forEach((partition, info) -> table.row(
+                partition.topic(),
+                partition.partition(),
+                start(info),
+                unfinished(info),
+                members(partition),
+                count(partition, ShareCountsField::locked),
+                count(partition, ShareCountsField::delivered),
+                count(partition, ShareCountsField::waiting)));
         return header + table.text();
     }
 
     Map<String, @Nullable Object> json() {
         List<Map<String, @Nullable Object>> partitions = offsets.entrySet().stream()
                 .map(entry -> JsonText.object(
-                        "topic", entry.getKey().topic(),
-                        "partition", entry.getKey().partition(),
-                        "start", start(entry.getValue()),
-                        "unfinished", unfinished(entry.getValue()),
-                        "members", members(entry.getKey())))
+                        "topic",
+                        entry.getKey().topic(),
+                        "partition",
+                        entry.getKey().partition(),
+                        "start",
+                        start(entry.getValue()),
+                        "unfinished",
+                        unfinished(entry.getValue()),
+                        "members",
+                        members(entry.getKey()),
+                        "locked",
+                        count(entry.getKey(), ShareCountsField::locked),
+                        "delivered",
+                        count(entry.getKey(), ShareCountsField::delivered),
+                        "waiting",
+                        count(entry.getKey(), ShareCountsField::waiting)))
                 .toList();
         return JsonText.object(
                 "group", group.groupId(),

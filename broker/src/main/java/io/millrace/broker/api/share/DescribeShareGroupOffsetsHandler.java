@@ -11,9 +11,11 @@ import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.ShareCountsField;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.TopicPartition;
@@ -31,15 +33,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * DescribeShareGroupOffsets, versions 0 and 1 (KIP-932, KIP-1226): returns where share groups are in their partitions,
- * and how many records wait for them. Partitions without state have no offset, which is not an error.
+ * and how many records wait for them. Partitions without state have no offset, which is not an error. Adds a
+ * {@link ShareCountsField} on request.
  */
 public final class DescribeShareGroupOffsetsHandler implements ApiHandler<DescribeShareGroupOffsetsRequestData> {
     private static final long UNKNOWN_LAG = -1;
 
     private final ShareGroupOffsets offsets;
+    private final ShareRequests requests;
 
-    public DescribeShareGroupOffsetsHandler(ShareGroupOffsets offsets) {
+    public DescribeShareGroupOffsetsHandler(ShareGroupOffsets offsets, ShareRequests requests) {
         this.offsets = offsets;
+        this.requests = requests;
     }
 
     @Override
@@ -64,7 +69,7 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
         String groupId = group.groupId();
         List<DescribeShareGroupOffsetsRequestTopic> requested = group.topics();
         if (requested != null) {
-            return describe(groupId, requested);
+            return describe(group, requested);
         }
         return offsets.groups().sharePartitions(groupId).thenCompose(found -> {
             if (found.error() != Errors.NONE && found.error() != Errors.GROUP_ID_NOT_FOUND) {
@@ -75,7 +80,7 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
             }
             ClusterImage image = offsets.image().get();
             return describe(
-                    groupId,
+                    group,
                     found.topics().stream()
                             .filter(topic -> image.topicNames().containsKey(topic.id()))
                             .map(DescribeShareGroupOffsetsHandler::request)
@@ -89,8 +94,12 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
                 .setPartitions(topic.partitions());
     }
 
-    /** The state of one partition; that of an unknown topic is {@link ShareState#NONE}. */
-    private record Found(TopicPartition partition, ShareStateResult result) {
+    /**
+     * The state of one partition; that of an unknown topic is {@link ShareState#NONE}.
+     *
+     * @param locked empty unless the client has asked for counts and this broker leads the partition
+     */
+    private record Found(TopicPartition partition, ShareStateResult result, OptionalLong locked) {
         /** Whether the number of waiting records can be computed. */
         boolean hasLag() {
             return result.error() == Errors.NONE
@@ -100,7 +109,9 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
     }
 
     private CompletableFuture<DescribeShareGroupOffsetsResponseGroup> describe(
-            String groupId, List<DescribeShareGroupOffsetsRequestTopic> topics) {
+            DescribeShareGroupOffsetsRequestGroup group, List<DescribeShareGroupOffsetsRequestTopic> topics) {
+        String groupId = group.groupId();
+        boolean withCounts = ShareCountsField.isRequested(group);
         ClusterImage image = offsets.image().get();
         List<CompletableFuture<Found>> reads = new ArrayList<>();
         for (DescribeShareGroupOffsetsRequestTopic topic : topics) {
@@ -109,12 +120,9 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
                 TopicPartition partition = new TopicPartition(topic.topicName(), index);
                 reads.add(
                         known == null
-                                ? CompletableFuture.completedFuture(
-                                        new Found(partition, ShareStateResult.of(ShareState.NONE)))
-                                : offsets.states()
-                                        .submit(new ShareStateRequest.Summarize(
-                                                new SharePartitionKey(groupId, known.id(), index)))
-                                        .thenApply(result -> new Found(partition, result)));
+                                ? CompletableFuture.completedFuture(new Found(
+                                        partition, ShareStateResult.of(ShareState.NONE), OptionalLong.empty()))
+                                : read(partition, new SharePartitionKey(groupId, known.id(), index), withCounts));
             }
         }
         return Futures.collect(reads)
@@ -124,6 +132,15 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
                                 .map(Found::partition)
                                 .toList())
                         .thenApply(latest -> response(groupId, image, topics, found, latest)));
+    }
+
+    private CompletableFuture<Found> read(TopicPartition partition, SharePartitionKey key, boolean withCounts) {
+        CompletableFuture<OptionalLong> locked = withCounts && requests.led(key).error() == Errors.NONE
+                ? requests.partitions().lockedCount(key).thenApply(OptionalLong::of)
+                : CompletableFuture.completedFuture(OptionalLong.empty());
+        return offsets.states()
+                .submit(new ShareStateRequest.Summarize(key))
+                .thenCombine(locked, (result, count) -> new Found(partition, result, count));
     }
 
     private static DescribeShareGroupOffsetsResponseGroup response(
@@ -157,8 +174,13 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
                     .setErrorMessage(latest.error().message());
         }
         ShareState state = found.result().state();
+        long lag = latest == null ? UNKNOWN_LAG : latest.offset() - state.startOffset() - state.finishedCount();
+        if (latest != null && found.locked().isPresent()) {
+            long locked = found.locked().getAsLong();
+            new ShareCountsField(locked, state.finishedCount(), Math.max(0, lag - locked)).addTo(response);
+        }
         return response.setStartOffset(state.startOffset())
                 .setLeaderEpoch(state.leaderEpoch())
-                .setLag(latest == null ? UNKNOWN_LAG : latest.offset() - state.startOffset() - state.finishedCount());
+                .setLag(lag);
     }
 }

@@ -36,6 +36,10 @@ public record ShareRequests(
         if (name != null && !access.permits(AclOperation.READ, ResourceType.TOPIC, name)) {
             return new Led(Errors.TOPIC_AUTHORIZATION_FAILED, null);
         }
+        return led(key);
+    }
+
+    Led led(SharePartitionKey key) {
         TopicReplicas topic = replicas.topic(key.topicId());
         if (topic == null) {
             return new Led(Errors.UNKNOWN_TOPIC_ID, null);

@@ -41,6 +41,11 @@ public final class StartedCluster implements AutoCloseable {
         }
     }
 
+    /** Starts one more broker on this machine, with settings of its own. */
+    public void addBroker(String name, Map<String, String> settings) {
+        addBroker(name, Host.LOCAL, settings);
+    }
+
     private void addBroker(String name, Host host, Map<String, String> settings) {
         var all = new HashMap<>(settings);
         if (!brokers.isEmpty()) {

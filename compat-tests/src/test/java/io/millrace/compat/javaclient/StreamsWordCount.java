@@ -113,12 +113,14 @@ final class StreamsWordCount {
         Awaitility.await("counts of " + application)
                 .atMost(LIMIT)
                 .pollInterval(Duration.ofMillis(200))
-                .untilAsserted(() -> assertThat(results().stream()
-                                .collect(Collectors.toMap(
-                                        ConsumerRecord::key,
-                                        record -> Long.parseLong(record.value()),
-                                        (_, latest) -> latest)))
-                        .isEqualTo(expected));
+                .untilAsserted(this::assertCounts);
+    }
+
+    void assertCounts() {
+        assertThat(results().stream()
+                        .collect(Collectors.toMap(
+                                ConsumerRecord::key, record -> Long.parseLong(record.value()), (_, latest) -> latest)))
+                .isEqualTo(expected);
     }
 
     /** All committed results, in their order. */

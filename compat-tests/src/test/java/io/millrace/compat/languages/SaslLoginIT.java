@@ -78,7 +78,7 @@ final class SaslLoginIT {
         broker.close();
     }
 
-    private static Map<String, Object> saslConfig(String mechanism, String user, String password) {
+    static Map<String, Object> saslConfig(String mechanism, String user, String password) {
         var module = mechanism.equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
         return new HashMap<>(Map.of(
                 "security.protocol",

@@ -18,14 +18,14 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /** Issues JSON Web Tokens, and serves its public key on a free port of the loopback address. */
-final class IdentityProvider implements AutoCloseable {
-    static final String AUDIENCE = "streams";
-    static final String ISSUER = "https://login.test";
+public final class IdentityProvider implements AutoCloseable {
+    public static final String AUDIENCE = "streams";
+    public static final String ISSUER = "https://login.test";
 
     private final KeyPair key = newKey();
     private final HttpServer server;
 
-    IdentityProvider() {
+    public IdentityProvider() {
         try {
             server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         } catch (IOException e) {
@@ -51,7 +51,7 @@ final class IdentityProvider implements AutoCloseable {
         }
     }
 
-    String keysUrl() {
+    public String keysUrl() {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/keys";
     }
 
@@ -64,7 +64,7 @@ final class IdentityProvider implements AutoCloseable {
     }
 
     /** A token that a broker accepts for five minutes. */
-    String token(String user) {
+    public String token(String user) {
         return token(user, AUDIENCE, ISSUER, Instant.now().plusSeconds(300));
     }
 

@@ -21,7 +21,7 @@ public final class TokenLogin implements AuthenticateCallbackHandler {
     private String name = "";
 
     /** The client's configuration. The client asks for a token whenever it needs a new one. */
-    static Map<String, Object> config(String name, Supplier<String> tokens) {
+    public static Map<String, Object> config(String name, Supplier<String> tokens) {
         TOKENS.put(name, tokens);
         return Map.of(
                 "security.protocol",

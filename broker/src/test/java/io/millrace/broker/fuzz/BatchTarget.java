@@ -74,14 +74,17 @@ public final class BatchTarget {
         TopicSettings settings =
                 settings(CompressionType.forId(Math.floorMod(input[0], CompressionType.values().length)));
         ByteBuffer batch = batch(input[1], Arrays.copyOfRange(input, OPTIONS, input.length));
+        // As in Kafka, only the header's time is checked if a producer has set the type LogAppendTime.
+        boolean hasCreateTimes =
+                batch.limit() >= RecordBatchFormat.HEADER_SIZE && !RecordBatchFormat.isLogAppendTime(batch, 0);
         if (RecordBatchValidation.check(batch, settings, ApiKeys.PRODUCE.latestVersion(), NOW_MS) != null) {
             return;
         }
         if (!RecordBatchValidation.needsDecompression(batch, settings, NOW_MS)) {
-            assertReadable(batch);
+            assertReadable(batch, hasCreateTimes);
         } else if (new RecordConversion(settings, NOW_MS).convert(batch)
                 instanceof RecordConversion.Converted.Batch(ByteBuffer converted)) {
-            assertReadable(converted);
+            assertReadable(converted, hasCreateTimes);
         }
     }
 
@@ -112,13 +115,15 @@ public final class BatchTarget {
         return ByteBuffer.wrap(out.toByteArray()).putShort(RecordBatchFormat.ATTRIBUTES, CompressionType.GZIP.id);
     }
 
-    private static void assertReadable(ByteBuffer accepted) {
+    private static void assertReadable(ByteBuffer accepted, boolean hasCreateTimes) {
         RecordBatch batch =
                 MemoryRecords.readableRecords(accepted).batches().iterator().next();
         batch.ensureValid();
         int count = 0;
         for (var entry : batch) {
-            assertThat(entry.timestamp()).isLessThanOrEqualTo(batch.maxTimestamp());
+            if (hasCreateTimes) {
+                assertThat(entry.timestamp()).isLessThanOrEqualTo(batch.maxTimestamp());
+            }
             count++;
         }
         assertThat(batch.countOrNull()).isEqualTo(count);

@@ -23,6 +23,9 @@ import java.util.stream.IntStream;
 record JazzerRun(Class<?> target, int runs, List<String> instrumented) {
     private static final int SEED = Integer.getInteger("fuzz.seed", 1);
     private static final int SCALE = Integer.getInteger("fuzz.scale", 1);
+    /** Building inputs from the values that the target compares finds more, but differs from run to run. */
+    private static final int COMPARISONS = Boolean.getBoolean("fuzz.comparisons") ? 1 : 0;
+
     private static final Pattern COVERAGE = Pattern.compile("(?:INITED|DONE) +cov: (\\d+)");
 
     /** Fails if the target throws or exhausts the heap of a broker, or if no generated input has reached new code. */
@@ -77,6 +80,9 @@ record JazzerRun(Class<?> target, int runs, List<String> instrumented) {
                 "-runs=" + runs * SCALE,
                 "-max_len=2048",
                 "-reload=0",
+                "-entropic=0",
+                "-use_cmp=" + COMPARISONS,
+                "-use_memmem=" + COMPARISONS,
                 "-keep_seed=1",
                 "-len_control=20",
                 "-rss_limit_mb=0",

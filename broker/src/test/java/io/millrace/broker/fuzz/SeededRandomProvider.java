@@ -5,7 +5,7 @@ import java.security.SecureRandomSpi;
 import java.util.Arrays;
 import java.util.Random;
 
-/** Makes keys and nonces repeatable in the JVM of the fuzzer, which builds its next inputs from the values that it sees compared. */
+/** Makes keys and nonces repeatable in the JVM of the fuzzer, so that they cannot change the coverage of an input. */
 final class SeededRandomProvider extends Provider {
     private static final long serialVersionUID = 1;
 

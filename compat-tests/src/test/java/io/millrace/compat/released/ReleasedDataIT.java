@@ -22,6 +22,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -32,6 +35,7 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,6 +103,34 @@ class ReleasedDataIT {
                                 quota(ClientQuotaEntity.USER, "ann", "producer_byte_rate", 10 << 20),
                                 quota(ClientQuotaEntity.CLIENT_ID, null, "consumer_byte_rate", 20 << 20));
                 assertThat(done(admin.describeUserScramCredentials().users())).containsExactly("ann");
+            }
+        }
+    }
+
+    /** That version had no ACLs. Its user ann has written the record "old". */
+    @Test
+    void usersKeepTheirPasswordsAndFullAccess() throws Exception {
+        var settings = Map.of("listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT");
+        Map<String, Object> login = Map.of(
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "SCRAM-SHA-512",
+                "sasl.jaas.config",
+                ScramLoginModule.class.getName() + " required username=\"ann\" password=\"ann-password\";");
+        try (var broker =
+                StartedBroker.launchOn(unpacked(FIRST_VERSION, "users").resolve("users"), "released-users", settings)) {
+            broker.awaitReady();
+            var clients = new JavaClients(broker.bootstrap());
+            try (var producer = clients.producer(login);
+                    var consumer = clients.consumer(login)) {
+                producer.send(new ProducerRecord<>("orders", "new")).get();
+                consumer.assign(List.of(new TopicPartition("orders", 0)));
+                consumer.seekToBeginning(consumer.assignment());
+
+                assertThat(JavaClients.poll(consumer, 2))
+                        .extracting(ConsumerRecord::value)
+                        .containsExactly("old", "new");
             }
         }
     }

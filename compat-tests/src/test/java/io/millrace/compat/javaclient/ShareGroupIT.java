@@ -147,8 +147,14 @@ class ShareGroupIT {
             List<String> values = new ArrayList<>();
             long deadline = System.nanoTime() + JavaClients.LIMIT.toNanos();
             int fromSecond = 0;
-            for (int sent = 0; values.size() < 100 && System.nanoTime() < deadline; ) {
-                if (sent < 100) {
+            int sent = 0;
+            while (System.nanoTime() < deadline) {
+                // A member may get its assignment late, so records keep coming until each has had some.
+                boolean needsMore = sent < 100 || fromSecond == 0 || fromSecond == values.size();
+                if (!needsMore && values.size() >= sent) {
+                    break;
+                }
+                if (needsMore) {
                     share.produce(sent, sent + 10);
                     sent += 10;
                 }
@@ -157,8 +163,8 @@ class ShareGroupIT {
                 records.forEach(record -> values.add(record.value()));
                 fromSecond += records.count();
             }
-            assertThat(values).hasSize(100).doesNotHaveDuplicates();
-            assertThat(fromSecond).isBetween(1, 99);
+            assertThat(values).hasSize(sent).doesNotHaveDuplicates();
+            assertThat(fromSecond).isBetween(1, sent - 1);
             try (var admin = clients.admin()) {
                 var described =
                         done(admin.describeShareGroups(List.of(share.group())).all());

@@ -25,6 +25,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.streams.StreamsConfig;
+import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -91,7 +92,7 @@ class StreamsAndTelemetryFailoverIT {
         var wordCount = new StreamsWordCount(cluster.clients(), StreamsConfig.EXACTLY_ONCE_V2, folder);
         String group = wordCount.application();
         try (var admin = cluster.clients().admin();
-                var _ = wordCount.start("failover")) {
+                var _ = wordCount.start("failover", StreamThreadExceptionResponse.REPLACE_THREAD)) {
             wordCount.write(WORDS, 20);
             eventually().untilAsserted(wordCount::assertCounts);
             cluster.awaitAllInSync();

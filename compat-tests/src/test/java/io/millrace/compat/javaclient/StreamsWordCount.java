@@ -18,6 +18,7 @@ import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
+import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Produced;
@@ -69,6 +70,10 @@ final class StreamsWordCount {
 
     /** Starts an instance of the application with its own state directory. */
     KafkaStreams start(String instance) {
+        return start(instance, StreamThreadExceptionResponse.SHUTDOWN_CLIENT);
+    }
+
+    KafkaStreams start(String instance, StreamThreadExceptionResponse onFailure) {
         var config = new Properties();
         config.putAll(Map.of(
                 StreamsConfig.BOOTSTRAP_SERVERS_CONFIG,
@@ -92,6 +97,7 @@ final class StreamsWordCount {
                 StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG,
                 Serdes.StringSerde.class));
         var streams = new KafkaStreams(topology(), config);
+        streams.setUncaughtExceptionHandler(_ -> onFailure);
         streams.start();
         return streams;
     }

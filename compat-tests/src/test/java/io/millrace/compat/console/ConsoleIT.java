@@ -8,6 +8,7 @@ import io.millrace.compat.JavaClients;
 import io.millrace.compat.Prerequisite;
 import io.millrace.compat.StartedBroker;
 import io.millrace.compat.StartedCluster;
+import io.millrace.compat.crash.Network;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -44,8 +45,9 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Uses each page for what it is there for. */
 @DisabledIf("io.millrace.compat.BrokerUnderTest#isApacheKafka")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-// The fault tests change network interfaces, at which Chromium aborts its requests.
+// The fault and TLS cluster tests change network interfaces, at which Chromium aborts its requests.
 @ResourceLock(StartedCluster.UNDER_LOAD)
+@ResourceLock(Network.INTERFACES)
 class ConsoleIT {
     private static final String ATTACK = "<img src=x onerror=alert(1)><script>alert(2)</script>\033[31m";
     private static final String SHOWN = ATTACK.replace("\033", "\\u001b");

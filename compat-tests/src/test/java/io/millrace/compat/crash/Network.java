@@ -15,6 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * hosts can be dropped silently, in one direction or both, as if a cable were cut.
  */
 public final class Network implements AutoCloseable {
+    /** A {@code ResourceLock} that keeps changes of network interfaces away from browser tests. */
+    public static final String INTERFACES = "veth interfaces";
+
     /** A MAC address without an interface. The bridge floods frames for it, and all hosts drop them. */
     private static final String UNUSED_MAC = "02:00:00:00:00:ff";
 

@@ -26,8 +26,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests a cluster whose brokers listen on other addresses than 127.0.0.1, with TLS and without {@code --insecure}. */
+@ResourceLock(Network.INTERFACES)
 final class TlsClusterIT {
     private static final String TOPIC = "over-tls";
     private static final int SIZE = 3;

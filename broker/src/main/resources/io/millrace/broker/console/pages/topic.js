@@ -25,7 +25,7 @@ function summary(topic) {
   const partitions = table(topic.layout, {
     Partition: row => row.partition,
     Leader: row => row.leader ?? tag('none', 'error'),
-    Replicas: row => row.replicas.map(id => [row.inSync.includes(id) ? tag(String(id)) : tag(`${id} behind`, 'warning'), ' ']),
+    Replicas: row => row.replicas.map(id => [row.inSync.includes(id) ? tag(String(id)) : tag(`${id}: not in sync`, 'warning'), ' ']),
     '#Start': row => number(row.start),
     '#End': row => number(row.end),
   });

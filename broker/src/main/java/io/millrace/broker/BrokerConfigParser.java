@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import io.millrace.broker.metrics.OtlpSettings;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.ListenerKeys;
 import io.millrace.metadata.config.StaticConfig;
@@ -131,7 +132,8 @@ final class BrokerConfigParser {
         if (!join.isEmpty()) {
             ListenerConfigParser.requireUsableByBrokers(listeners.getFirst());
         }
-        return new BrokerConfig(
+        var _ = OtlpSettings.of(values); // rejects invalid values before anything is opened
+return new BrokerConfig(
                 directories(values),
                 listeners,
                 parser.advertised(listOrEmpty(values, BrokerConfigs.ADVERTISED_LISTENERS), listeners),

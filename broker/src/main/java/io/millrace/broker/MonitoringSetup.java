@@ -11,6 +11,8 @@ import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.broker.metrics.BrokerHealth;
 import io.millrace.broker.metrics.BrokerMetrics;
 import io.millrace.broker.metrics.MetricsServer;
+import io.millrace.broker.metrics.OtlpExporter;
+import io.millrace.broker.metrics.OtlpSettings;
 import io.millrace.broker.network.NetworkServer;
 import io.millrace.broker.telemetry.PushedMetrics;
 import io.millrace.broker.verification.HangingTransactionAborter;
@@ -79,18 +81,18 @@ final class MonitoringSetup {
     Optional<InetSocketAddress> startMetrics(
             ClusterNode node, HangingTransactionAborter aborter, ShareGroups shares, PushedMetrics pushed)
             throws IOException {
-        if (config.metrics().isEmpty()) {
+        Optional<OtlpSettings> otlp = OtlpSettings.of(config.values());
+if (config.metrics().isEmpty() && otlp.isEmpty()) {
             return Optional.empty();
         }
-        BrokerMetrics metrics = new BrokerMetrics(
-                broker.metadata(),
-                broker.logs(),
-                broker.replicas(),
+        BrokerMetrics metrics = new BrokerMetrics(health, broker.logs(), activity.local(),
                 network,
                 aborter::abortedCount,
                 new BrokerMetrics.Clients(
                         groups, new ConsumerLag(leaders), shares.requests().partitions(), pushed),
-                node::controllerId);
+                node::quorum);
+if (otlp.isPresent()) { opened.add(new OtlpExporter(otlp.get(), metrics, node.identity().clusterId(), broker.brokerId())).start(); }
+if (config.metrics().isEmpty()) { return Optional.empty(); }
         return Optional.of(opened.add(MetricsServer.start(config.metrics().get().address(), metrics, health))
                 .address());
     }

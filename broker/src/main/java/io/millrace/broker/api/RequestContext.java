@@ -74,8 +74,12 @@ public interface RequestContext {
         return true;
     }
 
-    /** Counts an acknowledged batch for the client. Any thread may call this. */
-    default void wrote(Uuid topic, int bytes, int records) {}
+    /**
+ * Counts an acknowledged batch for the client. Any thread may call this.
+ *
+ * @param replicated whether the batch has waited for followers
+ */
+default void wrote(Uuid topic, int bytes, int records, boolean replicated) {}
 
     /** Listener that received the request. Responses contain the addresses that brokers advertise for it. */
     String listenerName();

@@ -1,5 +1,6 @@
 package io.millrace.broker.api;
 
+import io.millrace.broker.usage.ProduceStages;
 import io.millrace.broker.usage.UsageTable;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,6 +36,7 @@ public final class RequestStats {
             Arrays.stream(ApiKeys.values()).mapToInt(key -> key.id).max().orElse(0) + 1);
 
     private final UsageTable clients = new UsageTable();
+private final ProduceStages produceStages = new ProduceStages();
 
     private static final class Counters {
         private final LongAdder[] buckets = new LongAdder[BUCKET_MICROS.size() + 1];
@@ -69,7 +71,9 @@ public final class RequestStats {
         }
     }
 
-    /** The counters by client. */
+    public ProduceStages produceStages() { return produceStages; }
+
+/** The counters by client. */
     public UsageTable clients() {
         return clients;
     }

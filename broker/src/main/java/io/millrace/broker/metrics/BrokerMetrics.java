@@ -1,5 +1,6 @@
 package io.millrace.broker.metrics;
 
+import io.millrace.broker.activity.BrokerActivity;
 import io.millrace.broker.lag.ConsumerLag;
 import io.millrace.broker.lag.CoordinatedGroups;
 import io.millrace.broker.network.NetworkServer;
@@ -8,15 +9,19 @@ import io.millrace.broker.telemetry.PushedMetrics;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.controller.QuorumState;
 import io.millrace.replication.Replicas;
+import io.millrace.storage.FlushTimes;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStore.Directory;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /** Collects the metrics of this broker at each scrape. Thread-safe; it may wait for a disk. */
@@ -26,29 +31,29 @@ public final class BrokerMetrics {
     private final Replicas replicas;
     private final NetworkServer network;
     private final LongSupplier hungTransactions;
-    private final List<MetricsSource> others;
+    private final BrokerActivity activity;
+private final List<MetricsSource> others;
 
     /**
      * @param hungTransactions number of hanging transactions aborted since startup
      * @param clients what is reported about clients
-     * @param controller finds the broker id of the active controller; it may wait
+     * @param quorum asks for the state of the metadata quorum
      */
     public BrokerMetrics(
-            MetadataLog metadata,
-            LogStore logs,
-            Replicas replicas,
+            BrokerHealth health, LogStore logs, BrokerActivity activity,
             NetworkServer network,
             LongSupplier hungTransactions,
             Clients clients,
-            IntSupplier controller) {
-        this.metadata = metadata;
+            Supplier<CompletableFuture<QuorumState>> quorum) {
+        this.metadata = health.metadata();
         this.logs = logs;
-        this.replicas = replicas;
+        this.replicas = health.replicas(); this.activity = activity;
         this.network = network;
         this.hungTransactions = hungTransactions;
-        this.others = List.of(
+        LeadershipMetrics leadership = new LeadershipMetrics(replicas.brokerId()); metadata.subscribe(leadership);
+this.others = List.of(
                 new RequestMetrics(network.requestStats()),
-                new ReplicationMetrics(metadata, replicas, controller),
+                new ReplicationMetrics(metadata, replicas), leadership, new QuorumMetrics(health, quorum), new ListenerMetrics(network),
                 new LagMetrics(clients.groups(), clients.lag()),
                 new ProcessMetrics(),
                 new ShareGroupMetrics(clients.shares()),
@@ -64,7 +69,9 @@ public final class BrokerMetrics {
      */
     public record Clients(CoordinatedGroups groups, ConsumerLag lag, SharePartitions shares, PushedMetrics pushed) {}
 
-    String text() {
+    String text() { return collect().toString(); }
+
+MetricsText collect() {
         MetricsText text = new MetricsText();
         List<Directory> directories = logs.directories();
         addDirectories(text, directories);
@@ -84,7 +91,10 @@ public final class BrokerMetrics {
                 .sample(network.traffic().sentBytes());
         others.forEach(source -> source.addTo(text));
         addThrottledClients(text);
-        return text.toString();
+        new ActivityMetrics(activity, directories).addTo(text);
+text.histogram("millrace_log_flush_seconds", "Time to make one round of appends durable.");
+logs.flushTimes().forEach((directory, times) -> text.buckets("directory", directory.toString(), FlushTimes.BUCKET_MICROS, times.buckets(), times.totalNanos()));
+return text;
     }
 
     private void addThrottledClients(MetricsText text) {

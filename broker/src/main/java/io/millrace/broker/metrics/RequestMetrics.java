@@ -7,7 +7,7 @@ import java.util.List;
 /** Number, errors and latency of client requests by API key. */
 record RequestMetrics(RequestStats stats) implements MetricsSource {
     private static final String KEY = "api";
-    private static final double MICROS_PER_SECOND = 1e6;
+    
     private static final double NANOS_PER_SECOND = 1e9;
 
     @Override
@@ -21,19 +21,8 @@ record RequestMetrics(RequestStats stats) implements MetricsSource {
                 "millrace_request_seconds",
                 "Time from the decoding of a request until its response is ready. A fetch includes the wait for"
                         + " records.");
-        keys.forEach(key -> addLatency(text, key));
-    }
-
-    private static void addLatency(MetricsText text, ApiStats stats) {
-        long cumulative = 0;
-        for (int bucket = 0; bucket < stats.buckets().size(); bucket++) {
-            cumulative += stats.buckets().get(bucket);
-            String bound = bucket < RequestStats.BUCKET_MICROS.size()
-                    ? Double.toString(RequestStats.BUCKET_MICROS.get(bucket) / MICROS_PER_SECOND)
-                    : "+Inf";
-            text.sample("_bucket", Long.toString(cumulative), KEY, stats.key().name, "le", bound);
-        }
-        text.sample("_sum", Double.toString(stats.nanos() / NANOS_PER_SECOND), KEY, stats.key().name);
-        text.sample("_count", Long.toString(cumulative), KEY, stats.key().name);
+        keys.forEach(key -> text.buckets(KEY, key.key().name, RequestStats.BUCKET_MICROS, key.buckets(), key.nanos()));
+text.counter("millrace_produce_stage_seconds_total", "Time of produce requests until they are written (queue), and then in waiting for the local flush alone (disk) or for followers (replication).");
+stats.produceStages().nanosByStage().forEach((stage, nanos) -> text.sample("", Double.toString(nanos / NANOS_PER_SECOND), "stage", stage));
     }
 }

@@ -108,7 +108,8 @@ final class BrokerAuthServer extends ChannelInboundHandlerAdapter {
         if (context.channel().remoteAddress() instanceof InetSocketAddress address) {
             AuditLog.handshakeFailed(address.getAddress(), reason);
         }
-        var _ = context.close();
+        CloseReason.AUTHENTICATION.mark(context.channel());
+var _ = context.close();
     }
 
     /** Logs no details of what was received: without TLS that may be a client's password. */

@@ -278,7 +278,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (!isBroker) {
             serveClient();
         } else if (!mayBeBroker()) {
-            AuditLog.handshakeFailed(clientAddress, "it has not proved that it is a broker");
+            CloseReason.AUTHENTICATION.mark(channel);
+AuditLog.handshakeFailed(clientAddress, "it has not proved that it is a broker");
             close("it uses the protocol of brokers, but "
                     + (peer.mayBeBroker()
                             ? "the cluster has ACLs, and it has not proved that it is a broker. Start it with --join-key-file"
@@ -355,7 +356,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof IOException) {
-            LOG.debug("Connection {} from {} failed: {}", id(), clientAddress, cause.toString());
+            CloseReason.IO_ERROR.mark(channel);
+LOG.debug("Connection {} from {} failed: {}", id(), clientAddress, cause.toString());
         } else {
             LOG.error("Connection {} from {} failed", id(), clientAddress, cause);
         }
@@ -365,7 +367,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Closes the connection after an invalid request. */
     void rejected(InvalidRequestException invalid) {
         boolean unauthenticated = login != null && peer.equals(Peer.UNAUTHENTICATED);
-        close(invalid.getMessage() + (unauthenticated ? "; the client has not authenticated" : ""));
+        (unauthenticated ? CloseReason.AUTHENTICATION : CloseReason.INVALID_REQUEST).mark(channel);
+close(invalid.getMessage() + (unauthenticated ? "; the client has not authenticated" : ""));
     }
 
     private void close(@Nullable String reason) {
@@ -374,7 +377,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /** Closes the channel, also if it has been handed over. */
-    void close() {
+    void close() {CloseReason.BROKER.mark(channel);
+
         end(new Closed());
         var _ = channel.close();
     }
@@ -426,9 +430,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         long idleMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - lastProgressNanos);
         if (login != null && !login.isUserKnown()) {
-            close("its user has been deleted");
+            CloseReason.AUTHENTICATION.mark(channel);
+close("its user has been deleted");
         } else if (idleMs >= listener.config().connections().idleMsMax()) {
-            LOG.debug("Closed connection {} from {}: idle for {} ms", id(), clientAddress, idleMs);
+            CloseReason.IDLE.mark(channel);
+LOG.debug("Closed connection {} from {}: idle for {} ms", id(), clientAddress, idleMs);
             close();
         } else if (idleMs >= STALLED_MS_MAX) {
             closeIfOthersWait(idleMs);
@@ -437,10 +443,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private void closeIfOthersWait(long idleMs) {
         if (reader.isReceivingLargeFrame() && listener.requestMemory().hasWaiters()) {
-            close("it sent only a part of a request of " + reader.nextSize() + " bytes, then nothing for " + idleMs
+            CloseReason.STALLED.mark(channel);
+close("it sent only a part of a request of " + reader.nextSize() + " bytes, then nothing for " + idleMs
                     + " ms, while others wait for memory");
         } else if (responses.isSendingLarge() && listener.responseMemory().hasWaiters()) {
-            close("it has not read a large response for " + idleMs + " ms, while others wait for memory");
+            CloseReason.STALLED.mark(channel);
+close("it has not read a large response for " + idleMs + " ms, while others wait for memory");
         }
     }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,10 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
     private volatile long partitionChangeWaitNanos;
     /** Owned by the event loop. */
     private long eventLoopNanos;
+/** Time until a produce request's last batch was written. Only for metrics, so a stale value does no harm. */
+private long untilWrittenNanos = Long.MAX_VALUE;
+
+private boolean waitedForFollowers;
 
     /** @param reservation null if the response cannot be large */
     InFlightRequest(
@@ -84,7 +89,12 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
     /** Takes the handler's result, once, on any thread. */
     @Override
     public void accept(@Nullable ApiMessage result, @Nullable Throwable thrown) {
-        connection.requestStats().completed(request.header().key(), System.nanoTime() - startedNanos, result, thrown);
+        long nanos = System.nanoTime() - startedNanos;
+connection.requestStats().completed(request.header().key(), nanos, result, thrown);
+if (request.header().key() == ApiKeys.PRODUCE) {
+long queueNanos = Math.min(untilWrittenNanos, nanos);
+connection.requestStats().produceStages().add(queueNanos, nanos - queueNanos, waitedForFollowers);
+}
         response = result;
         failure = thrown;
         completed = true;
@@ -99,7 +109,8 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
     }
 
     @Override
-    public void wrote(Uuid topic, int bytes, int records) {
+    public void wrote(Uuid topic, int bytes, int records, boolean replicated) {
+waitedForFollowers |= replicated;
         if (usage != null) {
             usage.wrote(topic, bytes, records, nowMs());
         }
@@ -255,6 +266,7 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
     public void releaseBody() {
         int left = references.decrementAndGet();
         if (left == 0) {
+if (!completed && request.header().key() == ApiKeys.PRODUCE) { untilWrittenNanos = System.nanoTime() - startedNanos; }
             frame.release();
             connection.requestReleased(frameBytes);
         } else if (left < 0) {

@@ -129,7 +129,8 @@ public final class SaslListener {
         if (!unauthenticated.tryAdd(channel, address)) {
             REFUSALS.info(
                     "Refused a connection from {}: {}", address, "too many connections have not authenticated yet");
-            var _ = channel.close();
+            CloseReason.CONNECTION_LIMIT.mark(channel);
+var _ = channel.close();
         }
     }
 

@@ -73,7 +73,8 @@ final class SaslLogin implements SaslSession {
                     "Closed the connection from {}: {}",
                     connection.clientAddress(),
                     "it has not authenticated within " + listener.authenticationMsMax() + " ms");
-            connection.close();
+            CloseReason.AUTHENTICATION.mark(channel);
+connection.close();
         }
     }
 
@@ -211,6 +212,7 @@ final class SaslLogin implements SaslSession {
     /** Answers after a delay, which slows down guessing, and then closes the connection. */
     private <R> CompletionStage<R> fail(R response, String reason) {
         attempt = new Failed();
+CloseReason.AUTHENTICATION.mark(channel);
         REFUSALS.info("Refused to authenticate {}: {}", connection.clientAddress(), reason);
         AuditLog.loginFailed(connection.clientAddress(), reason);
         CompletableFuture<R> delayed = new CompletableFuture<>();

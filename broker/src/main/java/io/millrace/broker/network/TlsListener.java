@@ -70,7 +70,8 @@ public final class TlsListener {
                 .addLast(connection);
         if (!unauthenticated.tryAdd(channel, address)) {
             REFUSALS.info("Refused a connection from {}: {}", address, "too many TLS handshakes at once");
-            var _ = channel.close();
+            CloseReason.CONNECTION_LIMIT.mark(channel);
+var _ = channel.close();
         }
     }
 

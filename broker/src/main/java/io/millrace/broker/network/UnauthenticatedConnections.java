@@ -67,7 +67,8 @@ final class UnauthenticatedConnections {
                 "Closed the connection from {}: {}",
                 channel.remoteAddress(),
                 "it has not authenticated, and there are too many such connections");
-        var _ = channel.close();
+        CloseReason.CONNECTION_LIMIT.mark(channel);
+var _ = channel.close();
     }
 
     /** Stops counting a connection that has authenticated. */

@@ -13,10 +13,12 @@ public final class PartitionTraffic {
             AtomicLongFieldUpdater.newUpdater(PartitionTraffic.class, "receivedRecords");
     private static final AtomicLongFieldUpdater<PartitionTraffic> SENT_BYTES =
             AtomicLongFieldUpdater.newUpdater(PartitionTraffic.class, "sentBytes");
+private static final AtomicLongFieldUpdater<PartitionTraffic> SENT_RECORDS = AtomicLongFieldUpdater.newUpdater(PartitionTraffic.class, "sentRecords");
 
     private volatile long receivedBytes;
     private volatile long receivedRecords;
     private volatile long sentBytes;
+private volatile long sentRecords;
 
     PartitionTraffic() {}
 
@@ -27,7 +29,7 @@ public final class PartitionTraffic {
     }
 
     /** Counts records that a consumer gets. */
-    public void sent(int bytes) {
+    public void sent(int bytes, long records) { SENT_RECORDS.addAndGet(this, records);
         SENT_BYTES.addAndGet(this, bytes);
     }
 
@@ -42,4 +44,6 @@ public final class PartitionTraffic {
     public long sentBytes() {
         return sentBytes;
     }
+
+public long sentRecords() { return sentRecords; }
 }

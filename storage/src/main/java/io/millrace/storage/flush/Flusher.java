@@ -96,7 +96,9 @@ public final class Flusher implements Worker.Step {
         }
         try {
             if (!round.isEmpty() && volume.isOnline()) {
-                flushRound();
+                long startNanos = System.nanoTime();
+flushRound();
+volume.flushTimes().add(System.nanoTime() - startNanos);
             }
             if (!settling.isEmpty() && volume.isOnline()) {
                 settleAll();

@@ -1,5 +1,6 @@
 package io.millrace.storage.log;
 
+import io.millrace.storage.FlushTimes;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.disk.Disk;
@@ -55,7 +56,8 @@ public final class Volume {
     private final AtomicReference<@Nullable Consumer<Throwable>> onFailure = new AtomicReference<>();
     private final AtomicLong lastTemporaryFailureMs = new AtomicLong();
 
-    private final LongAdder corruptBatches = new LongAdder();
+    private final FlushTimes flushTimes = new FlushTimes();
+private final LongAdder corruptBatches = new LongAdder();
     private final Set<TopicPartition> corruptLogs = ConcurrentHashMap.newKeySet();
 
     private volatile boolean shortOfSpace;
@@ -207,7 +209,9 @@ public final class Volume {
         return found;
     }
 
-    public long corruptBatches() {
+    public FlushTimes flushTimes() { return flushTimes; }
+
+public long corruptBatches() {
         return corruptBatches.sum();
     }
 

@@ -2,6 +2,7 @@ package io.millrace.storage.store;
 
 import io.millrace.storage.AlterLogDirs;
 import io.millrace.storage.CleanerConfig;
+import io.millrace.storage.FlushTimes;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogDirectories;
 import io.millrace.storage.LogStore;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 
 /** A log store over one or more log directories. Connects the parts of the store, and runs their periodic work. */
@@ -157,6 +159,9 @@ public final class DiskLogStore implements LogStore {
     }
 
     @Override
+public Map<Path, FlushTimes> flushTimes() { return directories.all().stream().map(LogDirectory::volume).collect(Collectors.toMap(Volume::path, Volume::flushTimes)); }
+
+@Override
     public long corruptBatches() {
         return directories.all().stream()
                 .mapToLong(directory -> directory.volume().corruptBatches())

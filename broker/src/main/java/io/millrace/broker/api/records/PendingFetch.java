@@ -216,7 +216,9 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
                     ? null
                     : reader.partition(fetchContext.partitions().get(i));
             if (partition != null) {
-                partition.traffic().sent(bytes);
+                long from = fetchContext.partitions().get(i).fetchOffset();
+long to = results[i].records() instanceof LogSlice slice ? slice.upperOffset() : from;
+partition.traffic().sent(bytes, Math.max(0, to - from));
             }
         }
     }

@@ -80,3 +80,9 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has read a corrupt record batch"
           description: "`millrace log verify DIR/topics/TOPIC-PARTITION` finds the damaged segment."
+      - alert: MillraceCertificateExpires
+        expr: millrace_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} expires within 14 days"
+          description: "Replace its key store. A restart renews a certificate that the cluster has issued."

@@ -32,3 +32,15 @@ tests:
             exp_annotations:
               summary: "Group g is 15m 0s behind in t"
               description: "`millrace group describe g` shows its members and which partitions are behind."
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_tls_certificate_expiry_timestamp_seconds{instance="a", listener="SSL"}', values: '86400x5'}
+      - {series: 'millrace_tls_certificate_expiry_timestamp_seconds{instance="b", listener="SSL"}', values: '8640000x5'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: MillraceCertificateExpires
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, listener: SSL}
+            exp_annotations:
+              summary: "The certificate of listener SSL on a expires within 14 days"
+              description: "Replace its key store. A restart renews a certificate that the cluster has issued."

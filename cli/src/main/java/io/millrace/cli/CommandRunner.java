@@ -3,12 +3,15 @@ package io.millrace.cli;
 import io.millrace.cli.command.CommandErrors;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.FailureOutput;
+import io.millrace.cli.completion.Completions;
 import java.io.PrintWriter;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
@@ -21,12 +24,29 @@ final class CommandRunner {
     private CommandRunner() {}
 
     static int run(String[] args, PrintWriter out, PrintWriter err) {
-        return commandLine(out, err).execute(args);
-    }
+        return commandLine(rootFor(args.length == 0 ? "" : args[0]), out, err).execute(args); }
+
+/** Models only the named command, if there is one: reading the annotations of all takes longer than most commands. */
+private static CommandLine rootFor(String name) {
+Command root = MillraceCommand.class.getAnnotation(Command.class);
+for (Class<?> command : root.subcommands()) {
+if (command.getAnnotation(Command.class).name().equals(name)) { return new CommandLine(CommandSpec.create().name(root.name())).addSubcommand(command); }
+}
+return new CommandLine(new MillraceCommand());
+}
+
+/** Prints the completions of a command line, for the scripts of {@code millrace completion}. */
+static int complete(List<String> words, PrintWriter out, PrintWriter err) {
+CommandLine root = commandLine(rootFor(words.size() < 2 ? "" : words.getFirst()), out, err);
+try {
+Completions.of(root.getCommandSpec(), StartOptions.HELP, words).forEach(out::println);
+return ExitCode.DONE;
+} catch (RuntimeException e) { return FailureOutput.print(CommandErrors.explain(e), root); }
+}
 
     /** Prints the help of a command, as its {@code --help} does. Without a name it is the help of {@code millrace} itself. */
     static int help(List<String> commandNames, PrintWriter out, PrintWriter err) {
-        CommandLine command = commandLine(out, err);
+        CommandLine command = commandLine(rootFor(""), out, err);
         for (String name : commandNames) {
             CommandLine subcommand = command.getSubcommands().get(name);
             if (subcommand == null) {
@@ -38,8 +58,7 @@ final class CommandRunner {
         return ExitCode.DONE;
     }
 
-    private static CommandLine commandLine(PrintWriter out, PrintWriter err) {
-        return new CommandLine(new MillraceCommand())
+    private static CommandLine commandLine(CommandLine root, PrintWriter out, PrintWriter err) { return root
                 .setOut(out)
                 .setErr(err)
                 .setHelpSectionKeys(List.of("help"))

@@ -6,13 +6,17 @@ import io.millrace.cli.backup.RestoreCommand;
 import io.millrace.cli.bench.BenchCommand;
 import io.millrace.cli.cluster.ClusterCommand;
 import io.millrace.cli.command.CommandGroup;
+import io.millrace.cli.completion.CompletionCommand;
 import io.millrace.cli.config.ConfigCommand;
+import io.millrace.cli.context.ContextCommand;
+import io.millrace.cli.doctor.DoctorCommand;
 import io.millrace.cli.group.GroupCommand;
 import io.millrace.cli.log.LogCommand;
 import io.millrace.cli.migrate.MigrateCommand;
 import io.millrace.cli.quota.QuotaCommand;
 import io.millrace.cli.record.ConsumeCommand;
 import io.millrace.cli.record.ProduceCommand;
+import io.millrace.cli.record.ReplayCommand;
 import io.millrace.cli.topic.TopicCommand;
 import io.millrace.cli.transaction.TransactionCommand;
 import io.millrace.cli.user.UserCommand;
@@ -28,7 +32,7 @@ import picocli.CommandLine.Option;
         subcommands = {
             MillraceCommand.Start.class,
             ProduceCommand.class,
-            ConsumeCommand.class,
+            ConsumeCommand.class,ReplayCommand.class,
             TopicCommand.class,
             GroupCommand.class,
             ConfigCommand.class,
@@ -41,7 +45,7 @@ import picocli.CommandLine.Option;
             BackupCommand.class,
             RestoreCommand.class,
             LogCommand.class,
-            BenchCommand.class
+            BenchCommand.class, DoctorCommand.class, ContextCommand.class, CompletionCommand.class
         },
         footer = """
             'millrace help COMMAND' explains a command, with examples.
@@ -51,7 +55,7 @@ import picocli.CommandLine.Option;
               echo hello | millrace produce greetings
               millrace consume greetings
 
-            Commands connect to the broker at MILLRACE_BOOTSTRAP, or to 127.0.0.1:9092.
+            Commands connect to the broker at MILLRACE_BOOTSTRAP, to that of the current context, or to 127.0.0.1:9092.
 
             Exit codes:
               0  success

@@ -64,7 +64,7 @@ class MainTest {
                 "quota list",
                 "quota remove",
                 "log",
-                "log dump",
+                "log dump","log tail", "replay", "doctor", "completion", "context", "context set", "context use", "context list", "context delete",
                 "log verify");
     }
 
@@ -130,7 +130,7 @@ class MainTest {
 
         assertThat(err.toString())
                 .contains(
-                        "start, produce, consume, topic, group, config, transaction, cluster, user, acl, quota, migrate, backup, restore, log, bench")
+                        "start, produce, consume, replay, topic, group, config, transaction, cluster, user, acl, quota, migrate, backup, restore, log, bench")
                 .contains("millrace --help");
     }
 
@@ -162,7 +162,7 @@ class MainTest {
             strings = {
                 "consume t --from yesterday",
                 "consume t --group g --partition 1",
-                "consume t --count -1",
+                "consume t --count -1","consume t --format %q", "consume t --format jsn", "consume t --from 1h --to 2h", "doctor --group g --broker 1",
                 "produce t --header x",
                 "produce t --format json --key-separator :",
                 "transaction abort",

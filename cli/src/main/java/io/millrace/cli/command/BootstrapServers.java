@@ -43,7 +43,7 @@ public record BootstrapServers(String addresses) {
         return Optional.of(error);
     }
 
-    private List<InetSocketAddress> resolve() {
+    List<InetSocketAddress> resolve() {
         try {
             return ClientUtils.parseAndValidateAddresses(
                     List.of(addresses.split("\\s*,\\s*")), ClientDnsLookup.USE_ALL_DNS_IPS);

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -25,11 +26,11 @@ public final class ClientOptions {
     @Option(
             names = {"-b", "--bootstrap"},
             paramLabel = "HOST:PORT",
-            defaultValue = "${env:MILLRACE_BOOTSTRAP:-" + Option.NULL_VALUE + "}",
+            
             description = {
                 "Address of a broker, or several separated by commas. Default: MILLRACE_BOOTSTRAP, bootstrap.servers"
                         + " in the",
-                "--client-config file, or 127.0.0.1:9092."
+                "--client-config file or the context, or 127.0.0.1:9092."
             })
     @Nullable
     String bootstrap;
@@ -37,11 +38,17 @@ public final class ClientOptions {
     @Option(
             names = "--client-config",
             paramLabel = "FILE",
-            defaultValue = "${env:MILLRACE_CLIENT_CONFIG:-" + Option.NULL_VALUE + "}",
+            
             description = "Properties file for Kafka's Java clients, which can contain a login. Default:"
                     + " MILLRACE_CLIENT_CONFIG.")
     @Nullable
     Path clientConfig;
+
+@Option(names = "--context", paramLabel = "CONTEXT", description = "Saved address and login, see 'millrace context'. Default: MILLRACE_CONTEXT.")
+@Nullable String context;
+
+/** Read once, so that a running command stays with its cluster when the current context changes. */
+private @Nullable Map<String, String> settings;
 
     @Option(
             names = {"-X", "--property"},
@@ -69,12 +76,29 @@ public final class ClientOptions {
 
     /** HOST:PORT, separated by commas. */
     public String bootstrap() {
-        return bootstrap == null ? readClientConfig().getOrDefault(BOOTSTRAP, DEFAULT_BOOTSTRAP) : bootstrap;
-    }
+        return readClientConfig().getOrDefault(BOOTSTRAP, DEFAULT_BOOTSTRAP); }
 
-    private Map<String, String> readClientConfig() {
-        return clientConfig == null ? Map.of() : PropertiesFile.read("--client-config", clientConfig);
-    }
+private Map<String, String> readClientConfig() {
+if (settings == null) { settings = resolveSettings(); }
+return settings;
+}
+
+/** Only {@code --context} combines a context with another address, so that no login goes to the wrong cluster. */
+private Map<String, String> resolveSettings() {
+Optional<String> address = Optional.ofNullable(bootstrap);
+Optional<Path> file = Optional.ofNullable(clientConfig);
+Optional<String> name = Optional.ofNullable(context);
+if (name.isEmpty()) {
+address = address.or(() -> Contexts.variable("MILLRACE_BOOTSTRAP"));
+file = file.or(() -> Contexts.variable("MILLRACE_CLIENT_CONFIG").map(Path::of));
+if (address.isEmpty() && file.isEmpty()) { name = Contexts.variable("MILLRACE_CONTEXT").or(Contexts.ofUser()::current); }
+}
+Map<String, String> all = new HashMap<>();
+name.ifPresent(each -> all.putAll(Contexts.ofUser().read(each)));
+file.ifPresent(each -> all.putAll(PropertiesFile.read("--client-config", each)));
+address.ifPresent(each -> all.put(BOOTSTRAP, each));
+return all;
+}
 
     public int timeoutMs() {
         return Math.multiplyExact(timeoutSeconds, 1000);

@@ -6,13 +6,16 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.record.StartPoint;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -27,6 +30,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -43,6 +47,7 @@ import picocli.CommandLine.Parameters;
 
             Examples:
               millrace group reset billing --from beginning
+              millrace group reset billing --from-file offsets.csv
               millrace group reset billing --from 2h --topic orders --dry-run\
             """)
 final class GroupResetCommand extends AdminCommand {
@@ -55,9 +60,12 @@ final class GroupResetCommand extends AdminCommand {
     @Option(
             names = {"-f", "--from"},
             paramLabel = "START",
-            required = true,
+            
             description = "Where the group continues, see below.")
     String from = "";
+
+@Option(names = "--from-file", paramLabel = "FILE", description = "Instead of --from: a file with lines of TOPIC,PARTITION,OFFSET.")
+@Nullable Path file;
 
     @Option(
             names = "--topic",
@@ -72,30 +80,40 @@ final class GroupResetCommand extends AdminCommand {
 
     @Override
     protected void run(Admin admin) {
-        StartPoint start = start();
-        boolean isShareGroup = isShareGroup(admin);
-        Collection<TopicPartition> partitions =
-                topics.isEmpty() ? partitionsRead(admin, isShareGroup) : partitionsOf(admin);
+        if (from.isEmpty() == (file == null) || (file != null && !topics.isEmpty())) { throw new CliException(ExitCode.USAGE, "Use either --from START, with or without --topic, or --from-file FILE."); }
+boolean isShareGroup = isShareGroup(admin);
+Map<TopicPartition, Long> offsets = file == null ? offsetsAtStart(admin, isShareGroup) : withinLogs(admin, OffsetsFile.read(file));
+if (!dryRun) { reset(admin, isShareGroup, offsets); }
+print(offsets);
+}
+
+private Map<TopicPartition, Long> offsetsAtStart(Admin admin, boolean isShareGroup) {
+StartPoint start = StartPoint.ofOption("--from", from);
+Collection<TopicPartition> partitions =
+                topics.isEmpty() ? partitionsRead(admin, isShareGroup) : partitionsOf(admin, topics);
         if (partitions.isEmpty()) {
             throw new CliException(
                     ExitCode.NOT_FOUND, "Group '" + group + "' has not read any topic. Name one with --topic.");
         }
-        Map<TopicPartition, Long> offsets = offsets(admin, partitions, start);
-        if (!dryRun) {
-            reset(admin, isShareGroup, offsets);
-        }
-        print(offsets);
-    }
+        return offsets(admin, partitions, start);
+}
 
-    private StartPoint start() {
-        try {
-            return StartPoint.parse(from, Instant.now(), ZoneId.systemDefault());
-        } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.USAGE, "--from: " + e.getMessage() + '.', e);
-        }
-    }
+private Map<TopicPartition, Long> withinLogs(Admin admin, Map<TopicPartition, Long> wanted) {
+Set<TopicPartition> unknown = new HashSet<>(wanted.keySet());
+partitionsOf(admin, unknown.stream().map(TopicPartition::topic).distinct().toList()).forEach(unknown::remove);
+if (!unknown.isEmpty()) { throw new CliException(ExitCode.NOT_FOUND, "These partitions do not exist: " + unknown + ". Remove their lines from " + file + '.'); }
+Map<TopicPartition, Long> first = list(admin, wanted.keySet(), OffsetSpec.earliest());
+Map<TopicPartition, Long> end = list(admin, wanted.keySet(), OffsetSpec.latest());
+Map<TopicPartition, Long> offsets = new TreeMap<>(ORDER);
+wanted.forEach((partition, offset) -> {
+long nearest = Math.max(first.getOrDefault(partition, offset), Math.min(offset, end.getOrDefault(partition, offset)));
+if (nearest != offset) { err().println("millrace: " + partition + " has no offset " + offset + ". The nearest is " + nearest + '.'); }
+offsets.put(partition, nearest);
+});
+return offsets;
+}
 
-    private boolean isShareGroup(Admin admin) {
+private boolean isShareGroup(Admin admin) {
         GroupListing found = await(admin.listGroups().all()).stream()
                 .filter(listing -> listing.groupId().equals(group))
                 .findFirst()
@@ -112,7 +130,7 @@ final class GroupResetCommand extends AdminCommand {
                         .keySet();
     }
 
-    private Collection<TopicPartition> partitionsOf(Admin admin) {
+    private static Collection<TopicPartition> partitionsOf(Admin admin, List<String> topics) {
         return await(
                         admin.describeTopics(topics).allTopicNames(),
                         UnknownTopicOrPartitionException.class,

@@ -8,6 +8,7 @@ import io.millrace.cli.command.StopSignal;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "consume",
         header = "Print the records of a topic, one per line.",
-        description = "Waits for new records until Ctrl-C, unless --count or --until-end is given.",
+        description = "Waits for new records until Ctrl-C, unless --count, --to or --until-end is given.",
         footer = """
             --from takes:
               beginning, end
@@ -36,11 +37,23 @@ import picocli.CommandLine.Parameters;
                                      2026-01-31T12:00:00Z or @1769860800000
             In a group, it applies to partitions that the group has not read before.
 
+            --to takes the same values. It includes an offset, and excludes a time.
+
+            --where takes an expression in CEL over key, value, keyText, valueText, headers, time,
+            partition and offset. The fields of a JSON value are value.NAME.
+
+            A template for --format can contain:
+              %k %v       key, value           %t %p %o   topic, partition, offset
+              %K %V       their sizes          %d %T      time as text, in ms
+              %h %h{ID}   all headers, one     \\t \\n %%   tab, newline, percent sign
+
             Examples:
               millrace consume orders
               millrace consume orders --from end --keys --metadata
               millrace consume orders --from 15m --until-end --json | jq .value
               millrace consume orders --from 1d --until-end --contains 4711
+              millrace consume orders --from 2d --to 1h --where 'value.id == 4711'
+              millrace consume orders --format '%d %k: %v'
               millrace consume orders --group billing
               millrace consume orders --share workers --reject --count 1\
             """)
@@ -59,6 +72,9 @@ public final class ConsumeCommand extends CliCommand {
             defaultValue = "beginning",
             description = "Where to start, see below. Default: ${DEFAULT-VALUE}.")
     String from = "beginning";
+
+@Option(names = "--to", paramLabel = "END", description = "Where to stop, see below.")
+@Nullable String to;
 
     @Option(
             names = {"-g", "--group"},
@@ -83,7 +99,7 @@ public final class ConsumeCommand extends CliCommand {
     boolean untilEnd;
 
     @Mixin
-    RecordFilter filter = new RecordFilter();
+    FilterOptions filter = new FilterOptions();
 
     @Option(
             names = {"-p", "--partition"},
@@ -96,8 +112,8 @@ public final class ConsumeCommand extends CliCommand {
             names = "--format",
             paramLabel = "FORMAT",
             defaultValue = "text",
-            description = "text or json. Default: ${DEFAULT-VALUE}.")
-    ProduceCommand.Format format = ProduceCommand.Format.text;
+            description = "text, json or a template, see below. Default: ${DEFAULT-VALUE}.")
+    String format = "text";
 
     @Option(
             names = "--json",
@@ -132,27 +148,26 @@ public final class ConsumeCommand extends CliCommand {
     public Integer call() {
         AcknowledgeType acknowledgement = share.acknowledgement();
         Selection selection = selection();
-        RecordFormatter formatter = json || format == ProduceCommand.Format.json
-                ? new JsonFormatter()
-                : new TextFormatter(metadata, headers, keys, keySeparator);
+        RecordFormatter formatter = formatter();
         if (share.group != null) {
             consumeShared(share.group, acknowledgement, selection, formatter);
             return ExitCode.DONE;
         }
         try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
-                var consumer = new KafkaConsumer<byte[], byte[]>(consumerConfig())) {
+                var consumer = new KafkaConsumer<byte[], byte[]>(consumerConfig(client, group))) {
             signal.onSignal(consumer::wakeup);
-            new ConsumeLoop(consumer, selection, formatter, out(), client).run();
+            new ConsumeLoop(consumer, selection, new RecordDestination.Printer(formatter, out()), client).run();
+filter.explainEmptyResult(err());
         }
         return ExitCode.DONE;
     }
 
     private void consumeShared(
             String shareGroup, AcknowledgeType acknowledgement, Selection selection, RecordFormatter formatter) {
-        if (group != null || untilEnd || !partitions.isEmpty() || !filter.isEmpty()) {
+        if (group != null || selection.untilEnd() || !partitions.isEmpty() || !filter.isEmpty()) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "--share cannot be combined with --group, --partition, --until-end, --key, --header or --contains. Use"
+                    "--share cannot be combined with --group, --partition, --until-end, --to or a filter. Use"
                             + " --count to stop.");
         }
         try (Admin admin = client.admin()) {
@@ -175,34 +190,31 @@ public final class ConsumeCommand extends CliCommand {
     }
 
     private Selection selection() {
-        if (group != null && !partitions.isEmpty()) {
-            throw new CliException(
-                    ExitCode.USAGE,
-                    "--group and --partition cannot be combined: the group assigns the partitions. Use one of them.");
-        }
+        
         if (count != null && count < 0) {
             throw new CliException(ExitCode.USAGE, "--count must not be negative, but it is " + count + '.');
         }
-        filter.check();
+        StartPoint end = untilEnd ? new StartPoint.End() : null;
         return new Selection(
                 topic,
-                startPoint(),
+                StartPoint.ofOption("--from", from),
                 group != null,
                 partitions,
                 filter,
-                count == null ? Long.MAX_VALUE : count,
-                untilEnd);
+                count == null ? Long.MAX_VALUE : count, to == null ? end : StartPoint.ofOption("--to", to));
     }
 
-    private StartPoint startPoint() {
-        try {
-            return StartPoint.parse(from, Instant.now(), ZoneId.systemDefault());
-        } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.USAGE, "--from: " + e.getMessage() + '.', e);
-        }
-    }
+    private RecordFormatter formatter() {
+RecordFormatter chosen = switch (format.toLowerCase(Locale.ROOT)) {
+case "json" -> new JsonFormatter();
+case "text" -> new TextFormatter(metadata, headers, keys, keySeparator);
+default -> TemplateFormatter.parse(format);
+};
+if (json && chosen instanceof TemplateFormatter) { throw new CliException(ExitCode.USAGE, "Use either --json or a template for --format."); }
+return json ? new JsonFormatter() : chosen;
+}
 
-    private Map<String, Object> consumerConfig() {
+static Map<String, Object> consumerConfig(ClientOptions client, @Nullable String group) {
         Map<String, Object> config = client.connect();
         config.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
         config.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
@@ -220,13 +232,22 @@ public final class ConsumeCommand extends CliCommand {
      *
      * @param partitions empty for all
      * @param count Long.MAX_VALUE without a limit
+     * @param to null to wait for new records
      */
     record Selection(
             String topic,
             StartPoint from,
             boolean inGroup,
             List<Integer> partitions,
-            RecordFilter filter,
+            FilterOptions filter,
             long count,
-            boolean untilEnd) {}
+            @Nullable StartPoint to) {
+Selection {
+if (inGroup && !partitions.isEmpty()) { throw new CliException(ExitCode.USAGE, "--group and --partition cannot be combined: the group assigns the partitions. Use one of them."); }
+if (from instanceof StartPoint.Time start && to instanceof StartPoint.Time end && end.timestampMs() < start.timestampMs()) { throw new CliException(ExitCode.USAGE, "--to is earlier than --from. For ages, write for example --from 2h --to 1h."); }
+filter.check();
+}
+
+boolean untilEnd() { return to != null; }
+}
 }

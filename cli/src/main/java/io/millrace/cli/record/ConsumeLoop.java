@@ -28,7 +28,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 
-/** Prints the selected records and commits their offsets. Runs on the command's thread; {@link Consumer#wakeup} ends it. */
+/** Delivers the selected records and commits their offsets. Runs on the command's thread; {@link Consumer#wakeup} ends it. */
 final class ConsumeLoop implements ConsumerRebalanceListener {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
 
@@ -37,12 +37,11 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
 
     private final Consumer<byte[], byte[]> consumer;
     private final Selection selection;
-    private final RecordFormatter formatter;
-    private final PrintWriter out;
+    private final RecordDestination destination;
     private final ClientOptions client;
     /** Offsets to commit. */
     private final Map<TopicPartition, OffsetAndMetadata> printed = new HashMap<>();
-    /** Where to stop, only with {@code --until-end}. */
+    /** Where to stop, only with {@code --until-end} or {@code --to}. */
     private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
 
     private long remaining;
@@ -52,18 +51,17 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     ConsumeLoop(
             Consumer<byte[], byte[]> consumer,
             Selection selection,
-            RecordFormatter formatter,
-            PrintWriter out,
+            RecordDestination destination,
             ClientOptions client) {
         this.consumer = consumer;
         this.selection = selection;
-        this.formatter = formatter;
-        this.out = out;
+        this.destination = destination;
         this.client = client;
         this.remaining = selection.count();
     }
 
-    void run() {
+    /** Returns false if the loop was stopped, or the destination has failed. */
+boolean run() {
         try {
             subscribe();
             int emptyPolls = 0;
@@ -71,17 +69,14 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
                 ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_TIMEOUT);
                 emptyPolls = records.isEmpty() ? emptyPolls + 1 : 0;
                 print(records);
-                if (out.checkError()) {
-                    return; // the reader of a pipe has ended
+                if (!destination.flush()) { return false;
                 }
                 commit();
                 if (emptyPolls % EMPTY_POLLS_PER_CHECK == EMPTY_POLLS_PER_CHECK - 1) {
                     checkConnection();
                 }
             }
-        } catch (WakeupException e) {
-            out.flush();
-            commit();
+        return true; } catch (WakeupException e) { commit(); return false;
         }
     }
 
@@ -154,45 +149,42 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     }
 
     private void seekToStart(Collection<TopicPartition> partitions) {
-        if (partitions.isEmpty()) {
-            return;
-        }
-        switch (selection.from()) {
-            case StartPoint.Beginning() -> consumer.seekToBeginning(partitions);
-            case StartPoint.End() -> consumer.endOffsets(partitions).forEach(consumer::seek);
-            case StartPoint.Offset(long offset) -> seekWithinLog(partitions, end -> offset);
-            case StartPoint.Last(long records) -> seekWithinLog(partitions, end -> end - records);
-            case StartPoint.Time(long timestampMs) -> seekToTime(partitions, timestampMs);
-        }
-    }
+if (partitions.isEmpty()) { return; }
+if (selection.from() instanceof StartPoint.Beginning) { consumer.seekToBeginning(partitions); }
+else { offsets(partitions, selection.from()).forEach(consumer::seek); }
+}
 
-    /** @param target offset for a partition with a given end offset. Offsets outside of the log become its start or end */
-    private void seekWithinLog(Collection<TopicPartition> partitions, LongUnaryOperator target) {
-        Map<TopicPartition, Long> startOffsets = consumer.beginningOffsets(partitions);
-        consumer.endOffsets(partitions).forEach((partition, end) -> {
-            long start = startOffsets.getOrDefault(partition, 0L);
-            consumer.seek(partition, Math.clamp(target.applyAsLong(end), start, end));
-        });
-    }
+private Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, StartPoint point) {
+return switch (point) {
+case StartPoint.Beginning() -> consumer.beginningOffsets(partitions);
+case StartPoint.End() -> consumer.endOffsets(partitions);
+case StartPoint.Offset(long offset) -> offsetsWithinLog(partitions, end -> offset);
+case StartPoint.Last(long records) -> offsetsWithinLog(partitions, end -> end - records);
+case StartPoint.Time(long timestampMs) -> offsetsAt(partitions, timestampMs);
+};
+}
 
-    private void seekToTime(Collection<TopicPartition> partitions, long timestampMs) {
-        Map<TopicPartition, Long> request =
-                partitions.stream().collect(Collectors.toMap(partition -> partition, _ -> timestampMs));
-        Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-        Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(request);
-        ends.forEach((partition, end) -> {
-            @Nullable OffsetAndTimestamp first = found.get(partition);
-            consumer.seek(partition, first == null ? end : first.offset());
-        });
-    }
+/** @param target offset for a partition with a given end offset. Offsets outside of the log become its start or end */
+private Map<TopicPartition, Long> offsetsWithinLog(Collection<TopicPartition> partitions, LongUnaryOperator target) {
+Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
+Map<TopicPartition, Long> offsets = new HashMap<>(consumer.endOffsets(partitions));
+offsets.replaceAll((partition, end) -> Math.clamp(target.applyAsLong(end), starts.getOrDefault(partition, 0L), end));
+return offsets;
+}
 
-    private void rememberEndOffsets(Collection<TopicPartition> partitions) {
-        if (selection.untilEnd()) {
-            endOffsets.putAll(consumer.endOffsets(partitions));
-        }
-    }
+private Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, long timestampMs) {
+Map<TopicPartition, Long> request = partitions.stream().collect(Collectors.toMap(partition -> partition, _ -> timestampMs));
+Map<TopicPartition, Long> offsets = new HashMap<>(consumer.endOffsets(partitions));
+consumer.offsetsForTimes(request).forEach((partition, first) -> { if (first != null) { offsets.put(partition, first.offset()); } });
+return offsets;
+}
 
-    private boolean isDone() {
+private void rememberEndOffsets(Collection<TopicPartition> partitions) {
+StartPoint to = selection.to();
+if (to != null) { endOffsets.putAll(offsets(partitions, to instanceof StartPoint.Offset(long last) ? new StartPoint.Offset(last + 1) : to)); }
+}
+
+private boolean isDone() {
         return remaining == 0
                 || (selection.untilEnd()
                         && assigned
@@ -207,11 +199,11 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
             }
             var partition = new TopicPartition(next.topic(), next.partition());
             if (next.offset() >= endOffsets.getOrDefault(partition, Long.MAX_VALUE)) {
-                continue;
+                consumer.pause(List.of(partition));
+continue;
             }
             if (selection.filter().matches(next)) {
-                out.print(formatter.format(next));
-                out.print('\n');
+                destination.accept(next);
                 remaining--;
             }
             printed.put(partition, new OffsetAndMetadata(next.offset() + 1, next.leaderEpoch(), ""));
@@ -220,7 +212,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
 
     /** Commits printed records after the output was flushed, so that a crash may repeat records but never skips one. */
     private void commit() {
-        if (selection.inGroup() && !printed.isEmpty()) {
+        if (selection.inGroup() && !printed.isEmpty() && destination.flush() && destination.allowsCommits()) {
             consumer.commitSync(printed);
         }
         printed.clear();

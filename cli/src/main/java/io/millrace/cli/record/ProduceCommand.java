@@ -10,6 +10,7 @@ import io.millrace.cli.command.Terminal;
 import io.millrace.metadata.config.TextInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace produce}. */
 @Command(
         name = "produce",
-        header = "Send each line of stdin to a topic as a record.",
+        header = "Send each line of stdin or a file to a topic as a record.",
         description = "Stops at the first record that the broker rejects. Prints a summary to stderr.",
         footer = """
             Lines end with LF or CRLF. UTF-16 input with a byte-order mark is converted to
@@ -38,7 +39,7 @@ import picocli.CommandLine.Parameters;
 
             Examples:
               echo hello | millrace produce greetings
-              millrace produce orders --key-separator : < orders.txt
+              millrace produce orders --key-separator : --file orders.txt
               echo '{"key":"o-1","value":{"sum":12}}' |
                 millrace produce orders --format json\
             """)
@@ -51,6 +52,9 @@ public final class ProduceCommand extends CliCommand {
 
     @Parameters(paramLabel = "TOPIC", description = "Name of the topic. By default, brokers create missing topics.")
     String topic = "";
+
+@Option(names = "--file", paramLabel = "FILE", description = "Read this file instead of stdin, and show progress.")
+@Nullable Path file;
 
     @Option(
             names = "--format",
@@ -118,9 +122,9 @@ public final class ProduceCommand extends CliCommand {
     public Integer call() throws IOException {
         RecordParser parser = parser();
         var run = new ProduceRun(topic, json, out(), err());
-        try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
-                var producer = new KafkaProducer<byte[], byte[]>(producerConfig())) {
-            Terminal.hint("Type one record per line. Ctrl-D ends the input.");
+        try (var input = ProduceInput.open(file); var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
+                var producer = new KafkaProducer<byte[], byte[]>(producerConfig(client, acks, compression))) {
+            if (!input.isFile()) { Terminal.hint("Type one record per line. Ctrl-D ends the input."); }
             signal.onSignal(() -> {
                 // This thread finishes the command, because the main thread may be blocked reading stdin.
                 run.interrupt(producer);
@@ -128,7 +132,7 @@ public final class ProduceCommand extends CliCommand {
                 CliException failure = run.failure();
                 signal.finished(failure == null ? ExitCode.DONE : FailureOutput.print(failure, commandLine()));
             });
-            run.sendAll(producer, new LineReader(new TextInput(System.in), MAX_RECORD_BYTES), parser);
+            run.sendAll(producer, new LineReader(new TextInput(input), MAX_RECORD_BYTES), parser, input);
         }
         run.printSummary();
         CliException failure = run.failure();
@@ -138,7 +142,7 @@ public final class ProduceCommand extends CliCommand {
         return ExitCode.DONE;
     }
 
-    private Map<String, Object> producerConfig() {
+    static Map<String, Object> producerConfig(ClientOptions client, String acks, String compression) {
         Map<String, Object> config = client.connect();
         config.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
         config.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);

@@ -5,6 +5,7 @@ import io.millrace.cli.command.CommandErrors;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Terminal;
 import io.millrace.cli.output.JsonText;
+import io.millrace.cli.output.ProgressLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.CharacterCodingException;
@@ -27,12 +28,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProduceRun {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
-    private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    
 
     private final String topic;
     private final boolean json;
     private final PrintWriter out;
     private final PrintWriter err;
+private final ProgressLine progress;
     private final long startNanos = System.nanoTime();
     /** By partition. */
     private final Map<Integer, OffsetRange> acknowledged = new TreeMap<>();
@@ -59,11 +61,12 @@ final class ProduceRun {
         this.json = json;
         this.out = out;
         this.err = err;
+this.progress = new ProgressLine(err, Terminal.isStderrTerminal());
     }
 
     /** Sends lines until they end, one fails or {@link #interrupt} is called. Then waits for the acknowledgements. */
-    void sendAll(Producer<byte[], byte[]> producer, LineReader lines, RecordParser parser) throws IOException {
-        long lastProgressNanos = startNanos;
+    void sendAll(Producer<byte[], byte[]> producer, LineReader lines, RecordParser parser, ProduceInput input) throws IOException {
+boolean showsProgress = input.isFile() || (Terminal.isStderrTerminal() && !Terminal.isStdinTerminal());
         sender = Thread.currentThread();
         while (!isStopped()) {
             ProducerRecord<byte[], byte[]> next = readNext(lines, parser);
@@ -71,10 +74,7 @@ final class ProduceRun {
                 break;
             }
             send(producer, next, lines.lineNumber());
-            if (Terminal.isStderrTerminal() && System.nanoTime() - lastProgressNanos > PROGRESS_INTERVAL_NANOS) {
-                lastProgressNanos = System.nanoTime();
-                System.err.print("\r" + lines.lineNumber() + " records");
-                System.err.flush();
+            if (showsProgress) { progress.update(() -> String.format(Locale.ROOT, "%,d records, %s", lines.lineNumber(), input.progress()));
             }
         }
         if (!isInterrupted()) {
@@ -104,11 +104,12 @@ final class ProduceRun {
             return;
         }
         summaryPrinted = true;
+progress.erase();
         if (json) {
             out.println(JsonText.of(toJson()));
             out.flush();
         } else {
-            err.print(Terminal.isStderrTerminal() ? "\r" : "");
+            
             err.println(summary());
             err.flush();
         }

@@ -1,5 +1,7 @@
 package io.millrace.cli.record;
 
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -50,7 +52,13 @@ public sealed interface StartPoint {
         };
     }
 
-    private static Optional<StartPoint> parseNumber(String text) {
+    /** @throws CliException with the option's name and the valid values */
+static StartPoint ofOption(String option, String text) {
+try { return parse(text, Instant.now(), ZoneId.systemDefault()); }
+catch (IllegalArgumentException e) { throw new CliException(ExitCode.USAGE, option + ": " + e.getMessage() + '.', e); }
+}
+
+private static Optional<StartPoint> parseNumber(String text) {
         if (!text.matches("[@-]?\\d{1,18}")) {
             return Optional.empty();
         }

@@ -1,6 +1,8 @@
 package io.millrace.cli.record;
 
 import java.time.Instant;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,7 @@ public record TextFormatter(boolean metadata, boolean headers, boolean keys, Str
             line.append(Instant.ofEpochMilli(consumed.timestamp())).append('\t');
         }
         if (headers) {
-            appendHeaders(line, consumed);
+            line.append(headerText(consumed)).append('\t');
         }
         if (keys) {
             line.append(text(consumed.key())).append(keySeparator);
@@ -34,16 +36,11 @@ public record TextFormatter(boolean metadata, boolean headers, boolean keys, Str
         return line.append(text(consumed.value())).toString();
     }
 
-    private static void appendHeaders(StringBuilder line, ConsumerRecord<byte[], byte[]> consumed) {
-        String separator = "";
-        for (Header header : consumed.headers()) {
-            line.append(separator).append(header.key()).append('=').append(text(header.value()));
-            separator = ",";
-        }
-        line.append('\t');
-    }
+    static String headerText(ConsumerRecord<byte[], byte[]> consumed) {
+return Stream.of(consumed.headers().toArray()).map(header -> header.key() + '=' + text(header.value())).collect(Collectors.joining(","));
+}
 
-    private static String text(byte @Nullable [] bytes) {
+static String text(byte @Nullable [] bytes) {
         return bytes == null ? "null" : ByteText.utf8(bytes).orElseGet(() -> "base64:" + ByteText.base64(bytes));
     }
 }

@@ -105,7 +105,7 @@ public final class LogDump {
         }
     }
 
-    private void batch(BatchCursor cursor) throws IOException {
+    void batch(BatchCursor cursor) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(RecordBatchFormat.HEADER_SIZE);
         header.put(0, cursor.header(), cursor.headerIndex(), RecordBatchFormat.HEADER_SIZE);
         boolean intact = cursor.hasValidChecksum();

@@ -10,7 +10,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class RecordFilterTest {
+class FilterOptionsTest {
     private static ConsumerRecord<byte[], byte[]> next(@Nullable String key, @Nullable String value) {
         return new ConsumerRecord<>("t", 0, 0, bytes(key), bytes(value));
     }
@@ -21,7 +21,7 @@ class RecordFilterTest {
 
     @Test
     void matchesByKey() {
-        var filter = new RecordFilter();
+        var filter = new FilterOptions();
         assertThat(filter.matches(next(null, null))).isTrue();
         filter.key = "o-1";
         assertThat(filter.matches(next("o-1", null))).isTrue();
@@ -31,7 +31,7 @@ class RecordFilterTest {
 
     @Test
     void matchesByTextInTheValue() {
-        var filter = new RecordFilter();
+        var filter = new FilterOptions();
         filter.text = "grün";
         assertThat(filter.matches(next(null, "{\"farbe\":\"grün\"}"))).isTrue();
         assertThat(filter.matches(next(null, "grü"))).isFalse();
@@ -40,7 +40,7 @@ class RecordFilterTest {
 
     @Test
     void matchesByHeadersOfWhichAllAreRequired() {
-        var filter = new RecordFilter();
+        var filter = new FilterOptions();
         filter.headers = List.of("region=eu", "source=a=b");
         var record = next(null, "v");
         record.headers().add("region", bytes("us")).add("region", bytes("eu"));

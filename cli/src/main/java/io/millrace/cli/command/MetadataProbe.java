@@ -1,0 +1,63 @@
+package io.millrace.cli.command;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.clients.ApiVersions;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.DefaultHostResolver;
+import org.apache.kafka.clients.ManualMetadataUpdater;
+import org.apache.kafka.clients.NetworkClientUtils;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.LogContext;
+
+/**
+ * Sends one Metadata request to one address, with the user's TLS and login. Unlike Kafka's admin client, it does not go on
+ * to the advertised addresses, so it also works if those are wrong.
+ */
+public final class MetadataProbe {
+private final ClientOptions options;
+private final AdminClientConfig config;
+
+/** @throws CliException if no broker accepts a connection */
+public MetadataProbe(ClientOptions options) {
+this.options = options;
+this.config = new AdminClientConfig(options.withUserProperties(options.connect()));
+}
+
+/** Returns all brokers and topics, from the first bootstrap address that answers. */
+public MetadataResponseData cluster() {
+List<String> failures = new ArrayList<>();
+for (InetSocketAddress address : options.bootstrapServers().resolve()) {
+try { return ask(address.getHostString(), address.getPort(), MetadataRequest.Builder.allTopics()); }
+catch (IOException e) { failures.add(e.getMessage()); }
+}
+throw new TimeoutException(String.join("; ", failures));
+}
+
+/** Returns the id of the cluster that answers at an address. */
+public String clusterIdAt(String host, int port) throws IOException {
+return ask(host, port, new MetadataRequest.Builder(List.of(), false)).clusterId();
+}
+
+private MetadataResponseData ask(String host, int port, MetadataRequest.Builder request) throws IOException {
+Node node = new Node(0, host, port);
+String address = Utils.formatAddress(host, port);
+try (var metrics = new Metrics(); var client = ClientUtils.createNetworkClient(config, List.of(address), config.getString(AdminClientConfig.CLIENT_ID_CONFIG), metrics, "probe", new LogContext(), new ApiVersions(), Time.SYSTEM, 1, options.timeoutMs(), null, new ManualMetadataUpdater(List.of(node)), new DefaultHostResolver(), null, null)) {
+if (!NetworkClientUtils.awaitReady(client, node, Time.SYSTEM, options.timeoutMs())) { throw new SocketTimeoutException(); }
+var sent = client.newClientRequest(node.idString(), request, Time.SYSTEM.milliseconds(), true);
+return (MetadataResponseData) NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM).responseBody().data();
+} catch (IOException e) {
+throw new IOException(address + (e instanceof SocketTimeoutException ? " does not answer" : " refused or closed the connection"), e);
+}
+}
+}

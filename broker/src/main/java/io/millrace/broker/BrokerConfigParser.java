@@ -133,7 +133,7 @@ final class BrokerConfigParser {
             ListenerConfigParser.requireUsableByBrokers(listeners.getFirst());
         }
         var _ = OtlpSettings.of(values); // rejects invalid values before anything is opened
-return new BrokerConfig(
+        return new BrokerConfig(
                 directories(values),
                 listeners,
                 parser.advertised(listOrEmpty(values, BrokerConfigs.ADVERTISED_LISTENERS), listeners),

@@ -82,17 +82,25 @@ final class MonitoringSetup {
             ClusterNode node, HangingTransactionAborter aborter, ShareGroups shares, PushedMetrics pushed)
             throws IOException {
         Optional<OtlpSettings> otlp = OtlpSettings.of(config.values());
-if (config.metrics().isEmpty() && otlp.isEmpty()) {
+        if (config.metrics().isEmpty() && otlp.isEmpty()) {
             return Optional.empty();
         }
-        BrokerMetrics metrics = new BrokerMetrics(health, broker.logs(), activity.local(),
+        BrokerMetrics metrics = new BrokerMetrics(
+                health,
+                broker.logs(),
+                activity.local(),
                 network,
                 aborter::abortedCount,
                 new BrokerMetrics.Clients(
                         groups, new ConsumerLag(leaders), shares.requests().partitions(), pushed),
                 node::quorum);
-if (otlp.isPresent()) { opened.add(new OtlpExporter(otlp.get(), metrics, node.identity().clusterId(), broker.brokerId())).start(); }
-if (config.metrics().isEmpty()) { return Optional.empty(); }
+        if (otlp.isPresent()) {
+            opened.add(new OtlpExporter(otlp.get(), metrics, node.identity().clusterId(), broker.brokerId()))
+                    .start();
+        }
+        if (config.metrics().isEmpty()) {
+            return Optional.empty();
+        }
         return Optional.of(opened.add(MetricsServer.start(config.metrics().get().address(), metrics, health))
                 .address());
     }

@@ -39,9 +39,9 @@ class EveryKeyHasItsEffectTest {
             "leader.replication.throttled.replicas", // ReplicationThrottleTest
             "follower.replication.throttled.replicas", // ReplicationThrottleTest
             "errors.deadletterqueue.group.enable", // ShareGroupIT
-"metrics.otlp.endpoint", // OtlpExporterTest
-"metrics.otlp.headers", // OtlpExporterTest
-"metrics.otlp.interval.ms", // OtlpExporterTest
+            "metrics.otlp.endpoint", // OtlpExporterTest
+            "metrics.otlp.headers", // OtlpExporterTest
+            "metrics.otlp.interval.ms", // OtlpExporterTest
             "remote.storage.enable"); // ConfigChangePlannerTest
 
     private static final String LEVEL = ".level";

@@ -47,7 +47,7 @@ final class AotTraining {
         run("topic describe training");
         run("topic alter training --partitions 3 --config retention.ms=3600000");
         run("group list");
-run("group lag");
+        run("group lag");
         run("group describe training");
         run("topic delete training");
     }

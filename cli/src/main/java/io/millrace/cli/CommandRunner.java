@@ -24,25 +24,30 @@ final class CommandRunner {
     private CommandRunner() {}
 
     static int run(String[] args, PrintWriter out, PrintWriter err) {
-        return commandLine(rootFor(args.length == 0 ? "" : args[0]), out, err).execute(args); }
+        return commandLine(rootFor(args.length == 0 ? "" : args[0]), out, err).execute(args);
+    }
 
-/** Models only the named command, if there is one: reading the annotations of all takes longer than most commands. */
-private static CommandLine rootFor(String name) {
-Command root = MillraceCommand.class.getAnnotation(Command.class);
-for (Class<?> command : root.subcommands()) {
-if (command.getAnnotation(Command.class).name().equals(name)) { return new CommandLine(CommandSpec.create().name(root.name())).addSubcommand(command); }
-}
-return new CommandLine(new MillraceCommand());
-}
+    /** Models only the named command, if there is one: reading the annotations of all takes longer than most commands. */
+    private static CommandLine rootFor(String name) {
+        Command root = MillraceCommand.class.getAnnotation(Command.class);
+        for (Class<?> command : root.subcommands()) {
+            if (command.getAnnotation(Command.class).name().equals(name)) {
+                return new CommandLine(CommandSpec.create().name(root.name())).addSubcommand(command);
+            }
+        }
+        return new CommandLine(new MillraceCommand());
+    }
 
-/** Prints the completions of a command line, for the scripts of {@code millrace completion}. */
-static int complete(List<String> words, PrintWriter out, PrintWriter err) {
-CommandLine root = commandLine(rootFor(words.size() < 2 ? "" : words.getFirst()), out, err);
-try {
-Completions.of(root.getCommandSpec(), StartOptions.HELP, words).forEach(out::println);
-return ExitCode.DONE;
-} catch (RuntimeException e) { return FailureOutput.print(CommandErrors.explain(e), root); }
-}
+    /** Prints the completions of a command line, for the scripts of {@code millrace completion}. */
+    static int complete(List<String> words, PrintWriter out, PrintWriter err) {
+        CommandLine root = commandLine(rootFor(words.size() < 2 ? "" : words.getFirst()), out, err);
+        try {
+            Completions.of(root.getCommandSpec(), StartOptions.HELP, words).forEach(out::println);
+            return ExitCode.DONE;
+        } catch (RuntimeException e) {
+            return FailureOutput.print(CommandErrors.explain(e), root);
+        }
+    }
 
     /** Prints the help of a command, as its {@code --help} does. Without a name it is the help of {@code millrace} itself. */
     static int help(List<String> commandNames, PrintWriter out, PrintWriter err) {
@@ -58,8 +63,8 @@ return ExitCode.DONE;
         return ExitCode.DONE;
     }
 
-    private static CommandLine commandLine(CommandLine root, PrintWriter out, PrintWriter err) { return root
-                .setOut(out)
+    private static CommandLine commandLine(CommandLine root, PrintWriter out, PrintWriter err) {
+        return root.setOut(out)
                 .setErr(err)
                 .setHelpSectionKeys(List.of("help"))
                 .setHelpSectionMap(Map.of("help", help -> HelpText.of(help.commandSpec())))

@@ -26,7 +26,7 @@ public final class Main {
             // without picocli: its classes take longer to load than the broker takes to start
             case "start" -> start(arguments, out, err);
             case "__complete" -> CommandRunner.complete(arguments, out, err);
-case "help" -> help(arguments, out, err);
+            case "help" -> help(arguments, out, err);
             default -> CommandRunner.run(args, out, err);
         };
         out.flush();

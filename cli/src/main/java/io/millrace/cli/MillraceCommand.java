@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
         subcommands = {
             MillraceCommand.Start.class,
             ProduceCommand.class,
-            ConsumeCommand.class,ReplayCommand.class,
+            ConsumeCommand.class,
+            ReplayCommand.class,
             TopicCommand.class,
             GroupCommand.class,
             ConfigCommand.class,
@@ -45,7 +46,10 @@ import picocli.CommandLine.Option;
             BackupCommand.class,
             RestoreCommand.class,
             LogCommand.class,
-            BenchCommand.class, DoctorCommand.class, ContextCommand.class, CompletionCommand.class
+            BenchCommand.class,
+            DoctorCommand.class,
+            ContextCommand.class,
+            CompletionCommand.class
         },
         footer = """
             'millrace help COMMAND' explains a command, with examples.

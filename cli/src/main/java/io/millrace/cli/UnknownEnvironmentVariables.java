@@ -19,7 +19,8 @@ final class UnknownEnvironmentVariables {
             "MILLRACE_JDK_PLACES",
             "MILLRACE_BUILD",
             "MILLRACE_AOT",
-            "MILLRACE_BOOTSTRAP","MILLRACE_CONTEXT",
+            "MILLRACE_BOOTSTRAP",
+            "MILLRACE_CONTEXT",
             "MILLRACE_CLIENT_CONFIG");
 
     /** Kubernetes sets these in every pod if a service is named millrace or millrace-something. Docker sets them for linked containers. */

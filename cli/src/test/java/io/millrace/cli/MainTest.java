@@ -64,7 +64,16 @@ class MainTest {
                 "quota list",
                 "quota remove",
                 "log",
-                "log dump","log tail", "replay", "doctor", "completion", "context", "context set", "context use", "context list", "context delete",
+                "log dump",
+                "log tail",
+                "replay",
+                "doctor",
+                "completion",
+                "context",
+                "context set",
+                "context use",
+                "context list",
+                "context delete",
                 "log verify");
     }
 
@@ -162,7 +171,11 @@ class MainTest {
             strings = {
                 "consume t --from yesterday",
                 "consume t --group g --partition 1",
-                "consume t --count -1","consume t --format %q", "consume t --format jsn", "consume t --from 1h --to 2h", "doctor --group g --broker 1",
+                "consume t --count -1",
+                "consume t --format %q",
+                "consume t --format jsn",
+                "consume t --from 1h --to 2h",
+                "doctor --group g --broker 1",
                 "produce t --header x",
                 "produce t --format json --key-separator :",
                 "transaction abort",

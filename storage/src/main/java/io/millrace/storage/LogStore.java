@@ -41,8 +41,10 @@ public interface LogStore extends AutoCloseable {
     /** Returns how often a read has found a corrupt batch since the start. */
     long corruptBatches();
 
-/** Returns the durations of flushes by log directory. */
-default Map<Path, FlushTimes> flushTimes() { return Map.of(); }
+    /** Returns the durations of flushes by log directory. */
+    default Map<Path, FlushTimes> flushTimes() {
+        return Map.of();
+    }
 
     /** Whether a log is in a directory that is offline, or may be in one. Fast as long as all directories are online. */
     boolean isOffline(TopicIdPartition partition);

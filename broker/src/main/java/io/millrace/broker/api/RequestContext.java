@@ -75,11 +75,11 @@ public interface RequestContext {
     }
 
     /**
- * Counts an acknowledged batch for the client. Any thread may call this.
- *
- * @param replicated whether the batch has waited for followers
- */
-default void wrote(Uuid topic, int bytes, int records, boolean replicated) {}
+     * Counts an acknowledged batch for the client. Any thread may call this.
+     *
+     * @param replicated whether the batch has waited for followers
+     */
+    default void wrote(Uuid topic, int bytes, int records, boolean replicated) {}
 
     /** Listener that received the request. Responses contain the addresses that brokers advertise for it. */
     String listenerName();

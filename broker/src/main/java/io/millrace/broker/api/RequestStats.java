@@ -36,7 +36,7 @@ public final class RequestStats {
             Arrays.stream(ApiKeys.values()).mapToInt(key -> key.id).max().orElse(0) + 1);
 
     private final UsageTable clients = new UsageTable();
-private final ProduceStages produceStages = new ProduceStages();
+    private final ProduceStages produceStages = new ProduceStages();
 
     private static final class Counters {
         private final LongAdder[] buckets = new LongAdder[BUCKET_MICROS.size() + 1];
@@ -71,9 +71,11 @@ private final ProduceStages produceStages = new ProduceStages();
         }
     }
 
-    public ProduceStages produceStages() { return produceStages; }
+    public ProduceStages produceStages() {
+        return produceStages;
+    }
 
-/** The counters by client. */
+    /** The counters by client. */
     public UsageTable clients() {
         return clients;
     }

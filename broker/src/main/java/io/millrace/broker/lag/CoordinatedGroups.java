@@ -38,13 +38,15 @@ public record CoordinatedGroups(GroupCoordinator coordinator) {
     }
 
     /** Returns the state of each group, such as Empty or Stable. Waits for the coordinator. */
-public Map<String, String> states() throws IOException {
-Map<String, String> states = new HashMap<>();
-Await.response(coordinator.listGroups(LIST, new ListGroupsRequestData())).groups().forEach(group -> states.put(group.groupId(), group.groupState()));
-return states;
-}
+    public Map<String, String> states() throws IOException {
+        Map<String, String> states = new HashMap<>();
+        Await.response(coordinator.listGroups(LIST, new ListGroupsRequestData()))
+                .groups()
+                .forEach(group -> states.put(group.groupId(), group.groupState()));
+        return states;
+    }
 
-/** The committed offsets in a response. */
+    /** The committed offsets in a response. */
     public static Map<TopicPartition, Long> offsets(OffsetFetchResponseGroup group) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         group.topics()

@@ -19,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -32,7 +31,7 @@ public final class BrokerMetrics {
     private final NetworkServer network;
     private final LongSupplier hungTransactions;
     private final BrokerActivity activity;
-private final List<MetricsSource> others;
+    private final List<MetricsSource> others;
 
     /**
      * @param hungTransactions number of hanging transactions aborted since startup
@@ -40,20 +39,27 @@ private final List<MetricsSource> others;
      * @param quorum asks for the state of the metadata quorum
      */
     public BrokerMetrics(
-            BrokerHealth health, LogStore logs, BrokerActivity activity,
+            BrokerHealth health,
+            LogStore logs,
+            BrokerActivity activity,
             NetworkServer network,
             LongSupplier hungTransactions,
             Clients clients,
             Supplier<CompletableFuture<QuorumState>> quorum) {
         this.metadata = health.metadata();
         this.logs = logs;
-        this.replicas = health.replicas(); this.activity = activity;
+        this.replicas = health.replicas();
+        this.activity = activity;
         this.network = network;
         this.hungTransactions = hungTransactions;
-        LeadershipMetrics leadership = new LeadershipMetrics(replicas.brokerId()); metadata.subscribe(leadership);
-this.others = List.of(
+        LeadershipMetrics leadership = new LeadershipMetrics(replicas.brokerId());
+        metadata.subscribe(leadership);
+        this.others = List.of(
                 new RequestMetrics(network.requestStats()),
-                new ReplicationMetrics(metadata, replicas), leadership, new QuorumMetrics(health, quorum), new ListenerMetrics(network),
+                new ReplicationMetrics(metadata, replicas),
+                leadership,
+                new QuorumMetrics(health, quorum),
+                new ListenerMetrics(network),
                 new LagMetrics(clients.groups(), clients.lag()),
                 new ProcessMetrics(),
                 new ShareGroupMetrics(clients.shares()),
@@ -69,9 +75,11 @@ this.others = List.of(
      */
     public record Clients(CoordinatedGroups groups, ConsumerLag lag, SharePartitions shares, PushedMetrics pushed) {}
 
-    String text() { return collect().toString(); }
+    String text() {
+        return collect().toString();
+    }
 
-MetricsText collect() {
+    MetricsText collect() {
         MetricsText text = new MetricsText();
         List<Directory> directories = logs.directories();
         addDirectories(text, directories);
@@ -92,9 +100,15 @@ MetricsText collect() {
         others.forEach(source -> source.addTo(text));
         addThrottledClients(text);
         new ActivityMetrics(activity, directories).addTo(text);
-text.histogram("millrace_log_flush_seconds", "Time to make one round of appends durable.");
-logs.flushTimes().forEach((directory, times) -> text.buckets("directory", directory.toString(), FlushTimes.BUCKET_MICROS, times.buckets(), times.totalNanos()));
-return text;
+        text.histogram("millrace_log_flush_seconds", "Time to make one round of appends durable.");
+        logs.flushTimes()
+                .forEach((directory, times) -> text.buckets(
+                        "directory",
+                        directory.toString(),
+                        FlushTimes.BUCKET_MICROS,
+                        times.buckets(),
+                        times.totalNanos()));
+        return text;
     }
 
     private void addThrottledClients(MetricsText text) {

@@ -32,7 +32,7 @@ final class LagMetrics implements MetricsSource {
     private final ConsumerLag lag;
     private CompletableFuture<List<TopicLag>> computation = CompletableFuture.completedFuture(List.of());
     private volatile List<TopicLag> latest = List.of();
-private volatile Map<String, String> states = Map.of();
+    private volatile Map<String, String> states = Map.of();
 
     LagMetrics(CoordinatedGroups groups, ConsumerLag lag) {
         this.groups = groups;
@@ -45,8 +45,12 @@ private volatile Map<String, String> states = Map.of();
     @Override
     public void addTo(MetricsText text) {
         List<TopicLag> lags = current();
-text.gauge("millrace_consumer_group_state", "1 for the present state of a consumer group with committed offsets.");
-lags.stream().map(TopicLag::group).distinct().forEach(group -> text.sample("", "1", "group", group, "state", states.getOrDefault(group, "Unknown")));
+        text.gauge(
+                "millrace_consumer_group_state", "1 for the present state of a consumer group with committed offsets.");
+        lags.stream()
+                .map(TopicLag::group)
+                .distinct()
+                .forEach(group -> text.sample("", "1", "group", group, "state", states.getOrDefault(group, "Unknown")));
         text.gauge(
                 "millrace_consumer_lag_records",
                 "Records that a consumer group has not consumed, for groups that this broker coordinates.");
@@ -84,7 +88,7 @@ lags.stream().map(TopicLag::group).distinct().forEach(group -> text.sample("", "
         List<TopicLag> lags = new ArrayList<>();
         try {
             states = groups.states();
-lag.of(groups.committed(), System.currentTimeMillis()).forEach((group, partitions) -> {
+            lag.of(groups.committed(), System.currentTimeMillis()).forEach((group, partitions) -> {
                 Map<String, TopicLag> topics = new TreeMap<>();
                 partitions.forEach(partition ->
                         topics.merge(partition.partition().topic(), ofPartition(group, partition), LagMetrics::sum));

@@ -8,20 +8,28 @@ import java.util.Map;
 
 /** Connections and certificates by listener. */
 record ListenerMetrics(NetworkServer network) implements MetricsSource {
-private static final String LISTENER = "listener";
+    private static final String LISTENER = "listener";
 
-@Override
-public void addTo(MetricsText text) {
-Map<String, ListenerStats> listeners = network.listenerStats();
-text.gauge("millrace_listener_connections", "Open connections of a listener.");
-listeners.forEach((name, stats) -> text.sample(LISTENER, name, stats.open()));
-text.counter("millrace_connections_closed_total", "Accepted connections that have ended.");
-listeners.forEach((name, stats) -> {
-for (CloseReason reason : CloseReason.values()) {
-text.sample("", Long.toString(stats.closed(reason)), LISTENER, name, "reason", reason.name().toLowerCase(Locale.ROOT));
-}
-});
-text.gauge("millrace_tls_certificate_expiry_timestamp_seconds", "Time since 1970 at which the first certificate of a listener's chain expires.");
-network.certificateExpiryMs().forEach((name, ms) -> text.sample(LISTENER, name, ms / 1_000));
-}
+    @Override
+    public void addTo(MetricsText text) {
+        Map<String, ListenerStats> listeners = network.listenerStats();
+        text.gauge("millrace_listener_connections", "Open connections of a listener.");
+        listeners.forEach((name, stats) -> text.sample(LISTENER, name, stats.open()));
+        text.counter("millrace_connections_closed_total", "Accepted connections that have ended.");
+        listeners.forEach((name, stats) -> {
+            for (CloseReason reason : CloseReason.values()) {
+                text.sample(
+                        "",
+                        Long.toString(stats.closed(reason)),
+                        LISTENER,
+                        name,
+                        "reason",
+                        reason.name().toLowerCase(Locale.ROOT));
+            }
+        });
+        text.gauge(
+                "millrace_tls_certificate_expiry_timestamp_seconds",
+                "Time since 1970 at which the first certificate of a listener's chain expires.");
+        network.certificateExpiryMs().forEach((name, ms) -> text.sample(LISTENER, name, ms / 1_000));
+    }
 }

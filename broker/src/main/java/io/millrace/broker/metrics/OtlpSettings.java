@@ -13,36 +13,58 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /** The destination of the OpenTelemetry export. */
 public record OtlpSettings(URI endpoint, long intervalMs, Map<String, Password> headers) {
-private static final int PORT_MAX = 65_535;
+    private static final int PORT_MAX = 65_535;
 
-/**
- * Returns nothing if the export is off.
- *
- * @throws InvalidConfigurationException without the value, which can contain a secret
- */
-public static Optional<OtlpSettings> of(ConfigValues values) {
-String endpoint = (String) values.find(BrokerConfigs.METRICS_OTLP_ENDPOINT).orElse("");
-if (endpoint.isBlank()) { return Optional.empty(); }
-return Optional.of(new OtlpSettings(endpoint(endpoint.strip()), values.longValue(BrokerConfigs.METRICS_OTLP_INTERVAL_MS),
-values.find(BrokerConfigs.METRICS_OTLP_HEADERS).map(secret -> headers(((Password) secret).value())).orElse(Map.of())));
-}
+    /**
+     * Returns nothing if the export is off.
+     *
+     * @throws InvalidConfigurationException without the value, which can contain a secret
+     */
+    public static Optional<OtlpSettings> of(ConfigValues values) {
+        String endpoint =
+                (String) values.find(BrokerConfigs.METRICS_OTLP_ENDPOINT).orElse("");
+        if (endpoint.isBlank()) {
+            return Optional.empty();
+        }
+        return Optional.of(new OtlpSettings(
+                endpoint(endpoint.strip()),
+                values.longValue(BrokerConfigs.METRICS_OTLP_INTERVAL_MS),
+                values.find(BrokerConfigs.METRICS_OTLP_HEADERS)
+                        .map(secret -> headers(((Password) secret).value()))
+                        .orElse(Map.of())));
+    }
 
-private static URI endpoint(String text) {
-String problem = BrokerConfigs.METRICS_OTLP_ENDPOINT + " must be an http or https URL without a login, such as http://localhost:4318. Put a login into " + BrokerConfigs.METRICS_OTLP_HEADERS;
-try {
-URI uri = new URI(text);
-if (!text.matches("https?://.*") || uri.getHost() == null || uri.getUserInfo() != null || uri.getPort() > PORT_MAX) { throw new InvalidConfigurationException(problem); }
-return uri.getPath().length() <= 1 ? uri.resolve("/v1/metrics") : uri;
-} catch (URISyntaxException e) { throw new InvalidConfigurationException(problem, e); }
-}
+    private static URI endpoint(String text) {
+        String problem = BrokerConfigs.METRICS_OTLP_ENDPOINT
+                + " must be an http or https URL without a login, such as http://localhost:4318. Put a login into "
+                + BrokerConfigs.METRICS_OTLP_HEADERS;
+        try {
+            URI uri = new URI(text);
+            if (!text.matches("https?://.*")
+                    || uri.getHost() == null
+                    || uri.getUserInfo() != null
+                    || uri.getPort() > PORT_MAX) {
+                throw new InvalidConfigurationException(problem);
+            }
+            return uri.getPath().length() <= 1 ? uri.resolve("/v1/metrics") : uri;
+        } catch (URISyntaxException e) {
+            throw new InvalidConfigurationException(problem, e);
+        }
+    }
 
-private static Map<String, Password> headers(String text) {
-Map<String, Password> headers = new TreeMap<>();
-Stream.of(text.split(",", -1)).map(String::strip).filter(header -> !header.isEmpty()).forEach(header -> {
-if (!header.matches("[\\w-]+=\\p{Print}+")) { throw new InvalidConfigurationException(BrokerConfigs.METRICS_OTLP_HEADERS + " must be NAME=VALUE, or several separated by commas"); }
-String[] parts = header.split("=", 2);
-headers.put(parts[0], new Password(parts[1]));
-});
-return headers;
-}
+    private static Map<String, Password> headers(String text) {
+        Map<String, Password> headers = new TreeMap<>();
+        Stream.of(text.split(",", -1))
+                .map(String::strip)
+                .filter(header -> !header.isEmpty())
+                .forEach(header -> {
+                    if (!header.matches("[\\w-]+=\\p{Print}+")) {
+                        throw new InvalidConfigurationException(BrokerConfigs.METRICS_OTLP_HEADERS
+                                + " must be NAME=VALUE, or several separated by commas");
+                    }
+                    String[] parts = header.split("=", 2);
+                    headers.put(parts[0], new Password(parts[1]));
+                });
+        return headers;
+    }
 }

@@ -7,7 +7,6 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogPosition;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.IntSupplier;
 import java.util.function.ToLongFunction;
 
 /** Traffic of topics, and the state of the cluster's partitions. */
@@ -25,25 +24,31 @@ record ReplicationMetrics(MetadataLog metadata, Replicas replicas) implements Me
                 .sample(states.underMinInSync());
         text.gauge("millrace_partitions_without_leader", "Partitions of the cluster that have no leader.")
                 .sample(states.withoutLeader());
-        text.gauge("millrace_topic_unstable_records", "Offsets that read_committed consumers cannot read yet because of an open transaction.");
-TopTopics.add(text, sums(this::unstableOffsets));
+        text.gauge(
+                "millrace_topic_unstable_records",
+                "Offsets that read_committed consumers cannot read yet because of an open transaction.");
+        TopTopics.add(text, sums(this::unstableOffsets));
         text.counter("millrace_topic_received_bytes_total", "Bytes of records from producers.");
         TopTopics.add(text, sums(partition -> partition.traffic().receivedBytes()));
         text.counter("millrace_topic_received_records_total", "Records from producers.");
         TopTopics.add(text, sums(partition -> partition.traffic().receivedRecords()));
         text.counter("millrace_topic_sent_bytes_total", "Bytes of records sent to consumers.");
         TopTopics.add(text, sums(partition -> partition.traffic().sentBytes()));
-text.counter("millrace_topic_sent_records_total", "Offsets sent to consumers, including markers and compacted records.");
-TopTopics.add(text, sums(partition -> partition.traffic().sentRecords()));
+        text.counter(
+                "millrace_topic_sent_records_total",
+                "Offsets sent to consumers, including markers and compacted records.");
+        TopTopics.add(text, sums(partition -> partition.traffic().sentRecords()));
     }
 
     private long unstableOffsets(Partition partition) {
-if (partition.leader() != replicas.brokerId()) { return 0; }
-LogPosition committed = partition.highWatermark();
-return committed.offset() - partition.lastStable(committed).offset();
-}
+        if (partition.leader() != replicas.brokerId()) {
+            return 0;
+        }
+        LogPosition committed = partition.highWatermark();
+        return committed.offset() - partition.lastStable(committed).offset();
+    }
 
-/** Adds up a value of the partitions on this broker by topic. */
+    /** Adds up a value of the partitions on this broker by topic. */
     private Map<String, Long> sums(ToLongFunction<Partition> value) {
         Map<String, Long> sums = new HashMap<>();
         for (TopicImage topic : metadata.image().topics().values()) {

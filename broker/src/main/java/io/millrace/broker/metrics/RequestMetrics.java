@@ -7,7 +7,7 @@ import java.util.List;
 /** Number, errors and latency of client requests by API key. */
 record RequestMetrics(RequestStats stats) implements MetricsSource {
     private static final String KEY = "api";
-    
+
     private static final double NANOS_PER_SECOND = 1e9;
 
     @Override
@@ -22,7 +22,11 @@ record RequestMetrics(RequestStats stats) implements MetricsSource {
                 "Time from the decoding of a request until its response is ready. A fetch includes the wait for"
                         + " records.");
         keys.forEach(key -> text.buckets(KEY, key.key().name, RequestStats.BUCKET_MICROS, key.buckets(), key.nanos()));
-text.counter("millrace_produce_stage_seconds_total", "Time of produce requests until they are written (queue), and then in waiting for the local flush alone (disk) or for followers (replication).");
-stats.produceStages().nanosByStage().forEach((stage, nanos) -> text.sample("", Double.toString(nanos / NANOS_PER_SECOND), "stage", stage));
+        text.counter(
+                "millrace_produce_stage_seconds_total",
+                "Time of produce requests until they are written (queue), and then in waiting for the local flush alone (disk) or for followers (replication).");
+        stats.produceStages()
+                .nanosByStage()
+                .forEach((stage, nanos) -> text.sample("", Double.toString(nanos / NANOS_PER_SECOND), "stage", stage));
     }
 }

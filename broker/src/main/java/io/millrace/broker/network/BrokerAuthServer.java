@@ -109,7 +109,7 @@ final class BrokerAuthServer extends ChannelInboundHandlerAdapter {
             AuditLog.handshakeFailed(address.getAddress(), reason);
         }
         CloseReason.AUTHENTICATION.mark(context.channel());
-var _ = context.close();
+        var _ = context.close();
     }
 
     /** Logs no details of what was received: without TLS that may be a client's password. */

@@ -6,16 +6,25 @@ import java.util.Objects;
 
 /** The reasons for which connections end, for metrics. */
 public enum CloseReason {
-/** The other end has closed the connection, or the broker has ended a connection of another broker. */
-PEER,
-IO_ERROR, IDLE, STALLED, INVALID_REQUEST, AUTHENTICATION, CONNECTION_LIMIT,
-/** The broker is starting, stopping or has failed to answer. */
-BROKER;
+    /** The other end has closed the connection, or the broker has ended a connection of another broker. */
+    PEER,
+    IO_ERROR,
+    IDLE,
+    STALLED,
+    INVALID_REQUEST,
+    AUTHENTICATION,
+    CONNECTION_LIMIT,
+    /** The broker is starting, stopping or has failed to answer. */
+    BROKER;
 
-private static final AttributeKey<CloseReason> KEY = AttributeKey.valueOf("closeReason");
+    private static final AttributeKey<CloseReason> KEY = AttributeKey.valueOf("closeReason");
 
-/** Notes the reason for closing a channel. The first one counts. */
-void mark(Channel channel) { channel.attr(KEY).setIfAbsent(this); }
+    /** Notes the reason for closing a channel. The first one counts. */
+    void mark(Channel channel) {
+        channel.attr(KEY).setIfAbsent(this);
+    }
 
-static CloseReason of(Channel channel) { return Objects.requireNonNullElse(channel.attr(KEY).get(), PEER); }
+    static CloseReason of(Channel channel) {
+        return Objects.requireNonNullElse(channel.attr(KEY).get(), PEER);
+    }
 }

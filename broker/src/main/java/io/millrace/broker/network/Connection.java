@@ -279,7 +279,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             serveClient();
         } else if (!mayBeBroker()) {
             CloseReason.AUTHENTICATION.mark(channel);
-AuditLog.handshakeFailed(clientAddress, "it has not proved that it is a broker");
+            AuditLog.handshakeFailed(clientAddress, "it has not proved that it is a broker");
             close("it uses the protocol of brokers, but "
                     + (peer.mayBeBroker()
                             ? "the cluster has ACLs, and it has not proved that it is a broker. Start it with --join-key-file"
@@ -357,7 +357,7 @@ AuditLog.handshakeFailed(clientAddress, "it has not proved that it is a broker")
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof IOException) {
             CloseReason.IO_ERROR.mark(channel);
-LOG.debug("Connection {} from {} failed: {}", id(), clientAddress, cause.toString());
+            LOG.debug("Connection {} from {} failed: {}", id(), clientAddress, cause.toString());
         } else {
             LOG.error("Connection {} from {} failed", id(), clientAddress, cause);
         }
@@ -368,7 +368,7 @@ LOG.debug("Connection {} from {} failed: {}", id(), clientAddress, cause.toStrin
     void rejected(InvalidRequestException invalid) {
         boolean unauthenticated = login != null && peer.equals(Peer.UNAUTHENTICATED);
         (unauthenticated ? CloseReason.AUTHENTICATION : CloseReason.INVALID_REQUEST).mark(channel);
-close(invalid.getMessage() + (unauthenticated ? "; the client has not authenticated" : ""));
+        close(invalid.getMessage() + (unauthenticated ? "; the client has not authenticated" : ""));
     }
 
     private void close(@Nullable String reason) {
@@ -377,7 +377,8 @@ close(invalid.getMessage() + (unauthenticated ? "; the client has not authentica
     }
 
     /** Closes the channel, also if it has been handed over. */
-    void close() {CloseReason.BROKER.mark(channel);
+    void close() {
+        CloseReason.BROKER.mark(channel);
 
         end(new Closed());
         var _ = channel.close();
@@ -431,10 +432,10 @@ close(invalid.getMessage() + (unauthenticated ? "; the client has not authentica
         long idleMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - lastProgressNanos);
         if (login != null && !login.isUserKnown()) {
             CloseReason.AUTHENTICATION.mark(channel);
-close("its user has been deleted");
+            close("its user has been deleted");
         } else if (idleMs >= listener.config().connections().idleMsMax()) {
             CloseReason.IDLE.mark(channel);
-LOG.debug("Closed connection {} from {}: idle for {} ms", id(), clientAddress, idleMs);
+            LOG.debug("Closed connection {} from {}: idle for {} ms", id(), clientAddress, idleMs);
             close();
         } else if (idleMs >= STALLED_MS_MAX) {
             closeIfOthersWait(idleMs);
@@ -444,11 +445,11 @@ LOG.debug("Closed connection {} from {}: idle for {} ms", id(), clientAddress, i
     private void closeIfOthersWait(long idleMs) {
         if (reader.isReceivingLargeFrame() && listener.requestMemory().hasWaiters()) {
             CloseReason.STALLED.mark(channel);
-close("it sent only a part of a request of " + reader.nextSize() + " bytes, then nothing for " + idleMs
+            close("it sent only a part of a request of " + reader.nextSize() + " bytes, then nothing for " + idleMs
                     + " ms, while others wait for memory");
         } else if (responses.isSendingLarge() && listener.responseMemory().hasWaiters()) {
             CloseReason.STALLED.mark(channel);
-close("it has not read a large response for " + idleMs + " ms, while others wait for memory");
+            close("it has not read a large response for " + idleMs + " ms, while others wait for memory");
         }
     }
 }

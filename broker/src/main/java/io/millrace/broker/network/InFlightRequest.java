@@ -43,10 +43,10 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
     private volatile long partitionChangeWaitNanos;
     /** Owned by the event loop. */
     private long eventLoopNanos;
-/** Time until a produce request's last batch was written. Only for metrics, so a stale value does no harm. */
-private long untilWrittenNanos = Long.MAX_VALUE;
+    /** Time until a produce request's last batch was written. Only for metrics, so a stale value does no harm. */
+    private long untilWrittenNanos = Long.MAX_VALUE;
 
-private boolean waitedForFollowers;
+    private boolean waitedForFollowers;
 
     /** @param reservation null if the response cannot be large */
     InFlightRequest(
@@ -90,11 +90,11 @@ private boolean waitedForFollowers;
     @Override
     public void accept(@Nullable ApiMessage result, @Nullable Throwable thrown) {
         long nanos = System.nanoTime() - startedNanos;
-connection.requestStats().completed(request.header().key(), nanos, result, thrown);
-if (request.header().key() == ApiKeys.PRODUCE) {
-long queueNanos = Math.min(untilWrittenNanos, nanos);
-connection.requestStats().produceStages().add(queueNanos, nanos - queueNanos, waitedForFollowers);
-}
+        connection.requestStats().completed(request.header().key(), nanos, result, thrown);
+        if (request.header().key() == ApiKeys.PRODUCE) {
+            long queueNanos = Math.min(untilWrittenNanos, nanos);
+            connection.requestStats().produceStages().add(queueNanos, nanos - queueNanos, waitedForFollowers);
+        }
         response = result;
         failure = thrown;
         completed = true;
@@ -110,7 +110,7 @@ connection.requestStats().produceStages().add(queueNanos, nanos - queueNanos, wa
 
     @Override
     public void wrote(Uuid topic, int bytes, int records, boolean replicated) {
-waitedForFollowers |= replicated;
+        waitedForFollowers |= replicated;
         if (usage != null) {
             usage.wrote(topic, bytes, records, nowMs());
         }
@@ -266,7 +266,9 @@ waitedForFollowers |= replicated;
     public void releaseBody() {
         int left = references.decrementAndGet();
         if (left == 0) {
-if (!completed && request.header().key() == ApiKeys.PRODUCE) { untilWrittenNanos = System.nanoTime() - startedNanos; }
+            if (!completed && request.header().key() == ApiKeys.PRODUCE) {
+                untilWrittenNanos = System.nanoTime() - startedNanos;
+            }
             frame.release();
             connection.requestReleased(frameBytes);
         } else if (left < 0) {

@@ -71,7 +71,7 @@ public final class NetworkServer implements AutoCloseable {
     private final List<ConnectionAcceptor> acceptors = new CopyOnWriteArrayList<>();
     private final Map<Channel, Connection> connections = new ConcurrentHashMap<>();
     private final Map<String, ListenerStats> listenerStats = new ConcurrentHashMap<>();
-private final Map<String, TlsListener> tlsListeners = new ConcurrentHashMap<>();
+    private final Map<String, TlsListener> tlsListeners = new ConcurrentHashMap<>();
     /** Connections that are being closed because there are too many. */
     private final Set<Channel> closing = ConcurrentHashMap.newKeySet();
 
@@ -173,7 +173,7 @@ private final Map<String, TlsListener> tlsListeners = new ConcurrentHashMap<>();
         }
         listeners.add(bound.channel());
         counts.addListener(listenerName);
-statsOf(listenerName);
+        statsOf(listenerName);
         countChanged();
         if (tls != null) {
             tlsListeners.put(listenerName, tls);
@@ -224,7 +224,7 @@ statsOf(listenerName);
         FrameReader reader = new FrameReader(config.requestBytesMax());
         Connection connection = new Connection(listener, channel, address, reader);
         connections.put(channel, connection);
-statsOf(listener.name()).track(channel);
+        statsOf(listener.name()).track(channel);
         var _ = channel.closeFuture().addListener(_ -> connections.remove(channel));
         if (tls == null) {
             if (!config.plaintextBrokers()) {
@@ -270,7 +270,7 @@ statsOf(listener.name()).track(channel);
         for (Channel channel : idleLongest) {
             LOG.debug("Closed the connection from {}: max.connections is exceeded", channel.remoteAddress());
             CloseReason.CONNECTION_LIMIT.mark(channel);
-var _ = channel.close().addListener(_ -> closing.remove(channel));
+            var _ = channel.close().addListener(_ -> closing.remove(channel));
         }
     }
 
@@ -293,11 +293,15 @@ var _ = channel.close().addListener(_ -> closing.remove(channel));
         return stats;
     }
 
-    private ListenerStats statsOf(String listener) { return listenerStats.computeIfAbsent(listener, _ -> new ListenerStats()); }
+    private ListenerStats statsOf(String listener) {
+        return listenerStats.computeIfAbsent(listener, _ -> new ListenerStats());
+    }
 
-public Map<String, ListenerStats> listenerStats() { return new TreeMap<>(listenerStats); }
+    public Map<String, ListenerStats> listenerStats() {
+        return new TreeMap<>(listenerStats);
+    }
 
-/** Returns when the certificate of each TLS listener expires, in ms since 1970. */
+    /** Returns when the certificate of each TLS listener expires, in ms since 1970. */
     public Map<String, Long> certificateExpiryMs() {
         Map<String, Long> expiry = new TreeMap<>();
         tlsListeners.forEach((name, tls) -> tls.certificateExpiryMs().ifPresent(ms -> expiry.put(name, ms)));

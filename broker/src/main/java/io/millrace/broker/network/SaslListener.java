@@ -130,7 +130,7 @@ public final class SaslListener {
             REFUSALS.info(
                     "Refused a connection from {}: {}", address, "too many connections have not authenticated yet");
             CloseReason.CONNECTION_LIMIT.mark(channel);
-var _ = channel.close();
+            var _ = channel.close();
         }
     }
 

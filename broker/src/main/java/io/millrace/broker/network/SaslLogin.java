@@ -74,7 +74,7 @@ final class SaslLogin implements SaslSession {
                     connection.clientAddress(),
                     "it has not authenticated within " + listener.authenticationMsMax() + " ms");
             CloseReason.AUTHENTICATION.mark(channel);
-connection.close();
+            connection.close();
         }
     }
 
@@ -212,7 +212,7 @@ connection.close();
     /** Answers after a delay, which slows down guessing, and then closes the connection. */
     private <R> CompletionStage<R> fail(R response, String reason) {
         attempt = new Failed();
-CloseReason.AUTHENTICATION.mark(channel);
+        CloseReason.AUTHENTICATION.mark(channel);
         REFUSALS.info("Refused to authenticate {}: {}", connection.clientAddress(), reason);
         AuditLog.loginFailed(connection.clientAddress(), reason);
         CompletableFuture<R> delayed = new CompletableFuture<>();

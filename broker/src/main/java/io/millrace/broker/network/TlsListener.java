@@ -71,7 +71,7 @@ public final class TlsListener {
         if (!unauthenticated.tryAdd(channel, address)) {
             REFUSALS.info("Refused a connection from {}: {}", address, "too many TLS handshakes at once");
             CloseReason.CONNECTION_LIMIT.mark(channel);
-var _ = channel.close();
+            var _ = channel.close();
         }
     }
 

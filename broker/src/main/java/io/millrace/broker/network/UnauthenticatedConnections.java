@@ -68,7 +68,7 @@ final class UnauthenticatedConnections {
                 channel.remoteAddress(),
                 "it has not authenticated, and there are too many such connections");
         CloseReason.CONNECTION_LIMIT.mark(channel);
-var _ = channel.close();
+        var _ = channel.close();
     }
 
     /** Stops counting a connection that has authenticated. */

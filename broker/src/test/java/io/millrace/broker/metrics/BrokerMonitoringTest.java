@@ -122,7 +122,8 @@ class BrokerMonitoringTest {
                         "millrace_requests_total{api=\"Produce\"} " + PRODUCED,
                         "millrace_request_errors_total{api=\"Produce\"} 0",
                         "millrace_request_seconds_bucket{api=\"Produce\",le=\"+Inf\"} " + PRODUCED,
-                        "millrace_topic_sent_records_total{topic=\"a\"} " + PRODUCED,"millrace_partitions_under_replicated 0",
+                        "millrace_topic_sent_records_total{topic=\"a\"} " + PRODUCED,
+                        "millrace_partitions_under_replicated 0",
                         "millrace_partitions_without_leader 0",
                         "millrace_active_controller 1")
                 .anyMatch(line -> line.matches("millrace_topic_sent_bytes_total\\{topic=\"a\"} [1-9]\\d*"))
@@ -130,19 +131,27 @@ class BrokerMonitoringTest {
     }
 
     @Test
-void reportsWritersClientsFlushesConnectionsAndChanges() {
-commit(4);
+    void reportsWritersClientsFlushesConnectionsAndChanges() {
+        commit(4);
 
-await().atMost(Duration.ofSeconds(50)).untilAsserted(() -> assertThat(get("/metrics"))
-.contains("millrace_ready 1", "millrace_changes_total{kind=\"topic\"} 1", "millrace_consumer_group_state{group=\"g\",state=\"Empty\"} 1", "millrace_produce_stage_seconds_total{stage=\"replication\"} 0.0\n", "millrace_log_directory_full_in_seconds{")
-.doesNotContain("{stage=\"queue\"} 0.0\n")
-.containsPattern("millrace_topic_writer_records_total\\{topic=\"a\",principal=\"User:ANONYMOUS\".*} 10\n")
-.containsPattern("millrace_client_network_bytes_total\\{direction=\"in\".*producer-.*} [1-9]")
-.containsPattern("millrace_log_flush_seconds_count\\{.*} [1-9]")
-.containsPattern("millrace_connections_closed_total\\{listener=\"PLAINTEXT\",reason=\"peer\"} [1-9]"));
-}
+        await().atMost(Duration.ofSeconds(50))
+                .untilAsserted(() -> assertThat(get("/metrics"))
+                        .contains(
+                                "millrace_ready 1",
+                                "millrace_changes_total{kind=\"topic\"} 1",
+                                "millrace_consumer_group_state{group=\"g\",state=\"Empty\"} 1",
+                                "millrace_produce_stage_seconds_total{stage=\"replication\"} 0.0\n",
+                                "millrace_log_directory_full_in_seconds{")
+                        .doesNotContain("{stage=\"queue\"} 0.0\n")
+                        .containsPattern(
+                                "millrace_topic_writer_records_total\\{topic=\"a\",principal=\"User:ANONYMOUS\".*} 10\n")
+                        .containsPattern("millrace_client_network_bytes_total\\{direction=\"in\".*producer-.*} [1-9]")
+                        .containsPattern("millrace_log_flush_seconds_count\\{.*} [1-9]")
+                        .containsPattern(
+                                "millrace_connections_closed_total\\{listener=\"PLAINTEXT\",reason=\"peer\"} [1-9]"));
+    }
 
-@Test
+    @Test
     void isLiveAndReady() throws Exception {
         assertThat(get("/health/live")).isEqualTo("ok\n");
         assertThat(get("/health/ready")).isEqualTo("ok\n");

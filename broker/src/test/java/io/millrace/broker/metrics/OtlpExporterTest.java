@@ -23,51 +23,81 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class OtlpExporterTest {
-@TempDir
-Path data;
+    @TempDir
+    Path data;
 
-private BrokerConfig config(String endpoint, String headers) {
-return BrokerConfig.of(Map.of(), Map.of(), Map.of("data.dir", data.toString(), "listen", "127.0.0.1:0", "console.listen", "off", "metrics.otlp.endpoint", endpoint, "metrics.otlp.headers", headers, "metrics.otlp.interval.ms", "1000"));
-}
+    private BrokerConfig config(String endpoint, String headers) {
+        return BrokerConfig.of(
+                Map.of(
+                        "data.dir",
+                        data.toString(),
+                        "listen",
+                        "127.0.0.1:0",
+                        "console.listen",
+                        "off",
+                        "metrics.otlp.endpoint",
+                        endpoint,
+                        "metrics.otlp.headers",
+                        headers,
+                        "metrics.otlp.interval.ms",
+                        "1000"), Map.of(), Map.of());
+    }
 
-private static List<Metric> metrics(byte[] body) throws IOException { return MetricsData.parseFrom(body).getResourceMetrics(0).getScopeMetrics(0).getMetricsList(); }
+    private static List<Metric> metrics(byte[] body) throws IOException {
+        return MetricsData.parseFrom(body)
+                .getResourceMetrics(0)
+                .getScopeMetrics(0)
+                .getMetricsList();
+    }
 
-@Test
-void exportsWithHeadersAndContinuesAfterAFailure() throws Exception {
-BlockingQueue<Map.Entry<String, byte[]>> exports = new LinkedBlockingQueue<>();
-HttpServer collector = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-collector.createContext("/v1/metrics", exchange -> {
-try (exchange; var body = new GZIPInputStream(exchange.getRequestBody())) {
-exports.add(Map.entry(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")), body.readAllBytes()));
-exchange.sendResponseHeaders(503, -1);
-}
-});
-collector.start();
-try (var _ = BrokerServer.start(config("http://127.0.0.1:" + collector.getAddress().getPort(), "Authorization=Basic YQ=="))) {
-assertThat(exports.take().getKey()).isEqualTo("Basic YQ==");
-assertThat(metrics(exports.take().getValue()))
-.anyMatch(metric -> metric.getName().equals("millrace_ready") && metric.getGauge().getDataPoints(0).getAsDouble() == 1)
-.anyMatch(metric -> metric.getName().equals("millrace_changes_total") && metric.getSum().getIsMonotonic());
-} finally { collector.stop(0); }
-}
+    @Test
+    void exportsWithHeadersAndContinuesAfterAFailure() throws Exception {
+        BlockingQueue<Map.Entry<String, byte[]>> exports = new LinkedBlockingQueue<>();
+        HttpServer collector = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        collector.createContext("/v1/metrics", exchange -> {
+            try (exchange;
+                    var body = new GZIPInputStream(exchange.getRequestBody())) {
+                exports.add(Map.entry(
+                        String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")), body.readAllBytes()));
+                exchange.sendResponseHeaders(503, -1);
+            }
+        });
+        collector.start();
+        try (var _ = BrokerServer.start(
+                config("http://127.0.0.1:" + collector.getAddress().getPort(), "Authorization=Basic YQ=="))) {
+            assertThat(exports.take().getKey()).isEqualTo("Basic YQ==");
+            assertThat(metrics(exports.take().getValue()))
+                    .anyMatch(metric -> metric.getName().equals("millrace_ready")
+                            && metric.getGauge().getDataPoints(0).getAsDouble() == 1)
+                    .anyMatch(metric -> metric.getName().equals("millrace_changes_total")
+                            && metric.getSum().getIsMonotonic());
+        } finally {
+            collector.stop(0);
+        }
+    }
 
-@Test
-void encodesBucketsWithoutAccumulatingThem() throws IOException {
-MetricsText text = new MetricsText().histogram("latency", "Latency.");
-text.buckets("api", "Fetch", List.of(1_000L, 2_000L), List.of(9L, 9L, 9L), 1);
-text.buckets("api", "Produce", List.of(1_000L, 2_000L), List.of(3L, 0L, 2L), 500_000_000);
+    @Test
+    void encodesBucketsWithoutAccumulatingThem() throws IOException {
+        MetricsText text = new MetricsText().histogram("latency", "Latency.");
+        text.buckets("api", "Fetch", List.of(1_000L, 2_000L), List.of(9L, 9L, 9L), 1);
+        text.buckets("api", "Produce", List.of(1_000L, 2_000L), List.of(3L, 0L, 2L), 500_000_000);
 
-var point = metrics(new OtlpEncoder(1, 2).encode(List.of(), text.families())).getFirst().getHistogram().getDataPoints(1);
+        var point = metrics(new OtlpEncoder(1, 2).encode(List.of(), text.families()))
+                .getFirst()
+                .getHistogram()
+                .getDataPoints(1);
 
-assertThat(point.getBucketCountsList()).containsExactly(3L, 0L, 2L);
-assertThat(point.getExplicitBoundsList()).containsExactly(0.001, 0.002);
-assertThat(point.getCount()).isEqualTo(5);
-assertThat(point.getSum()).isEqualTo(0.5);
-}
+        assertThat(point.getBucketCountsList()).containsExactly(3L, 0L, 2L);
+        assertThat(point.getExplicitBoundsList()).containsExactly(0.001, 0.002);
+        assertThat(point.getCount()).isEqualTo(5);
+        assertThat(point.getSum()).isEqualTo(0.5);
+    }
 
-@Test
-void rejectsInvalidSettingsWithoutShowingSecrets() {
-assertThatThrownBy(() -> config("localhost:4318", "")).hasMessageContaining("http or https URL");
-assertThatThrownBy(() -> config("http://localhost", "Bearer s3cret")).hasMessageContaining("NAME=VALUE").hasMessageNotContaining("s3cret");
-}
+    @Test
+    void rejectsInvalidSettingsWithoutShowingSecrets() {
+        assertThatThrownBy(() -> config("localhost:4318", "")).hasMessageContaining("http or https URL");
+        assertThatThrownBy(() -> config("http://localhost", "Bearer s3cret"))
+                .hasMessageContaining("NAME=VALUE")
+                .hasMessageNotContaining("s3cret");
+    }
 }

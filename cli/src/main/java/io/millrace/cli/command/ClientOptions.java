@@ -26,7 +26,6 @@ public final class ClientOptions {
     @Option(
             names = {"-b", "--bootstrap"},
             paramLabel = "HOST:PORT",
-            
             description = {
                 "Address of a broker, or several separated by commas. Default: MILLRACE_BOOTSTRAP, bootstrap.servers"
                         + " in the",
@@ -38,17 +37,20 @@ public final class ClientOptions {
     @Option(
             names = "--client-config",
             paramLabel = "FILE",
-            
             description = "Properties file for Kafka's Java clients, which can contain a login. Default:"
                     + " MILLRACE_CLIENT_CONFIG.")
     @Nullable
     Path clientConfig;
 
-@Option(names = "--context", paramLabel = "CONTEXT", description = "Saved address and login, see 'millrace context'. Default: MILLRACE_CONTEXT.")
-@Nullable String context;
+    @Option(
+            names = "--context",
+            paramLabel = "CONTEXT",
+            description = "Saved address and login, see 'millrace context'. Default: MILLRACE_CONTEXT.")
+    @Nullable
+    String context;
 
-/** Read once, so that a running command stays with its cluster when the current context changes. */
-private @Nullable Map<String, String> settings;
+    /** Read once, so that a running command stays with its cluster when the current context changes. */
+    private @Nullable Map<String, String> settings;
 
     @Option(
             names = {"-X", "--property"},
@@ -76,29 +78,34 @@ private @Nullable Map<String, String> settings;
 
     /** HOST:PORT, separated by commas. */
     public String bootstrap() {
-        return readClientConfig().getOrDefault(BOOTSTRAP, DEFAULT_BOOTSTRAP); }
+        return readClientConfig().getOrDefault(BOOTSTRAP, DEFAULT_BOOTSTRAP);
+    }
 
-private Map<String, String> readClientConfig() {
-if (settings == null) { settings = resolveSettings(); }
-return settings;
-}
+    private Map<String, String> readClientConfig() {
+        if (settings == null) {
+            settings = resolveSettings();
+        }
+        return settings;
+    }
 
-/** Only {@code --context} combines a context with another address, so that no login goes to the wrong cluster. */
-private Map<String, String> resolveSettings() {
-Optional<String> address = Optional.ofNullable(bootstrap);
-Optional<Path> file = Optional.ofNullable(clientConfig);
-Optional<String> name = Optional.ofNullable(context);
-if (name.isEmpty()) {
-address = address.or(() -> Contexts.variable("MILLRACE_BOOTSTRAP"));
-file = file.or(() -> Contexts.variable("MILLRACE_CLIENT_CONFIG").map(Path::of));
-if (address.isEmpty() && file.isEmpty()) { name = Contexts.variable("MILLRACE_CONTEXT").or(Contexts.ofUser()::current); }
-}
-Map<String, String> all = new HashMap<>();
-name.ifPresent(each -> all.putAll(Contexts.ofUser().read(each)));
-file.ifPresent(each -> all.putAll(PropertiesFile.read("--client-config", each)));
-address.ifPresent(each -> all.put(BOOTSTRAP, each));
-return all;
-}
+    /** Only {@code --context} combines a context with another address, so that no login goes to the wrong cluster. */
+    private Map<String, String> resolveSettings() {
+        Optional<String> address = Optional.ofNullable(bootstrap);
+        Optional<Path> file = Optional.ofNullable(clientConfig);
+        Optional<String> name = Optional.ofNullable(context);
+        if (name.isEmpty()) {
+            address = address.or(() -> Contexts.variable("MILLRACE_BOOTSTRAP"));
+            file = file.or(() -> Contexts.variable("MILLRACE_CLIENT_CONFIG").map(Path::of));
+            if (address.isEmpty() && file.isEmpty()) {
+                name = Contexts.variable("MILLRACE_CONTEXT").or(Contexts.ofUser()::current);
+            }
+        }
+        Map<String, String> all = new HashMap<>();
+        name.ifPresent(each -> all.putAll(Contexts.ofUser().read(each)));
+        file.ifPresent(each -> all.putAll(PropertiesFile.read("--client-config", each)));
+        address.ifPresent(each -> all.put(BOOTSTRAP, each));
+        return all;
+    }
 
     public int timeoutMs() {
         return Math.multiplyExact(timeoutSeconds, 1000);

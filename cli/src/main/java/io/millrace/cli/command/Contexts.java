@@ -17,73 +17,125 @@ import java.util.stream.Stream;
  * only its owner can read. The file {@code current} names the one in use.
  */
 public record Contexts(Path directory) {
-/** Replaces the directory, for tests and embedding programs. */
-public static final String DIRECTORY_PROPERTY = "millrace.contexts";
-private static final String SUFFIX = ".properties";
-private static final String CURRENT = "current";
+    /** Replaces the directory, for tests and embedding programs. */
+    public static final String DIRECTORY_PROPERTY = "millrace.contexts";
 
-public static Contexts ofUser() {
-String home = variable("HOME").orElse(System.getProperty("user.home"));
-String config = variable("XDG_CONFIG_HOME").orElse(home + "/.config");
-return new Contexts(Path.of(System.getProperty(DIRECTORY_PROPERTY, config + "/millrace/contexts")));
-}
+    private static final String SUFFIX = ".properties";
+    private static final String CURRENT = "current";
 
-static Optional<String> variable(String name) { return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isEmpty()); }
+    public static Contexts ofUser() {
+        String home = variable("HOME").orElse(System.getProperty("user.home"));
+        String config = variable("XDG_CONFIG_HOME").orElse(home + "/.config");
+        return new Contexts(Path.of(System.getProperty(DIRECTORY_PROPERTY, config + "/millrace/contexts")));
+    }
 
-public List<String> names() {
-if (!Files.isDirectory(directory)) { return List.of(); }
-try (Stream<Path> files = Files.list(directory)) {
-return files.map(file -> String.valueOf(file.getFileName())).filter(name -> name.endsWith(SUFFIX)).map(name -> name.substring(0, name.length() - SUFFIX.length())).filter(Contexts::isValid).sorted().toList();
-} catch (IOException e) { throw failure(e); }
-}
+    static Optional<String> variable(String name) {
+        return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isEmpty());
+    }
 
-public Optional<String> current() {
-Path file = directory.resolve(CURRENT);
-try { return Files.exists(file) ? Optional.of(TextInput.read(file).strip()).filter(name -> !name.isEmpty()) : Optional.empty(); }
-catch (IOException e) { throw failure(e); }
-}
+    public List<String> names() {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .filter(name -> name.endsWith(SUFFIX))
+                    .map(name -> name.substring(0, name.length() - SUFFIX.length()))
+                    .filter(Contexts::isValid)
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
 
-public Map<String, String> read(String name) { return PropertiesFile.read("Context " + name, existingFile(name)); }
+    public Optional<String> current() {
+        Path file = directory.resolve(CURRENT);
+        try {
+            return Files.exists(file)
+                    ? Optional.of(TextInput.read(file).strip()).filter(name -> !name.isEmpty())
+                    : Optional.empty();
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
 
-public void save(String name, Map<String, String> settings) {
-var properties = new Properties();
-properties.putAll(settings);
-var text = new StringWriter();
-try { properties.store(text, null); } catch (IOException e) { throw failure(e); }
-replace(file(name), text.toString());
-}
+    public Map<String, String> read(String name) {
+        return PropertiesFile.read("Context " + name, existingFile(name));
+    }
 
-public void use(String name) { existingFile(name); replace(directory.resolve(CURRENT), name + '\n'); }
+    public void save(String name, Map<String, String> settings) {
+        var properties = new Properties();
+        properties.putAll(settings);
+        var text = new StringWriter();
+        try {
+            properties.store(text, null);
+        } catch (IOException e) {
+            throw failure(e);
+        }
+        replace(file(name), text.toString());
+    }
 
-public void useNone() { remove(directory.resolve(CURRENT)); }
+    public void use(String name) {
+        existingFile(name);
+        replace(directory.resolve(CURRENT), name + '\n');
+    }
 
-public void delete(String name) {
-remove(existingFile(name));
-if (current().filter(name::equals).isPresent()) { useNone(); }
-}
+    public void useNone() {
+        remove(directory.resolve(CURRENT));
+    }
 
-private static boolean isValid(String name) { return name.matches("\\w[\\w.-]{0,63}"); }
+    public void delete(String name) {
+        remove(existingFile(name));
+        if (current().filter(name::equals).isPresent()) {
+            useNone();
+        }
+    }
 
-public Path file(String name) {
-if (!isValid(name)) { throw new CliException(ExitCode.USAGE, "Invalid context name '" + name + "'. Use up to 64 letters, digits, '.', '_' and '-'."); }
-return directory.resolve(name + SUFFIX);
-}
+    private static boolean isValid(String name) {
+        return name.matches("\\w[\\w.-]{0,63}");
+    }
 
-private Path existingFile(String name) {
-if (!Files.exists(file(name))) { throw new CliException(ExitCode.NOT_FOUND, "Context '" + name + "' does not exist. List the contexts with 'millrace context list'."); }
-return file(name);
-}
+    public Path file(String name) {
+        if (!isValid(name)) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "Invalid context name '" + name + "'. Use up to 64 letters, digits, '.', '_' and '-'.");
+        }
+        return directory.resolve(name + SUFFIX);
+    }
 
-private void replace(Path file, String text) {
-try {
-Path temporary = Files.createTempFile(Files.createDirectories(directory), "new", ".tmp"); // has mode 600
-Files.move(Files.writeString(temporary, text), file, StandardCopyOption.ATOMIC_MOVE);
-} catch (IOException e) { throw failure(e); }
-}
+    private Path existingFile(String name) {
+        if (!Files.exists(file(name))) {
+            throw new CliException(
+                    ExitCode.NOT_FOUND,
+                    "Context '" + name + "' does not exist. List the contexts with 'millrace context list'.");
+        }
+        return file(name);
+    }
 
-private void remove(Path file) { try { Files.deleteIfExists(file); } catch (IOException e) { throw failure(e); } }
+    private void replace(Path file, String text) {
+        try {
+            Path temporary = Files.createTempFile(Files.createDirectories(directory), "new", ".tmp"); // has mode 600
+            Files.move(Files.writeString(temporary, text), file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
 
-private CliException failure(IOException cause) {
-return new CliException(ExitCode.FAILED, "Cannot use the contexts in " + directory + ": " + cause + ". Check its permissions, or set XDG_CONFIG_HOME.", cause);
-}
+    private void remove(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    private CliException failure(IOException cause) {
+        return new CliException(
+                ExitCode.FAILED,
+                "Cannot use the contexts in " + directory + ": " + cause
+                        + ". Check its permissions, or set XDG_CONFIG_HOME.",
+                cause);
+    }
 }

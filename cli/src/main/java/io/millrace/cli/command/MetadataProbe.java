@@ -25,39 +25,67 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * to the advertised addresses, so it also works if those are wrong.
  */
 public final class MetadataProbe {
-private final ClientOptions options;
-private final AdminClientConfig config;
+    private final ClientOptions options;
+    private final AdminClientConfig config;
 
-/** @throws CliException if no broker accepts a connection */
-public MetadataProbe(ClientOptions options) {
-this.options = options;
-this.config = new AdminClientConfig(options.withUserProperties(options.connect()));
-}
+    /** @throws CliException if no broker accepts a connection */
+    public MetadataProbe(ClientOptions options) {
+        this.options = options;
+        this.config = new AdminClientConfig(options.withUserProperties(options.connect()));
+    }
 
-/** Returns all brokers and topics, from the first bootstrap address that answers. */
-public MetadataResponseData cluster() {
-List<String> failures = new ArrayList<>();
-for (InetSocketAddress address : options.bootstrapServers().resolve()) {
-try { return ask(address.getHostString(), address.getPort(), MetadataRequest.Builder.allTopics()); }
-catch (IOException e) { failures.add(e.getMessage()); }
-}
-throw new TimeoutException(String.join("; ", failures));
-}
+    /** Returns all brokers and topics, from the first bootstrap address that answers. */
+    public MetadataResponseData cluster() {
+        List<String> failures = new ArrayList<>();
+        for (InetSocketAddress address : options.bootstrapServers().resolve()) {
+            try {
+                return ask(address.getHostString(), address.getPort(), MetadataRequest.Builder.allTopics());
+            } catch (IOException e) {
+                failures.add(e.getMessage());
+            }
+        }
+        throw new TimeoutException(String.join("; ", failures));
+    }
 
-/** Returns the id of the cluster that answers at an address. */
-public String clusterIdAt(String host, int port) throws IOException {
-return ask(host, port, new MetadataRequest.Builder(List.of(), false)).clusterId();
-}
+    /** Returns the id of the cluster that answers at an address. */
+    public String clusterIdAt(String host, int port) throws IOException {
+        return ask(host, port, new MetadataRequest.Builder(List.of(), false)).clusterId();
+    }
 
-private MetadataResponseData ask(String host, int port, MetadataRequest.Builder request) throws IOException {
-Node node = new Node(0, host, port);
-String address = Utils.formatAddress(host, port);
-try (var metrics = new Metrics(); var client = ClientUtils.createNetworkClient(config, List.of(address), config.getString(AdminClientConfig.CLIENT_ID_CONFIG), metrics, "probe", new LogContext(), new ApiVersions(), Time.SYSTEM, 1, options.timeoutMs(), null, new ManualMetadataUpdater(List.of(node)), new DefaultHostResolver(), null, null)) {
-if (!NetworkClientUtils.awaitReady(client, node, Time.SYSTEM, options.timeoutMs())) { throw new SocketTimeoutException(); }
-var sent = client.newClientRequest(node.idString(), request, Time.SYSTEM.milliseconds(), true);
-return (MetadataResponseData) NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM).responseBody().data();
-} catch (IOException e) {
-throw new IOException(address + (e instanceof SocketTimeoutException ? " does not answer" : " refused or closed the connection"), e);
-}
-}
+    private MetadataResponseData ask(String host, int port, MetadataRequest.Builder request) throws IOException {
+        Node node = new Node(0, host, port);
+        String address = Utils.formatAddress(host, port);
+        try (var metrics = new Metrics();
+                var client = ClientUtils.createNetworkClient(
+                        config,
+                        List.of(address),
+                        config.getString(AdminClientConfig.CLIENT_ID_CONFIG),
+                        metrics,
+                        "probe",
+                        new LogContext(),
+                        new ApiVersions(),
+                        Time.SYSTEM,
+                        1,
+                        options.timeoutMs(),
+                        null,
+                        new ManualMetadataUpdater(List.of(node)),
+                        new DefaultHostResolver(),
+                        null,
+                        null)) {
+            if (!NetworkClientUtils.awaitReady(client, node, Time.SYSTEM, options.timeoutMs())) {
+                throw new SocketTimeoutException();
+            }
+            var sent = client.newClientRequest(node.idString(), request, Time.SYSTEM.milliseconds(), true);
+            return (MetadataResponseData) NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM)
+                    .responseBody()
+                    .data();
+        } catch (IOException e) {
+            throw new IOException(
+                    address
+                            + (e instanceof SocketTimeoutException
+                                    ? " does not answer"
+                                    : " refused or closed the connection"),
+                    e);
+        }
+    }
 }

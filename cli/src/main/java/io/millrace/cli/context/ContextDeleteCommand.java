@@ -12,13 +12,13 @@ import picocli.CommandLine.Parameters;
           millrace context delete staging\
         """)
 final class ContextDeleteCommand extends ResultCommand {
-@Parameters(paramLabel = "CONTEXT", description = "Name of the context.")
-String name = "";
+    @Parameters(paramLabel = "CONTEXT", description = "Name of the context.")
+    String name = "";
 
-@Override
-public Integer call() {
-Contexts.ofUser().delete(name);
-printResult("Deleted context " + name + '.', "context", name, "deleted", true);
-return ExitCode.DONE;
-}
+    @Override
+    public Integer call() {
+        Contexts.ofUser().delete(name);
+        printResult("Deleted context " + name + '.', "context", name, "deleted", true);
+        return ExitCode.DONE;
+    }
 }

@@ -11,25 +11,39 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code millrace context use}. */
-@Command(name = "use", header = "Choose the context for later commands.", description = "It applies unless a command has an address or client configuration of its own, from options or the environment.", footer = """
+@Command(
+        name = "use",
+        header = "Choose the context for later commands.",
+        description =
+                "It applies unless a command has an address or client configuration of its own, from options or the environment.",
+        footer = """
         Examples:
           millrace context use prod
           millrace context use --none\
         """)
 final class ContextUseCommand extends ResultCommand {
-@Parameters(arity = "0..1", paramLabel = "[CONTEXT]", description = "Name of the context.")
-@Nullable String name;
+    @Parameters(arity = "0..1", paramLabel = "[CONTEXT]", description = "Name of the context.")
+    @Nullable
+    String name;
 
-@Option(names = "--none", description = "Use no context: commands connect to 127.0.0.1:9092.")
-boolean none;
+    @Option(names = "--none", description = "Use no context: commands connect to 127.0.0.1:9092.")
+    boolean none;
 
-@Override
-public Integer call() {
-if (none == (name != null)) { throw new CliException(ExitCode.USAGE, "Give either the name of a context or --none."); }
-if (name == null) { Contexts.ofUser().useNone(); } else { Contexts.ofUser().use(name); }
-printResult(none ? "Commands now use no context." : "Commands now use context " + name + '.', "context", name);
-Stream.of("MILLRACE_CONTEXT", "MILLRACE_BOOTSTRAP", "MILLRACE_CLIENT_CONFIG").filter(System.getenv()::containsKey)
-.forEach(variable -> err().println("millrace: " + variable + " takes precedence in this shell. Unset it."));
-return ExitCode.DONE;
-}
+    @Override
+    public Integer call() {
+        if (none == (name != null)) {
+            throw new CliException(ExitCode.USAGE, "Give either the name of a context or --none.");
+        }
+        if (name == null) {
+            Contexts.ofUser().useNone();
+        } else {
+            Contexts.ofUser().use(name);
+        }
+        printResult(none ? "Commands now use no context." : "Commands now use context " + name + '.', "context", name);
+        Stream.of("MILLRACE_CONTEXT", "MILLRACE_BOOTSTRAP", "MILLRACE_CLIENT_CONFIG")
+                .filter(System.getenv()::containsKey)
+                .forEach(variable ->
+                        err().println("millrace: " + variable + " takes precedence in this shell. Unset it."));
+        return ExitCode.DONE;
+    }
 }

@@ -16,30 +16,55 @@ import org.apache.kafka.common.utils.Utils;
 
 /** Resolves the address that each broker advertises, connects to it and logs in, as a client on this machine does. */
 record AddressChecks(Diagnosis diagnosis, MetadataProbe probe, MetadataResponseData cluster) {
-private static final String ADVERTISE = "Set advertised.listeners of the broker to an address that its clients can reach";
+    private static final String ADVERTISE =
+            "Set advertised.listeners of the broker to an address that its clients can reach";
 
-/** Returns false if no broker is usable, so that further checks could only time out. */
-boolean run(IntPredicate selected) {
-List<MetadataResponseBroker> brokers = cluster.brokers().stream().filter(broker -> selected.test(broker.nodeId())).toList();
-if (brokers.isEmpty()) { return true; }
-diagnosis.check("addresses", () -> { brokers.forEach(this::connect); return "Every advertised address resolves and answers."; });
-return diagnosis.count(Level.ERROR) < brokers.size();
-}
+    /** Returns false if no broker is usable, so that further checks could only time out. */
+    boolean run(IntPredicate selected) {
+        List<MetadataResponseBroker> brokers = cluster.brokers().stream()
+                .filter(broker -> selected.test(broker.nodeId()))
+                .toList();
+        if (brokers.isEmpty()) {
+            return true;
+        }
+        diagnosis.check("addresses", () -> {
+            brokers.forEach(this::connect);
+            return "Every advertised address resolves and answers.";
+        });
+        return diagnosis.count(Level.ERROR) < brokers.size();
+    }
 
-private static String address(MetadataResponseBroker broker) { return Utils.formatAddress(broker.host(), broker.port()); }
+    private static String address(MetadataResponseBroker broker) {
+        return Utils.formatAddress(broker.host(), broker.port());
+    }
 
-private void connect(MetadataResponseBroker broker) {
-String advertises = "Broker " + broker.nodeId() + " advertises " + address(broker);
-try {
-if (InetAddress.getByName(broker.host()).isAnyLocalAddress()) { diagnosis.error(advertises + ", which names no machine.", ADVERTISE + '.'); }
-else if (cluster.brokers().stream().filter(other -> address(other).equals(address(broker))).count() > 1) { diagnosis.error(advertises + ", and so does another broker.", "Give each broker its own address in advertised.listeners."); }
-else if (!Objects.equals(probe.clusterIdAt(broker.host(), broker.port()), cluster.clusterId())) { diagnosis.error(advertises + ", but another cluster answers there.", ADVERTISE + '.'); }
-} catch (UnknownHostException e) {
-diagnosis.error(advertises + ", but this machine cannot resolve that name.", ADVERTISE + ", or add the name to DNS.");
-} catch (IOException e) {
-diagnosis.error(advertises + ", but " + e.getMessage() + '.', ADVERTISE + ", and check firewalls and published ports.");
-} catch (AuthenticationException e) {
-diagnosis.error(advertises + ", but TLS or the login fails there.", CommandErrors.explain(e).getMessage() + " A certificate must name the advertised host.");
-}
-}
+    private void connect(MetadataResponseBroker broker) {
+        String advertises = "Broker " + broker.nodeId() + " advertises " + address(broker);
+        try {
+            if (InetAddress.getByName(broker.host()).isAnyLocalAddress()) {
+                diagnosis.error(advertises + ", which names no machine.", ADVERTISE + '.');
+            } else if (cluster.brokers().stream()
+                            .filter(other -> address(other).equals(address(broker)))
+                            .count()
+                    > 1) {
+                diagnosis.error(
+                        advertises + ", and so does another broker.",
+                        "Give each broker its own address in advertised.listeners.");
+            } else if (!Objects.equals(probe.clusterIdAt(broker.host(), broker.port()), cluster.clusterId())) {
+                diagnosis.error(advertises + ", but another cluster answers there.", ADVERTISE + '.');
+            }
+        } catch (UnknownHostException e) {
+            diagnosis.error(
+                    advertises + ", but this machine cannot resolve that name.",
+                    ADVERTISE + ", or add the name to DNS.");
+        } catch (IOException e) {
+            diagnosis.error(
+                    advertises + ", but " + e.getMessage() + '.',
+                    ADVERTISE + ", and check firewalls and published ports.");
+        } catch (AuthenticationException e) {
+            diagnosis.error(
+                    advertises + ", but TLS or the login fails there.",
+                    CommandErrors.explain(e).getMessage() + " A certificate must name the advertised host.");
+        }
+    }
 }

@@ -14,51 +14,75 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Runs checks one after the other, and passes on their findings. A check that fails does not stop the next one. */
 final class Diagnosis {
-private static final int NAMED_MAX = 5;
+    private static final int NAMED_MAX = 5;
 
-enum Level { OK, SKIPPED, WARNING, ERROR }
+    enum Level {
+        OK,
+        SKIPPED,
+        WARNING,
+        ERROR
+    }
 
-/** @param action empty if there is nothing to do */
-record Finding(Level level, String check, String text, String action) {}
+    /** @param action empty if there is nothing to do */
+    record Finding(Level level, String check, String text, String action) {}
 
-/** Reports its problems to the diagnosis, and returns the sentence that applies if it found none. */
-@FunctionalInterface
-interface Check { String run() throws IOException; }
+    /** Reports its problems to the diagnosis, and returns the sentence that applies if it found none. */
+    @FunctionalInterface
+    interface Check {
+        String run() throws IOException;
+    }
 
-private final Consumer<Finding> output;
-private final List<Level> levels = new ArrayList<>();
-private String running = "";
+    private final Consumer<Finding> output;
+    private final List<Level> levels = new ArrayList<>();
+    private String running = "";
 
-Diagnosis(Consumer<Finding> output) { this.output = output; }
+    Diagnosis(Consumer<Finding> output) {
+        this.output = output;
+    }
 
-void check(String name, Check check) {
-running = name;
-int before = levels.size();
-try {
-String fine = check.run();
-if (levels.size() == before) { add(Level.OK, fine, ""); }
-} catch (AuthorizationException | UnsupportedVersionException e) {
-add(Level.SKIPPED, String.valueOf(CommandErrors.explain(e).getMessage()), "");
-} catch (KafkaException e) {
-error(String.valueOf(CommandErrors.explain(e).getMessage()), "");
-} catch (IOException | UncheckedIOException e) {
-error("Cannot read the files: " + e + '.', "Run this as the broker's user, and check the disk.");
-}
-}
+    void check(String name, Check check) {
+        running = name;
+        int before = levels.size();
+        try {
+            String fine = check.run();
+            if (levels.size() == before) {
+                add(Level.OK, fine, "");
+            }
+        } catch (AuthorizationException | UnsupportedVersionException e) {
+            add(Level.SKIPPED, String.valueOf(CommandErrors.explain(e).getMessage()), "");
+        } catch (KafkaException e) {
+            error(String.valueOf(CommandErrors.explain(e).getMessage()), "");
+        } catch (IOException | UncheckedIOException e) {
+            error("Cannot read the files: " + e + '.', "Run this as the broker's user, and check the disk.");
+        }
+    }
 
-void warning(String text, String action) { add(Level.WARNING, text, action); }
+    void warning(String text, String action) {
+        add(Level.WARNING, text, action);
+    }
 
-void error(String text, String action) { add(Level.ERROR, text, action); }
+    void error(String text, String action) {
+        add(Level.ERROR, text, action);
+    }
 
-void add(Level level, String text, String action) { levels.add(level); output.accept(new Finding(level, running, text, action)); }
+    void add(Level level, String text, String action) {
+        levels.add(level);
+        output.accept(new Finding(level, running, text, action));
+    }
 
-/** Reports one finding for all names, if there are any. */
-void addForAny(Level level, String problem, Stream<?> names, String action) {
-List<String> all = names.map(String::valueOf).sorted().toList();
-if (!all.isEmpty()) {
-add(level, problem + ": " + String.join(", ", all.subList(0, Math.min(NAMED_MAX, all.size()))) + (all.size() > NAMED_MAX ? " and " + (all.size() - NAMED_MAX) + " more." : "."), action);
-}
-}
+    /** Reports one finding for all names, if there are any. */
+    void addForAny(Level level, String problem, Stream<?> names, String action) {
+        List<String> all = names.map(String::valueOf).sorted().toList();
+        if (!all.isEmpty()) {
+            add(
+                    level,
+                    problem + ": " + String.join(", ", all.subList(0, Math.min(NAMED_MAX, all.size())))
+                            + (all.size() > NAMED_MAX ? " and " + (all.size() - NAMED_MAX) + " more." : "."),
+                    action);
+        }
+    }
 
-int count(Level level) { return Collections.frequency(levels, level); }
+    int count(Level level) {
+        return Collections.frequency(levels, level);
+    }
 }

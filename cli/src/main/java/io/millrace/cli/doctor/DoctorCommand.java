@@ -37,56 +37,106 @@ import picocli.CommandLine.Option;
           3  no broker responded\
         """)
 public final class DoctorCommand extends ResultCommand {
-@Mixin
-ClientOptions client = new ClientOptions();
+    @Mixin
+    ClientOptions client = new ClientOptions();
 
-@Option(names = "--broker", paramLabel = "ID", description = "Check only this broker and its partitions.")
-@Nullable Integer broker;
+    @Option(names = "--broker", paramLabel = "ID", description = "Check only this broker and its partitions.")
+    @Nullable
+    Integer broker;
 
-@Option(names = {"-g", "--group"}, paramLabel = "GROUP", description = "Find out why this consumer group is stuck.")
-@Nullable String group;
+    @Option(
+            names = {"-g", "--group"},
+            paramLabel = "GROUP",
+            description = "Find out why this consumer group is stuck.")
+    @Nullable
+    String group;
 
-@Option(names = "--observe", paramLabel = "SECONDS", description = "With --group: how long to wait for a commit. Default: 7.")
-int observeSeconds = 7;
+    @Option(
+            names = "--observe",
+            paramLabel = "SECONDS",
+            description = "With --group: how long to wait for a commit. Default: 7.")
+    int observeSeconds = 7;
 
-@Option(names = "--data", paramLabel = "DIR", description = "Check this data directory and read all its logs. The broker need not run.")
-@Nullable Path data;
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "Check this data directory and read all its logs. The broker need not run.")
+    @Nullable
+    Path data;
 
-@Override
-public Integer call() {
-if (Stream.of(broker, group, data).filter(Objects::nonNull).count() > 1) { throw new CliException(ExitCode.USAGE, "Use only one of --broker, --group and --data."); }
-if (observeSeconds < 1) { throw new CliException(ExitCode.USAGE, "--observe must be at least 1, but it is " + observeSeconds + '.'); }
-var diagnosis = new Diagnosis(this::show);
-if (data == null) { checkCluster(diagnosis); } else { new DirectoryChecks(diagnosis, data, this::progress).run(); }
-int errors = diagnosis.count(Level.ERROR);
-int warnings = diagnosis.count(Level.WARNING);
-int skipped = diagnosis.count(Level.SKIPPED);
-if (!json) { print((errors + warnings == 0 ? "\nNo problems found." : "\nErrors: " + errors + ". Warnings: " + warnings + '.') + (skipped == 0 ? "\n" : " Skipped checks: " + skipped + ".\n")); }
-return errors == 0 ? ExitCode.DONE : ExitCode.FAILED;
-}
+    @Override
+    public Integer call() {
+        if (Stream.of(broker, group, data).filter(Objects::nonNull).count() > 1) {
+            throw new CliException(ExitCode.USAGE, "Use only one of --broker, --group and --data.");
+        }
+        if (observeSeconds < 1) {
+            throw new CliException(ExitCode.USAGE, "--observe must be at least 1, but it is " + observeSeconds + '.');
+        }
+        var diagnosis = new Diagnosis(this::show);
+        if (data == null) {
+            checkCluster(diagnosis);
+        } else {
+            new DirectoryChecks(diagnosis, data, this::progress).run();
+        }
+        int errors = diagnosis.count(Level.ERROR);
+        int warnings = diagnosis.count(Level.WARNING);
+        int skipped = diagnosis.count(Level.SKIPPED);
+        if (!json) {
+            print((errors + warnings == 0
+                            ? "\nNo problems found."
+                            : "\nErrors: " + errors + ". Warnings: " + warnings + '.')
+                    + (skipped == 0 ? "\n" : " Skipped checks: " + skipped + ".\n"));
+        }
+        return errors == 0 ? ExitCode.DONE : ExitCode.FAILED;
+    }
 
-private void checkCluster(Diagnosis diagnosis) {
-var probe = new MetadataProbe(client);
-MetadataResponseData cluster = probe.cluster();
-IntPredicate selected = id -> broker == null || broker == id;
-if (!new AddressChecks(diagnosis, probe, cluster).run(selected)) { return; }
-try (Admin admin = client.admin()) {
-if (group != null) {
-new GroupChecks(diagnosis, admin, group, this::progress).run(Duration.ofSeconds(observeSeconds));
-return;
-}
-new ReplicaChecks(diagnosis, admin, cluster, selected).run();
-var brokers = new BrokerChecks(diagnosis, admin, selected);
-brokers.run();
-if (broker == null) { diagnosis.check("consumers", brokers::consumers); }
-}
-}
+    private void checkCluster(Diagnosis diagnosis) {
+        var probe = new MetadataProbe(client);
+        MetadataResponseData cluster = probe.cluster();
+        IntPredicate selected = id -> broker == null || broker == id;
+        if (!new AddressChecks(diagnosis, probe, cluster).run(selected)) {
+            return;
+        }
+        try (Admin admin = client.admin()) {
+            if (group != null) {
+                new GroupChecks(diagnosis, admin, group, this::progress).run(Duration.ofSeconds(observeSeconds));
+                return;
+            }
+            new ReplicaChecks(diagnosis, admin, cluster, selected).run();
+            var brokers = new BrokerChecks(diagnosis, admin, selected);
+            brokers.run();
+            if (broker == null) {
+                diagnosis.check("consumers", brokers::consumers);
+            }
+        }
+    }
 
-private void progress(String text) { if (!json) { err().println("...      " + text); err().flush(); } }
+    private void progress(String text) {
+        if (!json) {
+            err().println("...      " + text);
+            err().flush();
+        }
+    }
 
-private void show(Diagnosis.Finding finding) {
-String level = finding.level().name().toLowerCase(Locale.ROOT);
-String text = String.format(Locale.ROOT, "%-8s %-14s %s", finding.level() == Level.OK ? level : finding.level(), finding.check(), Table.printable(finding.text()));
-printResult(finding.action().isEmpty() ? text : text + '\n' + " ".repeat(21) + "-> " + Table.printable(finding.action()), "level", level, "check", finding.check(), "finding", finding.text(), "action", finding.action());
-}
+    private void show(Diagnosis.Finding finding) {
+        String level = finding.level().name().toLowerCase(Locale.ROOT);
+        String text = String.format(
+                Locale.ROOT,
+                "%-8s %-14s %s",
+                finding.level() == Level.OK ? level : finding.level(),
+                finding.check(),
+                Table.printable(finding.text()));
+        printResult(
+                finding.action().isEmpty()
+                        ? text
+                        : text + '\n' + " ".repeat(21) + "-> " + Table.printable(finding.action()),
+                "level",
+                level,
+                "check",
+                finding.check(),
+                "finding",
+                finding.text(),
+                "action",
+                finding.action());
+    }
 }

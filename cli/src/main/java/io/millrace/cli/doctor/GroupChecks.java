@@ -33,98 +33,187 @@ import org.apache.kafka.common.errors.InterruptException;
 
 /** Finds out why a consumer group does not advance: members, leaders, open transactions, quotas and commits. */
 record GroupChecks(Diagnosis diagnosis, Admin admin, String group, Consumer<String> progress) {
-private static final int PARTITIONS_MAX = 10;
+    private static final int PARTITIONS_MAX = 10;
 
-void run(Duration observation) {
-GroupListing listed = await(admin.listGroups().valid()).stream().filter(each -> each.groupId().equals(group)).findFirst().orElseThrow(() -> CliException.groupNotFound(group));
-if (listed.type().filter(type -> type == GroupType.SHARE || type == GroupType.STREAMS).isPresent()) {
-throw new CliException(ExitCode.USAGE, "'" + group + "' is a share or streams group. 'millrace group describe' shows its state.");
-}
-ConsumerGroupDescription description = await(admin.describeConsumerGroups(List.of(group)).describedGroups().get(group));
-Map<TopicPartition, MemberDescription> owners = new HashMap<>();
-description.members().forEach(member -> member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member)));
-diagnosis.check("members", () -> members(description));
-diagnosis.check("progress", () -> commits(owners, observation));
-diagnosis.check("quotas", () -> quotas(description));
-}
+    void run(Duration observation) {
+        GroupListing listed = await(admin.listGroups().valid()).stream()
+                .filter(each -> each.groupId().equals(group))
+                .findFirst()
+                .orElseThrow(() -> CliException.groupNotFound(group));
+        if (listed.type()
+                .filter(type -> type == GroupType.SHARE || type == GroupType.STREAMS)
+                .isPresent()) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "'" + group + "' is a share or streams group. 'millrace group describe' shows its state.");
+        }
+        ConsumerGroupDescription description = await(
+                admin.describeConsumerGroups(List.of(group)).describedGroups().get(group));
+        Map<TopicPartition, MemberDescription> owners = new HashMap<>();
+        description
+                .members()
+                .forEach(member ->
+                        member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member)));
+        diagnosis.check("members", () -> members(description));
+        diagnosis.check("progress", () -> commits(owners, observation));
+        diagnosis.check("quotas", () -> quotas(description));
+    }
 
-private String members(ConsumerGroupDescription description) {
-if (description.members().isEmpty()) {
-diagnosis.warning("The group has no members.", "Start its consumers. If they run, look in their logs for a failed login or an exceeded max.poll.interval.ms.");
-} else if (description.groupState() != GroupState.STABLE) {
-diagnosis.warning("The group is rebalancing (" + description.groupState() + ").", "If this lasts, a member keeps restarting or does not call poll() within max.poll.interval.ms.");
-} else if (description.members().stream().allMatch(member -> member.assignment().topicPartitions().isEmpty())) {
-diagnosis.error("No member has a partition.", "Check that the subscribed topics exist, and that ACLs let the members describe them.");
-}
-return "The group is stable. Members: " + description.members().size() + '.';
-}
+    private String members(ConsumerGroupDescription description) {
+        if (description.members().isEmpty()) {
+            diagnosis.warning(
+                    "The group has no members.",
+                    "Start its consumers. If they run, look in their logs for a failed login or an exceeded max.poll.interval.ms.");
+        } else if (description.groupState() != GroupState.STABLE) {
+            diagnosis.warning(
+                    "The group is rebalancing (" + description.groupState() + ").",
+                    "If this lasts, a member keeps restarting or does not call poll() within max.poll.interval.ms.");
+        } else if (description.members().stream()
+                .allMatch(member -> member.assignment().topicPartitions().isEmpty())) {
+            diagnosis.error(
+                    "No member has a partition.",
+                    "Check that the subscribed topics exist, and that ACLs let the members describe them.");
+        }
+        return "The group is stable. Members: " + description.members().size() + '.';
+    }
 
-private String commits(Map<TopicPartition, MemberDescription> owners, Duration observation) {
-Map<TopicPartition, Long> before = committed();
-Set<TopicPartition> all = new HashSet<>(before.keySet());
-all.addAll(owners.keySet());
-Set<TopicPartition> partitions = withLeader(all);
-Map<TopicPartition, Long> starts = offsets(partitions, OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
-Map<TopicPartition, Long> ends = offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
-ToLongFunction<TopicPartition> next = partition -> Math.max(before.getOrDefault(partition, 0L), starts.getOrDefault(partition, 0L));
-diagnosis.addForAny(Level.WARNING, "Records were deleted before the group read them", partitions.stream().filter(partition -> before.getOrDefault(partition, Long.MAX_VALUE) < next.applyAsLong(partition)), "Consumers with auto.offset.reset=none fail until 'millrace group reset'. Raise retention.ms to avoid this.");
-List<TopicPartition> behind = partitions.stream().filter(partition -> next.applyAsLong(partition) < ends.getOrDefault(partition, 0L)).sorted(Comparator.comparing(TopicPartition::toString)).toList();
-if (behind.isEmpty()) { return "The group has read all records."; }
+    private String commits(Map<TopicPartition, MemberDescription> owners, Duration observation) {
+        Map<TopicPartition, Long> before = committed();
+        Set<TopicPartition> all = new HashSet<>(before.keySet());
+        all.addAll(owners.keySet());
+        Set<TopicPartition> partitions = withLeader(all);
+        Map<TopicPartition, Long> starts = offsets(partitions, OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
+        Map<TopicPartition, Long> ends = offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
+        ToLongFunction<TopicPartition> next =
+                partition -> Math.max(before.getOrDefault(partition, 0L), starts.getOrDefault(partition, 0L));
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Records were deleted before the group read them",
+                partitions.stream()
+                        .filter(partition ->
+                                before.getOrDefault(partition, Long.MAX_VALUE) < next.applyAsLong(partition)),
+                "Consumers with auto.offset.reset=none fail until 'millrace group reset'. Raise retention.ms to avoid this.");
+        List<TopicPartition> behind = partitions.stream()
+                .filter(partition -> next.applyAsLong(partition) < ends.getOrDefault(partition, 0L))
+                .sorted(Comparator.comparing(TopicPartition::toString))
+                .toList();
+        if (behind.isEmpty()) {
+            return "The group has read all records.";
+        }
 
-pause(observation);
-Map<TopicPartition, Long> after = committed();
-Map<TopicPartition, Long> stable = offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
-List<TopicPartition> stuck = behind.stream().filter(partition -> Objects.equals(before.get(partition), after.get(partition))).toList();
-diagnosis.addForAny(Level.ERROR, "Partitions with unread records and no consumer", stuck.stream().filter(partition -> !owners.containsKey(partition)), "Start a consumer of the group that subscribes to these topics.");
-List<TopicPartition> owned = stuck.stream().filter(owners::containsKey).toList();
-owned.stream().limit(PARTITIONS_MAX).forEach(partition -> explain(partition, Objects.requireNonNull(owners.get(partition)), next.applyAsLong(partition), stable.getOrDefault(partition, 0L), ends.getOrDefault(partition, 0L)));
-diagnosis.addForAny(Level.WARNING, "Further partitions without a new commit", owned.stream().skip(PARTITIONS_MAX), "");
-return "The group advances in all partitions with lag. 'millrace group lag --watch' shows whether it catches up.";
-}
+        pause(observation);
+        Map<TopicPartition, Long> after = committed();
+        Map<TopicPartition, Long> stable = offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
+        List<TopicPartition> stuck = behind.stream()
+                .filter(partition -> Objects.equals(before.get(partition), after.get(partition)))
+                .toList();
+        diagnosis.addForAny(
+                Level.ERROR,
+                "Partitions with unread records and no consumer",
+                stuck.stream().filter(partition -> !owners.containsKey(partition)),
+                "Start a consumer of the group that subscribes to these topics.");
+        List<TopicPartition> owned = stuck.stream().filter(owners::containsKey).toList();
+        owned.stream()
+                .limit(PARTITIONS_MAX)
+                .forEach(partition -> explain(
+                        partition,
+                        Objects.requireNonNull(owners.get(partition)),
+                        next.applyAsLong(partition),
+                        stable.getOrDefault(partition, 0L),
+                        ends.getOrDefault(partition, 0L)));
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Further partitions without a new commit",
+                owned.stream().skip(PARTITIONS_MAX),
+                "");
+        return "The group advances in all partitions with lag. 'millrace group lag --watch' shows whether it catches up.";
+    }
 
-/** One offset behind the committed one can be a transaction marker, which consumers never get. */
-private void explain(TopicPartition partition, MemberDescription owner, long next, long stable, long end) {
-String standstill = owner.clientId() + " at " + owner.host().replace("/", "") + " has " + partition + ", but stays at offset " + next + " of " + end + '.';
-if (stable < end && next + 1 >= stable) {
-diagnosis.error("An open transaction holds back read_committed consumers of " + partition + " at offset " + stable + '.', "Find it with 'millrace transaction list', and end it with 'millrace transaction abort'.");
-} else if (next + 1 == end) {
-diagnosis.warning(standstill, "This is harmless if the last offset is a transaction marker. " + inspect(partition, next));
-} else {
-diagnosis.error(standstill, "It fails on a record, is slow, or commits rarely (--observe waits longer). " + inspect(partition, next));
-}
-}
+    /** One offset behind the committed one can be a transaction marker, which consumers never get. */
+    private void explain(TopicPartition partition, MemberDescription owner, long next, long stable, long end) {
+        String standstill = owner.clientId() + " at " + owner.host().replace("/", "") + " has " + partition
+                + ", but stays at offset " + next + " of " + end + '.';
+        if (stable < end && next + 1 >= stable) {
+            diagnosis.error(
+                    "An open transaction holds back read_committed consumers of " + partition + " at offset " + stable
+                            + '.',
+                    "Find it with 'millrace transaction list', and end it with 'millrace transaction abort'.");
+        } else if (next + 1 == end) {
+            diagnosis.warning(
+                    standstill,
+                    "This is harmless if the last offset is a transaction marker. " + inspect(partition, next));
+        } else {
+            diagnosis.error(
+                    standstill,
+                    "It fails on a record, is slow, or commits rarely (--observe waits longer). "
+                            + inspect(partition, next));
+        }
+    }
 
-private static String inspect(TopicPartition partition, long offset) {
-return "Show the next record: millrace consume " + partition.topic() + " -p " + partition.partition() + " --from " + offset + " -n 1 -e";
-}
+    private static String inspect(TopicPartition partition, long offset) {
+        return "Show the next record: millrace consume " + partition.topic() + " -p " + partition.partition()
+                + " --from " + offset + " -n 1 -e";
+    }
 
-private void pause(Duration observation) {
-progress.accept("Waiting " + observation.toSeconds() + " s for commits");
-try { Thread.sleep(observation); } catch (InterruptedException e) { throw new InterruptException(e); }
-}
+    private void pause(Duration observation) {
+        progress.accept("Waiting " + observation.toSeconds() + " s for commits");
+        try {
+            Thread.sleep(observation);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+    }
 
-private Set<TopicPartition> withLeader(Set<TopicPartition> partitions) {
-Set<TopicPartition> led = new HashSet<>();
-await(admin.describeTopics(partitions.stream().map(TopicPartition::topic).distinct().toList()).allTopicNames())
-.forEach((name, topic) -> topic.partitions().stream().filter(each -> each.leader() != null).forEach(each -> led.add(new TopicPartition(name, each.partition()))));
-led.retainAll(partitions);
-diagnosis.addForAny(Level.ERROR, "Partitions without a leader", partitions.stream().filter(each -> !led.contains(each)), "Start the brokers that are down; 'millrace doctor' names them.");
-return led;
-}
+    private Set<TopicPartition> withLeader(Set<TopicPartition> partitions) {
+        Set<TopicPartition> led = new HashSet<>();
+        await(admin.describeTopics(partitions.stream()
+                                .map(TopicPartition::topic)
+                                .distinct()
+                                .toList())
+                        .allTopicNames())
+                .forEach((name, topic) -> topic.partitions().stream()
+                        .filter(each -> each.leader() != null)
+                        .forEach(each -> led.add(new TopicPartition(name, each.partition()))));
+        led.retainAll(partitions);
+        diagnosis.addForAny(
+                Level.ERROR,
+                "Partitions without a leader",
+                partitions.stream().filter(each -> !led.contains(each)),
+                "Start the brokers that are down; 'millrace doctor' names them.");
+        return led;
+    }
 
-private Map<TopicPartition, Long> committed() {
-return await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()).entrySet().stream().filter(entry -> entry.getValue() != null).collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().offset()));
-}
+    private Map<TopicPartition, Long> committed() {
+        return await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()).entrySet().stream()
+                .filter(entry -> entry.getValue() != null)
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().offset()));
+    }
 
-private Map<TopicPartition, Long> offsets(Set<TopicPartition> partitions, OffsetSpec spec, IsolationLevel isolation) {
-Map<TopicPartition, OffsetSpec> request = partitions.stream().collect(Collectors.toMap(partition -> partition, _ -> spec));
-return await(admin.listOffsets(request, new ListOffsetsOptions(isolation)).all()).entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().offset()));
-}
+    private Map<TopicPartition, Long> offsets(
+            Set<TopicPartition> partitions, OffsetSpec spec, IsolationLevel isolation) {
+        Map<TopicPartition, OffsetSpec> request =
+                partitions.stream().collect(Collectors.toMap(partition -> partition, _ -> spec));
+        return await(admin.listOffsets(request, new ListOffsetsOptions(isolation))
+                        .all())
+                .entrySet()
+                .stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().offset()));
+    }
 
-private String quotas(ConsumerGroupDescription description) {
-Set<String> members = description.members().stream().map(member -> member.clientId() + member.host()).collect(Collectors.toSet());
-Stream<String> throttled = BrokerChecks.read(admin, Subject.CLIENTS, "", ClientRow.class).rows().stream().filter(row -> row.throttleMs() > 0 && members.contains(row.clientId() + '/' + row.address())).map(ClientRow::clientId);
-diagnosis.addForAny(Level.WARNING, "Members that a quota has throttled", throttled, "See 'millrace quota list', and raise the quota with 'millrace quota set'.");
-return "No member has been throttled.";
-}
+    private String quotas(ConsumerGroupDescription description) {
+        Set<String> members = description.members().stream()
+                .map(member -> member.clientId() + member.host())
+                .collect(Collectors.toSet());
+        Stream<String> throttled = BrokerChecks.read(admin, Subject.CLIENTS, "", ClientRow.class).rows().stream()
+                .filter(row -> row.throttleMs() > 0 && members.contains(row.clientId() + '/' + row.address()))
+                .map(ClientRow::clientId);
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Members that a quota has throttled",
+                throttled,
+                "See 'millrace quota list', and raise the quota with 'millrace quota set'.");
+        return "No member has been throttled.";
+    }
 }

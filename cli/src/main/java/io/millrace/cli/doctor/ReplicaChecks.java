@@ -24,57 +24,118 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 
 /** Checks brokers, the metadata quorum and replicas, with requests that Apache Kafka answers too. */
 record ReplicaChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData cluster, IntPredicate selected) {
-void run() {
-diagnosis.check("brokers", this::brokers);
-diagnosis.check("quorum", this::quorum);
-diagnosis.check("replicas", this::replicas);
-diagnosis.check("topics", this::topics);
-}
+    void run() {
+        diagnosis.check("brokers", this::brokers);
+        diagnosis.check("quorum", this::quorum);
+        diagnosis.check("replicas", this::replicas);
+        diagnosis.check("topics", this::topics);
+    }
 
-private String brokers() {
-List<Node> nodes = await(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true)).nodes()).stream().filter(node -> selected.test(node.id())).toList();
-if (nodes.isEmpty()) { throw new CliException(ExitCode.NOT_FOUND, "The cluster has no such broker. 'millrace cluster status' lists the brokers."); }
-diagnosis.addForAny(Level.ERROR, "Brokers that are down", nodes.stream().filter(Node::isFenced).map(Node::id), "Start them. Remove one that is lost for good with 'millrace cluster remove'.");
-return nodes.size() + " of " + nodes.size() + " running.";
-}
+    private String brokers() {
+        List<Node> nodes =
+                await(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
+                                .nodes())
+                        .stream()
+                        .filter(node -> selected.test(node.id()))
+                        .toList();
+        if (nodes.isEmpty()) {
+            throw new CliException(
+                    ExitCode.NOT_FOUND, "The cluster has no such broker. 'millrace cluster status' lists the brokers.");
+        }
+        diagnosis.addForAny(
+                Level.ERROR,
+                "Brokers that are down",
+                nodes.stream().filter(Node::isFenced).map(Node::id),
+                "Start them. Remove one that is lost for good with 'millrace cluster remove'.");
+        return nodes.size() + " of " + nodes.size() + " running.";
+    }
 
-private String quorum() {
-try {
-QuorumInfo quorum = await(admin.describeMetadataQuorum().quorumInfo());
-if (quorum.leaderId() < 0) { reportNoController(); }
-else if (quorum.voters().size() + quorum.observers().size() == 2) { diagnosis.warning("A cluster of two brokers cannot replace its controller.", "Start a third broker with --join."); }
-return "The controller is " + quorum.leaderId() + '.';
-} catch (RetriableException e) { reportNoController(); return ""; }
-}
+    private String quorum() {
+        try {
+            QuorumInfo quorum = await(admin.describeMetadataQuorum().quorumInfo());
+            if (quorum.leaderId() < 0) {
+                reportNoController();
+            } else if (quorum.voters().size() + quorum.observers().size() == 2) {
+                diagnosis.warning(
+                        "A cluster of two brokers cannot replace its controller.", "Start a third broker with --join.");
+            }
+            return "The controller is " + quorum.leaderId() + '.';
+        } catch (RetriableException e) {
+            reportNoController();
+            return "";
+        }
+    }
 
-private void reportNoController() {
-diagnosis.error("No controller answers, so the state of brokers and replicas may be out of date.", "Start a majority of the brokers. If they are lost, see 'millrace help cluster recover'.");
-}
+    private void reportNoController() {
+        diagnosis.error(
+                "No controller answers, so the state of brokers and replicas may be out of date.",
+                "Start a majority of the brokers. If they are lost, see 'millrace help cluster recover'.");
+    }
 
-private Stream<TopicPartition> partitions(Predicate<MetadataResponsePartition> condition) {
-return cluster.topics().stream().flatMap(topic -> topic.partitions().stream().filter(partition -> partition.replicaNodes().stream().anyMatch(selected::test)).filter(condition).map(partition -> new TopicPartition(topic.name(), partition.partitionIndex())));
-}
+    private Stream<TopicPartition> partitions(Predicate<MetadataResponsePartition> condition) {
+        return cluster.topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(partition -> partition.replicaNodes().stream().anyMatch(selected::test))
+                        .filter(condition)
+                        .map(partition -> new TopicPartition(topic.name(), partition.partitionIndex())));
+    }
 
-private String replicas() {
-diagnosis.addForAny(Level.ERROR, "Partitions without a leader", partitions(partition -> partition.leaderId() < 0), "Nobody can read or write them. Start the brokers that are down, or replace their disks.");
-diagnosis.addForAny(Level.WARNING, "Partitions with a replica that is not in sync", partitions(partition -> partition.leaderId() >= 0 && partition.isrNodes().size() < partition.replicaNodes().size()), "This is normal for a while after a restart or a move. If it stays, look for a stopped broker, or a slow disk or network.");
-return "All partitions (" + partitions(_ -> true).count() + ") have a leader, and their replicas are in sync.";
-}
+    private String replicas() {
+        diagnosis.addForAny(
+                Level.ERROR,
+                "Partitions without a leader",
+                partitions(partition -> partition.leaderId() < 0),
+                "Nobody can read or write them. Start the brokers that are down, or replace their disks.");
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Partitions with a replica that is not in sync",
+                partitions(partition -> partition.leaderId() >= 0
+                        && partition.isrNodes().size()
+                                < partition.replicaNodes().size()),
+                "This is normal for a while after a restart or a move. If it stays, look for a stopped broker, or a slow disk or network.");
+        return "All partitions (" + partitions(_ -> true).count() + ") have a leader, and their replicas are in sync.";
+    }
 
-private String topics() {
-if (cluster.brokers().size() > 1) {
-diagnosis.addForAny(Level.WARNING, "Topics with only one replica", partitions(partition -> partition.replicaNodes().size() == 1).map(TopicPartition::topic).distinct(), "They are lost with one disk. Add replicas with kafka-reassign-partitions, if the data matters.");
-}
-List<ConfigResource> replicated = partitions(partition -> partition.replicaNodes().size() > 1).map(partition -> new ConfigResource(ConfigResource.Type.TOPIC, partition.topic())).distinct().toList();
-Set<String> rejecting = new TreeSet<>();
-Set<String> unclean = new TreeSet<>();
-await(admin.describeConfigs(replicated).all()).forEach((topic, config) -> {
-int required = Integer.parseInt(config.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG).value());
-if (cluster.topics().find(topic.name()).partitions().stream().anyMatch(partition -> partition.isrNodes().size() < Math.min(required, partition.replicaNodes().size()))) { rejecting.add(topic.name()); }
-if (Boolean.parseBoolean(config.get(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG).value())) { unclean.add(topic.name()); }
-});
-diagnosis.addForAny(Level.ERROR, "Topics with fewer in-sync replicas than min.insync.replicas", rejecting.stream(), "Producers with acks=all are rejected. Start the brokers that are down.");
-diagnosis.addForAny(Level.WARNING, "Topics that can lose acknowledged records in an election", unclean.stream(), "Set unclean.leader.election.enable=false, unless availability matters more.");
-return "The replication settings fit the cluster.";
-}
+    private String topics() {
+        if (cluster.brokers().size() > 1) {
+            diagnosis.addForAny(
+                    Level.WARNING,
+                    "Topics with only one replica",
+                    partitions(partition -> partition.replicaNodes().size() == 1)
+                            .map(TopicPartition::topic)
+                            .distinct(),
+                    "They are lost with one disk. Add replicas with kafka-reassign-partitions, if the data matters.");
+        }
+        List<ConfigResource> replicated = partitions(
+                        partition -> partition.replicaNodes().size() > 1)
+                .map(partition -> new ConfigResource(ConfigResource.Type.TOPIC, partition.topic()))
+                .distinct()
+                .toList();
+        Set<String> rejecting = new TreeSet<>();
+        Set<String> unclean = new TreeSet<>();
+        await(admin.describeConfigs(replicated).all()).forEach((topic, config) -> {
+            int required = Integer.parseInt(
+                    config.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG).value());
+            if (cluster.topics().find(topic.name()).partitions().stream()
+                    .anyMatch(partition -> partition.isrNodes().size()
+                            < Math.min(required, partition.replicaNodes().size()))) {
+                rejecting.add(topic.name());
+            }
+            if (Boolean.parseBoolean(config.get(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)
+                    .value())) {
+                unclean.add(topic.name());
+            }
+        });
+        diagnosis.addForAny(
+                Level.ERROR,
+                "Topics with fewer in-sync replicas than min.insync.replicas",
+                rejecting.stream(),
+                "Producers with acks=all are rejected. Start the brokers that are down.");
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Topics that can lose acknowledged records in an election",
+                unclean.stream(),
+                "Set unclean.leader.election.enable=false, unless availability matters more.");
+        return "The replication settings fit the cluster.";
+    }
 }

@@ -7,8 +7,6 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.record.StartPoint;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.ZoneId;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -60,12 +58,15 @@ final class GroupResetCommand extends AdminCommand {
     @Option(
             names = {"-f", "--from"},
             paramLabel = "START",
-            
             description = "Where the group continues, see below.")
     String from = "";
 
-@Option(names = "--from-file", paramLabel = "FILE", description = "Instead of --from: a file with lines of TOPIC,PARTITION,OFFSET.")
-@Nullable Path file;
+    @Option(
+            names = "--from-file",
+            paramLabel = "FILE",
+            description = "Instead of --from: a file with lines of TOPIC,PARTITION,OFFSET.")
+    @Nullable
+    Path file;
 
     @Option(
             names = "--topic",
@@ -80,40 +81,57 @@ final class GroupResetCommand extends AdminCommand {
 
     @Override
     protected void run(Admin admin) {
-        if (from.isEmpty() == (file == null) || (file != null && !topics.isEmpty())) { throw new CliException(ExitCode.USAGE, "Use either --from START, with or without --topic, or --from-file FILE."); }
-boolean isShareGroup = isShareGroup(admin);
-Map<TopicPartition, Long> offsets = file == null ? offsetsAtStart(admin, isShareGroup) : withinLogs(admin, OffsetsFile.read(file));
-if (!dryRun) { reset(admin, isShareGroup, offsets); }
-print(offsets);
-}
+        if (from.isEmpty() == (file == null) || (file != null && !topics.isEmpty())) {
+            throw new CliException(
+                    ExitCode.USAGE, "Use either --from START, with or without --topic, or --from-file FILE.");
+        }
+        boolean isShareGroup = isShareGroup(admin);
+        Map<TopicPartition, Long> offsets =
+                file == null ? offsetsAtStart(admin, isShareGroup) : withinLogs(admin, OffsetsFile.read(file));
+        if (!dryRun) {
+            reset(admin, isShareGroup, offsets);
+        }
+        print(offsets);
+    }
 
-private Map<TopicPartition, Long> offsetsAtStart(Admin admin, boolean isShareGroup) {
-StartPoint start = StartPoint.ofOption("--from", from);
-Collection<TopicPartition> partitions =
+    private Map<TopicPartition, Long> offsetsAtStart(Admin admin, boolean isShareGroup) {
+        StartPoint start = StartPoint.ofOption("--from", from);
+        Collection<TopicPartition> partitions =
                 topics.isEmpty() ? partitionsRead(admin, isShareGroup) : partitionsOf(admin, topics);
         if (partitions.isEmpty()) {
             throw new CliException(
                     ExitCode.NOT_FOUND, "Group '" + group + "' has not read any topic. Name one with --topic.");
         }
         return offsets(admin, partitions, start);
-}
+    }
 
-private Map<TopicPartition, Long> withinLogs(Admin admin, Map<TopicPartition, Long> wanted) {
-Set<TopicPartition> unknown = new HashSet<>(wanted.keySet());
-partitionsOf(admin, unknown.stream().map(TopicPartition::topic).distinct().toList()).forEach(unknown::remove);
-if (!unknown.isEmpty()) { throw new CliException(ExitCode.NOT_FOUND, "These partitions do not exist: " + unknown + ". Remove their lines from " + file + '.'); }
-Map<TopicPartition, Long> first = list(admin, wanted.keySet(), OffsetSpec.earliest());
-Map<TopicPartition, Long> end = list(admin, wanted.keySet(), OffsetSpec.latest());
-Map<TopicPartition, Long> offsets = new TreeMap<>(ORDER);
-wanted.forEach((partition, offset) -> {
-long nearest = Math.max(first.getOrDefault(partition, offset), Math.min(offset, end.getOrDefault(partition, offset)));
-if (nearest != offset) { err().println("millrace: " + partition + " has no offset " + offset + ". The nearest is " + nearest + '.'); }
-offsets.put(partition, nearest);
-});
-return offsets;
-}
+    private Map<TopicPartition, Long> withinLogs(Admin admin, Map<TopicPartition, Long> wanted) {
+        Set<TopicPartition> unknown = new HashSet<>(wanted.keySet());
+        partitionsOf(
+                        admin,
+                        unknown.stream().map(TopicPartition::topic).distinct().toList())
+                .forEach(unknown::remove);
+        if (!unknown.isEmpty()) {
+            throw new CliException(
+                    ExitCode.NOT_FOUND,
+                    "These partitions do not exist: " + unknown + ". Remove their lines from " + file + '.');
+        }
+        Map<TopicPartition, Long> first = list(admin, wanted.keySet(), OffsetSpec.earliest());
+        Map<TopicPartition, Long> end = list(admin, wanted.keySet(), OffsetSpec.latest());
+        Map<TopicPartition, Long> offsets = new TreeMap<>(ORDER);
+        wanted.forEach((partition, offset) -> {
+            long nearest = Math.max(
+                    first.getOrDefault(partition, offset), Math.min(offset, end.getOrDefault(partition, offset)));
+            if (nearest != offset) {
+                err().println("millrace: " + partition + " has no offset " + offset + ". The nearest is " + nearest
+                        + '.');
+            }
+            offsets.put(partition, nearest);
+        });
+        return offsets;
+    }
 
-private boolean isShareGroup(Admin admin) {
+    private boolean isShareGroup(Admin admin) {
         GroupListing found = await(admin.listGroups().all()).stream()
                 .filter(listing -> listing.groupId().equals(group))
                 .findFirst()

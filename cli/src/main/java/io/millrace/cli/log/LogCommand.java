@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "log",
         header = "Show and check the log files of a broker.",
-        subcommands = {LogDumpCommand.class,LogTailCommand.class, LogVerifyCommand.class},
+        subcommands = {LogDumpCommand.class, LogTailCommand.class, LogVerifyCommand.class},
         footer = """
             Examples:
               millrace log dump data/topics/orders-0

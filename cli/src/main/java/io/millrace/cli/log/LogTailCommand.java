@@ -25,31 +25,48 @@ import picocli.CommandLine.Option;
           millrace log tail data/topics/__consumer_offsets-12 --records --follow\
         """)
 final class LogTailCommand extends LogFileCommand {
-private static final long POLL_MS = 200;
+    private static final long POLL_MS = 200;
 
-@Option(names = {"-n", "--count"}, paramLabel = "N", description = "Number of batches. Default: 10.")
-int count = 10;
+    @Option(
+            names = {"-n", "--count"},
+            paramLabel = "N",
+            description = "Number of batches. Default: 10.")
+    int count = 10;
 
-@Option(names = {"-f", "--follow"}, description = "Go on to show new batches, until Ctrl-C.")
-boolean follow;
+    @Option(
+            names = {"-f", "--follow"},
+            description = "Go on to show new batches, until Ctrl-C.")
+    boolean follow;
 
-@Override
-int run(LogInspection inspection) throws IOException {
-if (count < 0) { throw new CliException(ExitCode.USAGE, "--count must not be negative, but it is " + count + '.'); }
-LogFollower log = inspection.follower(records, this::show).orElseThrow(() -> new CliException(ExitCode.USAGE, "'" + path + "' is not one partition. Use a directory such as data/topics/orders-0."));
-log.skipAllBut(count);
-log.reportNew();
-var stopped = new CountDownLatch(1);
-try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT)) {
-signal.onSignal(stopped::countDown);
-while (follow && !out().checkError() && !stopped.await(POLL_MS, TimeUnit.MILLISECONDS)) { log.reportNew(); }
-} catch (InterruptedException e) { Thread.currentThread().interrupt(); }
-return ExitCode.DONE;
-}
+    @Override
+    int run(LogInspection inspection) throws IOException {
+        if (count < 0) {
+            throw new CliException(ExitCode.USAGE, "--count must not be negative, but it is " + count + '.');
+        }
+        LogFollower log = inspection
+                .follower(records, this::show)
+                .orElseThrow(() -> new CliException(
+                        ExitCode.USAGE,
+                        "'" + path + "' is not one partition. Use a directory such as data/topics/orders-0."));
+        log.skipAllBut(count);
+        log.reportNew();
+        var stopped = new CountDownLatch(1);
+        try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT)) {
+            signal.onSignal(stopped::countDown);
+            while (follow && !out().checkError() && !stopped.await(POLL_MS, TimeUnit.MILLISECONDS)) {
+                log.reportNew();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return ExitCode.DONE;
+    }
 
-private void show(LogItem item) {
-String directory = String.valueOf(path.toAbsolutePath().normalize().getFileName());
-RecordDecoder decoder = item instanceof LogItem.Batch batch ? DecodeMode.AUTO.decoder(directory, batch.header()) : RecordDecoder.NONE;
-out().println(json ? LogItemJson.of(item, decoder) : LogItemText.of(item, decoder));
-}
+    private void show(LogItem item) {
+        String directory = String.valueOf(path.toAbsolutePath().normalize().getFileName());
+        RecordDecoder decoder = item instanceof LogItem.Batch batch
+                ? DecodeMode.AUTO.decoder(directory, batch.header())
+                : RecordDecoder.NONE;
+        out().println(json ? LogItemJson.of(item, decoder) : LogItemText.of(item, decoder));
+    }
 }

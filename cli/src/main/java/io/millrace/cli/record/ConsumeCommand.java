@@ -5,8 +5,6 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StopSignal;
-import java.time.Instant;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -73,8 +71,9 @@ public final class ConsumeCommand extends CliCommand {
             description = "Where to start, see below. Default: ${DEFAULT-VALUE}.")
     String from = "beginning";
 
-@Option(names = "--to", paramLabel = "END", description = "Where to stop, see below.")
-@Nullable String to;
+    @Option(names = "--to", paramLabel = "END", description = "Where to stop, see below.")
+    @Nullable
+    String to;
 
     @Option(
             names = {"-g", "--group"},
@@ -157,7 +156,7 @@ public final class ConsumeCommand extends CliCommand {
                 var consumer = new KafkaConsumer<byte[], byte[]>(consumerConfig(client, group))) {
             signal.onSignal(consumer::wakeup);
             new ConsumeLoop(consumer, selection, new RecordDestination.Printer(formatter, out()), client).run();
-filter.explainEmptyResult(err());
+            filter.explainEmptyResult(err());
         }
         return ExitCode.DONE;
     }
@@ -190,7 +189,7 @@ filter.explainEmptyResult(err());
     }
 
     private Selection selection() {
-        
+
         if (count != null && count < 0) {
             throw new CliException(ExitCode.USAGE, "--count must not be negative, but it is " + count + '.');
         }
@@ -201,20 +200,23 @@ filter.explainEmptyResult(err());
                 group != null,
                 partitions,
                 filter,
-                count == null ? Long.MAX_VALUE : count, to == null ? end : StartPoint.ofOption("--to", to));
+                count == null ? Long.MAX_VALUE : count,
+                to == null ? end : StartPoint.ofOption("--to", to));
     }
 
     private RecordFormatter formatter() {
-RecordFormatter chosen = switch (format.toLowerCase(Locale.ROOT)) {
-case "json" -> new JsonFormatter();
-case "text" -> new TextFormatter(metadata, headers, keys, keySeparator);
-default -> TemplateFormatter.parse(format);
-};
-if (json && chosen instanceof TemplateFormatter) { throw new CliException(ExitCode.USAGE, "Use either --json or a template for --format."); }
-return json ? new JsonFormatter() : chosen;
-}
+        RecordFormatter chosen = switch (format.toLowerCase(Locale.ROOT)) {
+            case "json" -> new JsonFormatter();
+            case "text" -> new TextFormatter(metadata, headers, keys, keySeparator);
+            default -> TemplateFormatter.parse(format);
+        };
+        if (json && chosen instanceof TemplateFormatter) {
+            throw new CliException(ExitCode.USAGE, "Use either --json or a template for --format.");
+        }
+        return json ? new JsonFormatter() : chosen;
+    }
 
-static Map<String, Object> consumerConfig(ClientOptions client, @Nullable String group) {
+    static Map<String, Object> consumerConfig(ClientOptions client, @Nullable String group) {
         Map<String, Object> config = client.connect();
         config.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
         config.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
@@ -242,12 +244,23 @@ static Map<String, Object> consumerConfig(ClientOptions client, @Nullable String
             FilterOptions filter,
             long count,
             @Nullable StartPoint to) {
-Selection {
-if (inGroup && !partitions.isEmpty()) { throw new CliException(ExitCode.USAGE, "--group and --partition cannot be combined: the group assigns the partitions. Use one of them."); }
-if (from instanceof StartPoint.Time start && to instanceof StartPoint.Time end && end.timestampMs() < start.timestampMs()) { throw new CliException(ExitCode.USAGE, "--to is earlier than --from. For ages, write for example --from 2h --to 1h."); }
-filter.check();
-}
+        Selection {
+            if (inGroup && !partitions.isEmpty()) {
+                throw new CliException(
+                        ExitCode.USAGE,
+                        "--group and --partition cannot be combined: the group assigns the partitions. Use one of them.");
+            }
+            if (from instanceof StartPoint.Time start
+                    && to instanceof StartPoint.Time end
+                    && end.timestampMs() < start.timestampMs()) {
+                throw new CliException(
+                        ExitCode.USAGE, "--to is earlier than --from. For ages, write for example --from 2h --to 1h.");
+            }
+            filter.check();
+        }
 
-boolean untilEnd() { return to != null; }
-}
+        boolean untilEnd() {
+            return to != null;
+        }
+    }
 }

@@ -4,7 +4,6 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.record.ConsumeCommand.Selection;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,13 +19,11 @@ import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
-import org.jspecify.annotations.Nullable;
 
 /** Delivers the selected records and commits their offsets. Runs on the command's thread; {@link Consumer#wakeup} ends it. */
 final class ConsumeLoop implements ConsumerRebalanceListener {
@@ -61,7 +58,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     }
 
     /** Returns false if the loop was stopped, or the destination has failed. */
-boolean run() {
+    boolean run() {
         try {
             subscribe();
             int emptyPolls = 0;
@@ -69,14 +66,18 @@ boolean run() {
                 ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_TIMEOUT);
                 emptyPolls = records.isEmpty() ? emptyPolls + 1 : 0;
                 print(records);
-                if (!destination.flush()) { return false;
+                if (!destination.flush()) {
+                    return false;
                 }
                 commit();
                 if (emptyPolls % EMPTY_POLLS_PER_CHECK == EMPTY_POLLS_PER_CHECK - 1) {
                     checkConnection();
                 }
             }
-        return true; } catch (WakeupException e) { commit(); return false;
+            return true;
+        } catch (WakeupException e) {
+            commit();
+            return false;
         }
     }
 
@@ -149,42 +150,57 @@ boolean run() {
     }
 
     private void seekToStart(Collection<TopicPartition> partitions) {
-if (partitions.isEmpty()) { return; }
-if (selection.from() instanceof StartPoint.Beginning) { consumer.seekToBeginning(partitions); }
-else { offsets(partitions, selection.from()).forEach(consumer::seek); }
-}
+        if (partitions.isEmpty()) {
+            return;
+        }
+        if (selection.from() instanceof StartPoint.Beginning) {
+            consumer.seekToBeginning(partitions);
+        } else {
+            offsets(partitions, selection.from()).forEach(consumer::seek);
+        }
+    }
 
-private Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, StartPoint point) {
-return switch (point) {
-case StartPoint.Beginning() -> consumer.beginningOffsets(partitions);
-case StartPoint.End() -> consumer.endOffsets(partitions);
-case StartPoint.Offset(long offset) -> offsetsWithinLog(partitions, end -> offset);
-case StartPoint.Last(long records) -> offsetsWithinLog(partitions, end -> end - records);
-case StartPoint.Time(long timestampMs) -> offsetsAt(partitions, timestampMs);
-};
-}
+    private Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, StartPoint point) {
+        return switch (point) {
+            case StartPoint.Beginning() -> consumer.beginningOffsets(partitions);
+            case StartPoint.End() -> consumer.endOffsets(partitions);
+            case StartPoint.Offset(long offset) -> offsetsWithinLog(partitions, end -> offset);
+            case StartPoint.Last(long records) -> offsetsWithinLog(partitions, end -> end - records);
+            case StartPoint.Time(long timestampMs) -> offsetsAt(partitions, timestampMs);
+        };
+    }
 
-/** @param target offset for a partition with a given end offset. Offsets outside of the log become its start or end */
-private Map<TopicPartition, Long> offsetsWithinLog(Collection<TopicPartition> partitions, LongUnaryOperator target) {
-Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
-Map<TopicPartition, Long> offsets = new HashMap<>(consumer.endOffsets(partitions));
-offsets.replaceAll((partition, end) -> Math.clamp(target.applyAsLong(end), starts.getOrDefault(partition, 0L), end));
-return offsets;
-}
+    /** @param target offset for a partition with a given end offset. Offsets outside of the log become its start or end */
+    private Map<TopicPartition, Long> offsetsWithinLog(
+            Collection<TopicPartition> partitions, LongUnaryOperator target) {
+        Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
+        Map<TopicPartition, Long> offsets = new HashMap<>(consumer.endOffsets(partitions));
+        offsets.replaceAll(
+                (partition, end) -> Math.clamp(target.applyAsLong(end), starts.getOrDefault(partition, 0L), end));
+        return offsets;
+    }
 
-private Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, long timestampMs) {
-Map<TopicPartition, Long> request = partitions.stream().collect(Collectors.toMap(partition -> partition, _ -> timestampMs));
-Map<TopicPartition, Long> offsets = new HashMap<>(consumer.endOffsets(partitions));
-consumer.offsetsForTimes(request).forEach((partition, first) -> { if (first != null) { offsets.put(partition, first.offset()); } });
-return offsets;
-}
+    private Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, long timestampMs) {
+        Map<TopicPartition, Long> request =
+                partitions.stream().collect(Collectors.toMap(partition -> partition, _ -> timestampMs));
+        Map<TopicPartition, Long> offsets = new HashMap<>(consumer.endOffsets(partitions));
+        consumer.offsetsForTimes(request).forEach((partition, first) -> {
+            if (first != null) {
+                offsets.put(partition, first.offset());
+            }
+        });
+        return offsets;
+    }
 
-private void rememberEndOffsets(Collection<TopicPartition> partitions) {
-StartPoint to = selection.to();
-if (to != null) { endOffsets.putAll(offsets(partitions, to instanceof StartPoint.Offset(long last) ? new StartPoint.Offset(last + 1) : to)); }
-}
+    private void rememberEndOffsets(Collection<TopicPartition> partitions) {
+        StartPoint to = selection.to();
+        if (to != null) {
+            endOffsets.putAll(offsets(
+                    partitions, to instanceof StartPoint.Offset(long last) ? new StartPoint.Offset(last + 1) : to));
+        }
+    }
 
-private boolean isDone() {
+    private boolean isDone() {
         return remaining == 0
                 || (selection.untilEnd()
                         && assigned
@@ -200,7 +216,7 @@ private boolean isDone() {
             var partition = new TopicPartition(next.topic(), next.partition());
             if (next.offset() >= endOffsets.getOrDefault(partition, Long.MAX_VALUE)) {
                 consumer.pause(List.of(partition));
-continue;
+                continue;
             }
             if (selection.filter().matches(next)) {
                 destination.accept(next);

@@ -28,26 +28,30 @@ final class FilterOptions {
             description = "Only records with this header. May be repeated.")
     List<String> headers = List.of();
 
-    @Option(
-            names = "--contains",
-            paramLabel = "TEXT",
-            description = "Only records whose value contains this text.")
+    @Option(names = "--contains", paramLabel = "TEXT", description = "Only records whose value contains this text.")
     @Nullable
     String text;
 
-@Option(names = "--where", paramLabel = "CEL", description = "Only records for which this expression is true, such as 'value.total > 100'.")
-@Nullable String where;
+    @Option(
+            names = "--where",
+            paramLabel = "CEL",
+            description = "Only records for which this expression is true, such as 'value.total > 100'.")
+    @Nullable
+    String where;
 
-private @Nullable RecordFilter expression;
-private boolean anyMatched;
+    private @Nullable RecordFilter expression;
+    private boolean anyMatched;
 
     boolean isEmpty() {
         return key == null && headers.isEmpty() && text == null && where == null;
     }
 
     void check() {
-try { expression = where == null ? null : RecordFilter.compile(where); }
-catch (IllegalArgumentException e) { throw new CliException(ExitCode.USAGE, "--where: " + e.getMessage(), e); }
+        try {
+            expression = where == null ? null : RecordFilter.compile(where);
+        } catch (IllegalArgumentException e) {
+            throw new CliException(ExitCode.USAGE, "--where: " + e.getMessage(), e);
+        }
         for (String header : headers) {
             if (header.indexOf('=') < 1) {
                 throw new CliException(ExitCode.USAGE, "--header requires NAME=VALUE, not '" + header + "'.");
@@ -58,22 +62,35 @@ catch (IllegalArgumentException e) { throw new CliException(ExitCode.USAGE, "--w
     boolean matches(ConsumerRecord<byte[], byte[]> next) {
         return (key == null || Arrays.equals(key.getBytes(UTF_8), next.key()))
                 && headers.stream().allMatch(header -> hasHeader(next, header))
-                && (text == null || contains(next.value(), text.getBytes(UTF_8))) && (expression == null || satisfies(expression, next)); }
+                && (text == null || contains(next.value(), text.getBytes(UTF_8)))
+                && (expression == null || satisfies(expression, next));
+    }
 
-private boolean satisfies(RecordFilter condition, ConsumerRecord<byte[], byte[]> next) {
-try {
-boolean matches = condition.matches(new RecordFields(next.partition(), next.offset(), next.timestamp(), Utils.wrapNullable(next.key()), Utils.wrapNullable(next.value()), next.headers()));
-anyMatched |= matches;
-return matches;
-} catch (IllegalArgumentException e) { throw new CliException(ExitCode.FAILED, "--where: " + e.getMessage(), e); }
-}
+    private boolean satisfies(RecordFilter condition, ConsumerRecord<byte[], byte[]> next) {
+        try {
+            boolean matches = condition.matches(new RecordFields(
+                    next.partition(),
+                    next.offset(),
+                    next.timestamp(),
+                    Utils.wrapNullable(next.key()),
+                    Utils.wrapNullable(next.value()),
+                    next.headers()));
+            anyMatched |= matches;
+            return matches;
+        } catch (IllegalArgumentException e) {
+            throw new CliException(ExitCode.FAILED, "--where: " + e.getMessage(), e);
+        }
+    }
 
-/** Points out a likely mistake, such as a misspelled field. */
-void explainEmptyResult(PrintWriter err) {
-if (expression != null && !anyMatched) {
-expression.lastError().ifPresent(error -> err.println("millrace: No record matches. For some, --where has no result: " + Table.printable(error)));
-}
-}
+    /** Points out a likely mistake, such as a misspelled field. */
+    void explainEmptyResult(PrintWriter err) {
+        if (expression != null && !anyMatched) {
+            expression
+                    .lastError()
+                    .ifPresent(error -> err.println(
+                            "millrace: No record matches. For some, --where has no result: " + Table.printable(error)));
+        }
+    }
 
     private static boolean hasHeader(ConsumerRecord<byte[], byte[]> next, String header) {
         int equalsSign = header.indexOf('=');

@@ -53,8 +53,9 @@ public final class ProduceCommand extends CliCommand {
     @Parameters(paramLabel = "TOPIC", description = "Name of the topic. By default, brokers create missing topics.")
     String topic = "";
 
-@Option(names = "--file", paramLabel = "FILE", description = "Read this file instead of stdin, and show progress.")
-@Nullable Path file;
+    @Option(names = "--file", paramLabel = "FILE", description = "Read this file instead of stdin, and show progress.")
+    @Nullable
+    Path file;
 
     @Option(
             names = "--format",
@@ -122,9 +123,12 @@ public final class ProduceCommand extends CliCommand {
     public Integer call() throws IOException {
         RecordParser parser = parser();
         var run = new ProduceRun(topic, json, out(), err());
-        try (var input = ProduceInput.open(file); var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
+        try (var input = ProduceInput.open(file);
+                var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
                 var producer = new KafkaProducer<byte[], byte[]>(producerConfig(client, acks, compression))) {
-            if (!input.isFile()) { Terminal.hint("Type one record per line. Ctrl-D ends the input."); }
+            if (!input.isFile()) {
+                Terminal.hint("Type one record per line. Ctrl-D ends the input.");
+            }
             signal.onSignal(() -> {
                 // This thread finishes the command, because the main thread may be blocked reading stdin.
                 run.interrupt(producer);

@@ -13,40 +13,73 @@ import org.jspecify.annotations.Nullable;
 
 /** The file or stdin that {@code produce} reads. Counts the bytes, to show progress. */
 final class ProduceInput extends InputStream {
-private final InputStream in;
-/** 0 if it is unknown, as for a pipe. */
-private final long sizeBytes;
-private final boolean isFile;
-private final long startNanos = System.nanoTime();
-private long readBytes;
+    private final InputStream in;
+    /** 0 if it is unknown, as for a pipe. */
+    private final long sizeBytes;
 
-private ProduceInput(InputStream in, long sizeBytes, boolean isFile) { this.in = in; this.sizeBytes = sizeBytes; this.isFile = isFile; }
+    private final boolean isFile;
+    private final long startNanos = System.nanoTime();
+    private long readBytes;
 
-/** @param file null or "-" for stdin */
-static ProduceInput open(@Nullable Path file) {
-if (file == null || file.toString().equals("-")) { return new ProduceInput(System.in, 0, false); }
-try { return new ProduceInput(new FileInputStream(file.toFile()), file.toFile().length(), true); }
-catch (FileNotFoundException e) { throw new CliException(Files.exists(file) ? ExitCode.USAGE : ExitCode.NOT_FOUND, "--file: cannot read " + e.getMessage() + ". Name a file with one record per line.", e); }
-}
+    private ProduceInput(InputStream in, long sizeBytes, boolean isFile) {
+        this.in = in;
+        this.sizeBytes = sizeBytes;
+        this.isFile = isFile;
+    }
 
-boolean isFile() { return isFile; }
+    /** @param file null or "-" for stdin */
+    static ProduceInput open(@Nullable Path file) {
+        if (file == null || file.toString().equals("-")) {
+            return new ProduceInput(System.in, 0, false);
+        }
+        try {
+            return new ProduceInput(
+                    new FileInputStream(file.toFile()), file.toFile().length(), true);
+        } catch (FileNotFoundException e) {
+            throw new CliException(
+                    Files.exists(file) ? ExitCode.USAGE : ExitCode.NOT_FOUND,
+                    "--file: cannot read " + e.getMessage() + ". Name a file with one record per line.",
+                    e);
+        }
+    }
 
-String progress() {
-double seconds = (System.nanoTime() - startNanos) / 1e9;
-String rate = Amounts.byteRate(readBytes / seconds);
-if (readBytes == 0 || readBytes > sizeBytes) { return rate; }
-return rate + ", " + 100 * readBytes / sizeBytes + " % of " + Amounts.bytes((double) sizeBytes) + ", " + Amounts.duration(Math.round(1_000 * seconds * (sizeBytes - readBytes) / readBytes)) + " left";
-}
+    boolean isFile() {
+        return isFile;
+    }
 
-@Override
-public int read() throws IOException { int next = in.read(); readBytes += next < 0 ? 0 : 1; return next; }
+    String progress() {
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        String rate = Amounts.byteRate(readBytes / seconds);
+        if (readBytes == 0 || readBytes > sizeBytes) {
+            return rate;
+        }
+        return rate + ", " + 100 * readBytes / sizeBytes + " % of " + Amounts.bytes((double) sizeBytes) + ", "
+                + Amounts.duration(Math.round(1_000 * seconds * (sizeBytes - readBytes) / readBytes)) + " left";
+    }
 
-@Override
-public int read(byte[] bytes, int offset, int length) throws IOException { int count = in.read(bytes, offset, length); readBytes += Math.max(0, count); return count; }
+    @Override
+    public int read() throws IOException {
+        int next = in.read();
+        readBytes += next < 0 ? 0 : 1;
+        return next;
+    }
 
-@Override
-public int available() throws IOException { return in.available(); }
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+        int count = in.read(bytes, offset, length);
+        readBytes += Math.max(0, count);
+        return count;
+    }
 
-@Override
-public void close() throws IOException { if (isFile) { in.close(); } }
+    @Override
+    public int available() throws IOException {
+        return in.available();
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (isFile) {
+            in.close();
+        }
+    }
 }

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -28,13 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProduceRun {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
-    
 
     private final String topic;
     private final boolean json;
     private final PrintWriter out;
     private final PrintWriter err;
-private final ProgressLine progress;
+    private final ProgressLine progress;
     private final long startNanos = System.nanoTime();
     /** By partition. */
     private final Map<Integer, OffsetRange> acknowledged = new TreeMap<>();
@@ -61,12 +59,13 @@ private final ProgressLine progress;
         this.json = json;
         this.out = out;
         this.err = err;
-this.progress = new ProgressLine(err, Terminal.isStderrTerminal());
+        this.progress = new ProgressLine(err, Terminal.isStderrTerminal());
     }
 
     /** Sends lines until they end, one fails or {@link #interrupt} is called. Then waits for the acknowledgements. */
-    void sendAll(Producer<byte[], byte[]> producer, LineReader lines, RecordParser parser, ProduceInput input) throws IOException {
-boolean showsProgress = input.isFile() || (Terminal.isStderrTerminal() && !Terminal.isStdinTerminal());
+    void sendAll(Producer<byte[], byte[]> producer, LineReader lines, RecordParser parser, ProduceInput input)
+            throws IOException {
+        boolean showsProgress = input.isFile() || (Terminal.isStderrTerminal() && !Terminal.isStdinTerminal());
         sender = Thread.currentThread();
         while (!isStopped()) {
             ProducerRecord<byte[], byte[]> next = readNext(lines, parser);
@@ -74,7 +73,9 @@ boolean showsProgress = input.isFile() || (Terminal.isStderrTerminal() && !Termi
                 break;
             }
             send(producer, next, lines.lineNumber());
-            if (showsProgress) { progress.update(() -> String.format(Locale.ROOT, "%,d records, %s", lines.lineNumber(), input.progress()));
+            if (showsProgress) {
+                progress.update(
+                        () -> String.format(Locale.ROOT, "%,d records, %s", lines.lineNumber(), input.progress()));
             }
         }
         if (!isInterrupted()) {
@@ -104,12 +105,12 @@ boolean showsProgress = input.isFile() || (Terminal.isStderrTerminal() && !Termi
             return;
         }
         summaryPrinted = true;
-progress.erase();
+        progress.erase();
         if (json) {
             out.println(JsonText.of(toJson()));
             out.flush();
         } else {
-            
+
             err.println(summary());
             err.flush();
         }

@@ -5,20 +5,27 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** Receives the records that {@link ConsumeLoop} selects. */
 interface RecordDestination {
-void accept(ConsumerRecord<byte[], byte[]> next);
+    void accept(ConsumerRecord<byte[], byte[]> next);
 
-/** Delivers all accepted records. Returns false if that failed, so that their offsets must not be committed. */
-boolean flush();
+    /** Delivers all accepted records. Returns false if that failed, so that their offsets must not be committed. */
+    boolean flush();
 
-/** Returns false for a dry run. */
-default boolean allowsCommits() { return true; }
+    /** Returns false for a dry run. */
+    default boolean allowsCommits() {
+        return true;
+    }
 
-/** Prints one line for each record. It fails when the reader of a pipe has ended. */
-record Printer(RecordFormatter formatter, PrintWriter out) implements RecordDestination {
-@Override
-public void accept(ConsumerRecord<byte[], byte[]> next) { out.print(formatter.format(next)); out.print('\n'); }
+    /** Prints one line for each record. It fails when the reader of a pipe has ended. */
+    record Printer(RecordFormatter formatter, PrintWriter out) implements RecordDestination {
+        @Override
+        public void accept(ConsumerRecord<byte[], byte[]> next) {
+            out.print(formatter.format(next));
+            out.print('\n');
+        }
 
-@Override
-public boolean flush() { return !out.checkError(); }
-}
+        @Override
+        public boolean flush() {
+            return !out.checkError();
+        }
+    }
 }

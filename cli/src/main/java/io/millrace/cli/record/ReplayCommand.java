@@ -20,11 +20,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code millrace replay}. */
-@Command(name = "replay", header = "Send records again, for example from a dead-letter topic.", description = """
+@Command(
+        name = "replay",
+        header = "Send records again, for example from a dead-letter topic.",
+        description = """
         Copies key, value and headers of the committed records that the topic has when the
         command starts. Each copy gets the present time, a partition by its key, and the
         header millrace.replayed.from. The originals stay.\
-        """, footer = """
+        """,
+        footer = """
         --from, --to and the filters are those of 'millrace consume'.
 
         Examples:
@@ -33,49 +37,90 @@ import picocli.CommandLine.Parameters;
           millrace replay orders --into orders --where 'value.id == 4711'\
         """)
 public final class ReplayCommand extends ResultCommand {
-@Mixin
-ClientOptions client = new ClientOptions();
+    @Mixin
+    ClientOptions client = new ClientOptions();
 
-@Parameters(paramLabel = "TOPIC", description = "Topic to read.")
-String topic = "";
+    @Parameters(paramLabel = "TOPIC", description = "Topic to read.")
+    String topic = "";
 
-@Option(names = "--into", paramLabel = "TOPIC", required = true, description = "Existing topic to write to; it may be the same one. Required.")
-String target = "";
+    @Option(
+            names = "--into",
+            paramLabel = "TOPIC",
+            required = true,
+            description = "Existing topic to write to; it may be the same one. Required.")
+    String target = "";
 
-@Option(names = {"-f", "--from"}, paramLabel = "START", description = "Where to start. Default: beginning.")
-String from = "beginning";
+    @Option(
+            names = {"-f", "--from"},
+            paramLabel = "START",
+            description = "Where to start. Default: beginning.")
+    String from = "beginning";
 
-@Option(names = "--to", paramLabel = "END", description = "Where to stop. Default: end.")
-String to = "end";
+    @Option(names = "--to", paramLabel = "END", description = "Where to stop. Default: end.")
+    String to = "end";
 
-@Option(names = {"-p", "--partition"}, split = ",", paramLabel = "N", description = "Read only this partition, or several separated by commas.")
-List<Integer> partitions = List.of();
+    @Option(
+            names = {"-p", "--partition"},
+            split = ",",
+            paramLabel = "N",
+            description = "Read only this partition, or several separated by commas.")
+    List<Integer> partitions = List.of();
 
-@Option(names = {"-g", "--group"}, paramLabel = "GROUP", description = "Keep the position in this group: the next replay continues behind all records that this one has read.")
-@Nullable String group;
+    @Option(
+            names = {"-g", "--group"},
+            paramLabel = "GROUP",
+            description =
+                    "Keep the position in this group: the next replay continues behind all records that this one has read.")
+    @Nullable
+    String group;
 
-@Mixin
-FilterOptions filter = new FilterOptions();
+    @Mixin
+    FilterOptions filter = new FilterOptions();
 
-@Option(names = "--dry-run", description = "Only count the records.")
-boolean dryRun;
+    @Option(names = "--dry-run", description = "Only count the records.")
+    boolean dryRun;
 
-@Override
-public Integer call() {
-var selection = new ConsumeCommand.Selection(topic, StartPoint.ofOption("--from", from), group != null, partitions, filter, Long.MAX_VALUE, StartPoint.ofOption("--to", to));
-Map<String, Object> config = ConsumeCommand.consumerConfig(client, group);
-config.putIfAbsent(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
-var progress = new ProgressLine(err(), Terminal.isStderrTerminal());
-try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT); var producer = new KafkaProducer<byte[], byte[]>(ProduceCommand.producerConfig(client, "all", "none")); var consumer = new KafkaConsumer<byte[], byte[]>(config)) {
-if (consumer.partitionsFor(target).isEmpty()) { throw CliException.topicNotFound(target); }
-signal.onSignal(consumer::wakeup);
-var run = new ReplayRun(producer, target, dryRun, progress);
-boolean complete = new ConsumeLoop(consumer, selection, run, client).run();
-progress.erase();
-filter.explainEmptyResult(err());
-printResult((dryRun ? "Nothing has changed. Without --dry-run, this sends " : "Sent ") + run.sent() + (run.sent() == 1 ? " record" : " records") + " from " + topic + " to " + target + (complete ? "." : ", then stopped."),
-"topic", topic, "into", target, "records", run.sent(), "sent", !dryRun, "complete", complete);
-return run.failure().map(failure -> FailureOutput.print(failure, commandLine())).orElse(ExitCode.DONE);
-}
-}
+    @Override
+    public Integer call() {
+        var selection = new ConsumeCommand.Selection(
+                topic,
+                StartPoint.ofOption("--from", from),
+                group != null,
+                partitions,
+                filter,
+                Long.MAX_VALUE,
+                StartPoint.ofOption("--to", to));
+        Map<String, Object> config = ConsumeCommand.consumerConfig(client, group);
+        config.putIfAbsent(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
+        var progress = new ProgressLine(err(), Terminal.isStderrTerminal());
+        try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
+                var producer = new KafkaProducer<byte[], byte[]>(ProduceCommand.producerConfig(client, "all", "none"));
+                var consumer = new KafkaConsumer<byte[], byte[]>(config)) {
+            if (consumer.partitionsFor(target).isEmpty()) {
+                throw CliException.topicNotFound(target);
+            }
+            signal.onSignal(consumer::wakeup);
+            var run = new ReplayRun(producer, target, dryRun, progress);
+            boolean complete = new ConsumeLoop(consumer, selection, run, client).run();
+            progress.erase();
+            filter.explainEmptyResult(err());
+            printResult(
+                    (dryRun ? "Nothing has changed. Without --dry-run, this sends " : "Sent ") + run.sent()
+                            + (run.sent() == 1 ? " record" : " records") + " from " + topic + " to " + target
+                            + (complete ? "." : ", then stopped."),
+                    "topic",
+                    topic,
+                    "into",
+                    target,
+                    "records",
+                    run.sent(),
+                    "sent",
+                    !dryRun,
+                    "complete",
+                    complete);
+            return run.failure()
+                    .map(failure -> FailureOutput.print(failure, commandLine()))
+                    .orElse(ExitCode.DONE);
+        }
+    }
 }

@@ -15,42 +15,74 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends copies of records to a topic. The command's thread sends, and the producer's thread counts. */
 final class ReplayRun implements RecordDestination {
-private static final String SOURCE_HEADER = "millrace.replayed.from";
-private static final String DEAD_LETTER_HEADER = "__dlq.errors.topic";
+    private static final String SOURCE_HEADER = "millrace.replayed.from";
+    private static final String DEAD_LETTER_HEADER = "__dlq.errors.topic";
 
-private final Producer<byte[], byte[]> producer;
-private final String target;
-private final boolean dryRun;
-private final ProgressLine progress;
-private final AtomicLong sent = new AtomicLong();
-private final AtomicReference<@Nullable CliException> failure = new AtomicReference<>();
+    private final Producer<byte[], byte[]> producer;
+    private final String target;
+    private final boolean dryRun;
+    private final ProgressLine progress;
+    private final AtomicLong sent = new AtomicLong();
+    private final AtomicReference<@Nullable CliException> failure = new AtomicReference<>();
 
-ReplayRun(Producer<byte[], byte[]> producer, String target, boolean dryRun, ProgressLine progress) { this.producer = producer; this.target = target; this.dryRun = dryRun; this.progress = progress; }
+    ReplayRun(Producer<byte[], byte[]> producer, String target, boolean dryRun, ProgressLine progress) {
+        this.producer = producer;
+        this.target = target;
+        this.dryRun = dryRun;
+        this.progress = progress;
+    }
 
-@Override
-public void accept(ConsumerRecord<byte[], byte[]> next) {
-String source = next.topic() + '-' + next.partition() + '@' + next.offset();
-if (next.key() == null && next.value() == null && next.headers().lastHeader(DEAD_LETTER_HEADER) != null) {
-fail(source, new CliException(ExitCode.FAILED, "It only refers to the failed record. Replay the topic, partition and offset in its headers, and set errors.deadletterqueue.copy.record.enable for the share group."));
-}
-if (failure.get() != null) { return; }
-if (dryRun) { sent.incrementAndGet(); return; }
-var copy = new ProducerRecord<>(target, null, next.key(), next.value(), next.headers());
-copy.headers().remove(SOURCE_HEADER).add(SOURCE_HEADER, source.getBytes(StandardCharsets.UTF_8));
-var _ = producer.send(copy, (_, error) -> { if (error == null) { sent.incrementAndGet(); } else { fail(source, CommandErrors.explain(error)); } });
-}
+    @Override
+    public void accept(ConsumerRecord<byte[], byte[]> next) {
+        String source = next.topic() + '-' + next.partition() + '@' + next.offset();
+        if (next.key() == null && next.value() == null && next.headers().lastHeader(DEAD_LETTER_HEADER) != null) {
+            fail(
+                    source,
+                    new CliException(
+                            ExitCode.FAILED,
+                            "It only refers to the failed record. Replay the topic, partition and offset in its headers, and set errors.deadletterqueue.copy.record.enable for the share group."));
+        }
+        if (failure.get() != null) {
+            return;
+        }
+        if (dryRun) {
+            sent.incrementAndGet();
+            return;
+        }
+        var copy = new ProducerRecord<>(target, null, next.key(), next.value(), next.headers());
+        copy.headers().remove(SOURCE_HEADER).add(SOURCE_HEADER, source.getBytes(StandardCharsets.UTF_8));
+        var _ = producer.send(copy, (_, error) -> {
+            if (error == null) {
+                sent.incrementAndGet();
+            } else {
+                fail(source, CommandErrors.explain(error));
+            }
+        });
+    }
 
-private void fail(String source, CliException cause) {
-failure.compareAndSet(null, new CliException(cause.exitCode(), "Record " + source + " was not sent. " + cause.getMessage(), cause));
-}
+    private void fail(String source, CliException cause) {
+        failure.compareAndSet(
+                null,
+                new CliException(cause.exitCode(), "Record " + source + " was not sent. " + cause.getMessage(), cause));
+    }
 
-@Override
-public boolean flush() { producer.flush(); progress.update(() -> sent + " records"); return failure.get() == null; }
+    @Override
+    public boolean flush() {
+        producer.flush();
+        progress.update(() -> sent + " records");
+        return failure.get() == null;
+    }
 
-@Override
-public boolean allowsCommits() { return !dryRun && failure.get() == null; }
+    @Override
+    public boolean allowsCommits() {
+        return !dryRun && failure.get() == null;
+    }
 
-long sent() { return sent.get(); }
+    long sent() {
+        return sent.get();
+    }
 
-Optional<CliException> failure() { return Optional.ofNullable(failure.get()); }
+    Optional<CliException> failure() {
+        return Optional.ofNullable(failure.get());
+    }
 }

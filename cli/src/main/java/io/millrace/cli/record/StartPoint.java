@@ -53,12 +53,15 @@ public sealed interface StartPoint {
     }
 
     /** @throws CliException with the option's name and the valid values */
-static StartPoint ofOption(String option, String text) {
-try { return parse(text, Instant.now(), ZoneId.systemDefault()); }
-catch (IllegalArgumentException e) { throw new CliException(ExitCode.USAGE, option + ": " + e.getMessage() + '.', e); }
-}
+    static StartPoint ofOption(String option, String text) {
+        try {
+            return parse(text, Instant.now(), ZoneId.systemDefault());
+        } catch (IllegalArgumentException e) {
+            throw new CliException(ExitCode.USAGE, option + ": " + e.getMessage() + '.', e);
+        }
+    }
 
-private static Optional<StartPoint> parseNumber(String text) {
+    private static Optional<StartPoint> parseNumber(String text) {
         if (!text.matches("[@-]?\\d{1,18}")) {
             return Optional.empty();
         }

@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,10 +36,12 @@ public record TextFormatter(boolean metadata, boolean headers, boolean keys, Str
     }
 
     static String headerText(ConsumerRecord<byte[], byte[]> consumed) {
-return Stream.of(consumed.headers().toArray()).map(header -> header.key() + '=' + text(header.value())).collect(Collectors.joining(","));
-}
+        return Stream.of(consumed.headers().toArray())
+                .map(header -> header.key() + '=' + text(header.value()))
+                .collect(Collectors.joining(","));
+    }
 
-static String text(byte @Nullable [] bytes) {
+    static String text(byte @Nullable [] bytes) {
         return bytes == null ? "null" : ByteText.utf8(bytes).orElseGet(() -> "base64:" + ByteText.base64(bytes));
     }
 }

@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
@@ -51,31 +52,42 @@ class LogCommandTest {
     Path data;
 
     @Test
-void tailShowsTheLastBatchesAndFollowsIntoNewSegments() throws Exception {
-Path log = Files.createDirectory(data.resolve("t-0"));
-append(log, 0, 0);
-append(log, 0, 1);
-append(log, 2, 2);
-String[] tail = {"log", "tail", log.toString(), "--records", "-n", "2", "--follow"};
-CompletableFuture<Integer> exitCode;
-try (var printed = new PrintWriter(out)) {
-exitCode = CompletableFuture.supplyAsync(() -> Main.run(tail, printed, printed), Thread::startVirtualThread);
-await().atMost(Duration.ofSeconds(60)).until(() -> out.toString().contains("value: r2"));
-append(log, 2, 3);
-append(log, 4, 4);
-await().atMost(Duration.ofSeconds(60)).until(() -> out.toString().contains("value: r4"));
-}
+    void tailShowsTheLastBatchesAndFollowsIntoNewSegments() throws Exception {
+        Path log = Files.createDirectory(data.resolve("t-0"));
+        append(log, 0, 0);
+        append(log, 0, 1);
+        append(log, 2, 2);
+        String[] tail = {"log", "tail", log.toString(), "--records", "-n", "2", "--follow"};
+        CompletableFuture<Integer> exitCode;
+        try (var printed = new PrintWriter(out)) {
+            exitCode =
+                    CompletableFuture.supplyAsync(() -> Main.run(tail, printed, printed), Thread::startVirtualThread);
+            await().atMost(Duration.ofSeconds(60)).until(() -> out.toString().contains("value: r2"));
+            append(log, 2, 3);
+            append(log, 4, 4);
+            await().atMost(Duration.ofSeconds(60)).until(() -> out.toString().contains("value: r4"));
+        }
 
-assertThat(exitCode.get()).isZero();
-assertThat(Pattern.compile("value: (r\\d)").matcher(out.toString()).results().map(found -> found.group(1))).containsExactly("r1", "r2", "r3", "r4");
-}
+        append(log, 4, 5); // as with a pipe, only the next output notices that the reader has ended
 
-private static void append(Path log, long segment, long offset) throws IOException {
-var batch = MemoryRecords.withRecords(offset, Compression.NONE, new SimpleRecord(Utils.utf8("r" + offset)));
-Files.write(log.resolve("%020d.log".formatted(segment)), Utils.toArray(batch.buffer()), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-}
+assertThat(exitCode.get(60, TimeUnit.SECONDS)).isZero();
+        assertThat(Pattern.compile("value: (r\\d)")
+                        .matcher(out.toString())
+                        .results()
+                        .map(found -> found.group(1)))
+                .containsExactly("r1", "r2", "r3", "r4");
+    }
 
-@Test
+    private static void append(Path log, long segment, long offset) throws IOException {
+        var batch = MemoryRecords.withRecords(offset, Compression.NONE, new SimpleRecord(Utils.utf8("r" + offset)));
+        Files.write(
+                log.resolve("%020d.log".formatted(segment)),
+                Utils.toArray(batch.buffer()),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+    }
+
+    @Test
     void decodesCommittedOffsets() throws IOException {
         var key = new OffsetCommitKey().setGroup("billing").setTopic("orders").setPartition(3);
         var value = new OffsetCommitValue()

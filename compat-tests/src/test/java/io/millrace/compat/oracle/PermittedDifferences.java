@@ -59,7 +59,10 @@ final class PermittedDifferences {
             "durability",
             "log.dir.reserve.bytes",
             "lost.replica.replace.after.ms",
-            "metrics.listen","metrics.otlp.endpoint","metrics.otlp.headers","metrics.otlp.interval.ms",
+            "metrics.listen",
+            "metrics.otlp.endpoint",
+            "metrics.otlp.headers",
+            "metrics.otlp.interval.ms",
             "ssl.principal.alternative.name",
             "super.users");
 

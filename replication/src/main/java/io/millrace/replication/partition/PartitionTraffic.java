@@ -13,12 +13,13 @@ public final class PartitionTraffic {
             AtomicLongFieldUpdater.newUpdater(PartitionTraffic.class, "receivedRecords");
     private static final AtomicLongFieldUpdater<PartitionTraffic> SENT_BYTES =
             AtomicLongFieldUpdater.newUpdater(PartitionTraffic.class, "sentBytes");
-private static final AtomicLongFieldUpdater<PartitionTraffic> SENT_RECORDS = AtomicLongFieldUpdater.newUpdater(PartitionTraffic.class, "sentRecords");
+    private static final AtomicLongFieldUpdater<PartitionTraffic> SENT_RECORDS =
+            AtomicLongFieldUpdater.newUpdater(PartitionTraffic.class, "sentRecords");
 
     private volatile long receivedBytes;
     private volatile long receivedRecords;
     private volatile long sentBytes;
-private volatile long sentRecords;
+    private volatile long sentRecords;
 
     PartitionTraffic() {}
 
@@ -29,7 +30,8 @@ private volatile long sentRecords;
     }
 
     /** Counts records that a consumer gets. */
-    public void sent(int bytes, long records) { SENT_RECORDS.addAndGet(this, records);
+    public void sent(int bytes, long records) {
+        SENT_RECORDS.addAndGet(this, records);
         SENT_BYTES.addAndGet(this, bytes);
     }
 
@@ -45,5 +47,7 @@ private volatile long sentRecords;
         return sentBytes;
     }
 
-public long sentRecords() { return sentRecords; }
+    public long sentRecords() {
+        return sentRecords;
+    }
 }

@@ -97,8 +97,8 @@ public final class Flusher implements Worker.Step {
         try {
             if (!round.isEmpty() && volume.isOnline()) {
                 long startNanos = System.nanoTime();
-flushRound();
-volume.flushTimes().add(System.nanoTime() - startNanos);
+                flushRound();
+                volume.flushTimes().add(System.nanoTime() - startNanos);
             }
             if (!settling.isEmpty() && volume.isOnline()) {
                 settleAll();

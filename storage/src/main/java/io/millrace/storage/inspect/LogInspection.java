@@ -90,12 +90,14 @@ public final class LogInspection {
     }
 
     /** Returns a reader for the end of the log, or nothing unless the path has exactly one log. */
-public Optional<LogFollower> follower(boolean records, Consumer<LogItem> output) {
-LogDump dump = new LogDump(disk, new LogDump.Selection(records, 0, Long.MAX_VALUE), output);
-return paths.logs().size() == 1 ? Optional.of(new LogFollower(disk, paths.logs().getFirst(), dump)) : Optional.empty();
-}
+    public Optional<LogFollower> follower(boolean records, Consumer<LogItem> output) {
+        LogDump dump = new LogDump(disk, new LogDump.Selection(records, 0, Long.MAX_VALUE), output);
+        return paths.logs().size() == 1
+                ? Optional.of(new LogFollower(disk, paths.logs().getFirst(), dump))
+                : Optional.empty();
+    }
 
-/** Verifies the logs, and reports each problem. */
+    /** Verifies the logs, and reports each problem. */
     public Extent verify(CheckOptions options, Consumer<LogItem.Finding> output) throws IOException {
         Extent all = Extent.NONE;
         try {

@@ -57,7 +57,7 @@ public final class Volume {
     private final AtomicLong lastTemporaryFailureMs = new AtomicLong();
 
     private final FlushTimes flushTimes = new FlushTimes();
-private final LongAdder corruptBatches = new LongAdder();
+    private final LongAdder corruptBatches = new LongAdder();
     private final Set<TopicPartition> corruptLogs = ConcurrentHashMap.newKeySet();
 
     private volatile boolean shortOfSpace;
@@ -209,9 +209,11 @@ private final LongAdder corruptBatches = new LongAdder();
         return found;
     }
 
-    public FlushTimes flushTimes() { return flushTimes; }
+    public FlushTimes flushTimes() {
+        return flushTimes;
+    }
 
-public long corruptBatches() {
+    public long corruptBatches() {
         return corruptBatches.sum();
     }
 

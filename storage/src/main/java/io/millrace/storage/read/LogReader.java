@@ -73,7 +73,10 @@ public final class LogReader {
             int end = endIn(segment, limit);
             int from = hint != null && hint.segment() == segment ? hint.position() : segment.positionOf(offset, end);
             if (from >= 0 && from < end) {
-                return slice(segment, from, end, maxBytes, limit, atLeastOneBatch);
+                long upperOffset = i + 1 < segments.size()
+                        ? Math.min(limit.offset(), segments.get(i + 1).baseOffset())
+                        : limit.offset();
+                return slice(segment, from, end, maxBytes, limit, upperOffset, atLeastOneBatch);
             }
         }
         return LogSlice.empty();
@@ -90,7 +93,15 @@ public final class LogReader {
         return limit.position();
     }
 
-    private LogSlice slice(Segment segment, int from, int end, int maxBytes, LogPosition limit, boolean atLeastOneBatch)
+    /** @param upperOffset all records that may be read from the segment are before this offset */
+    private LogSlice slice(
+            Segment segment,
+            int from,
+            int end,
+            int maxBytes,
+            LogPosition limit,
+            long upperOffset,
+            boolean atLeastOneBatch)
             throws IOException {
         int max = Math.max(0, maxBytes);
         int to = end;
@@ -117,7 +128,7 @@ public final class LogReader {
                 channel,
                 from,
                 to - from,
-                nextOffset >= 0 ? nextOffset : limit.offset(),
+                nextOffset >= 0 ? nextOffset : upperOffset,
                 file::release,
                 volume::failedToRead);
     }

@@ -159,9 +159,13 @@ public final class DiskLogStore implements LogStore {
     }
 
     @Override
-public Map<Path, FlushTimes> flushTimes() { return directories.all().stream().map(LogDirectory::volume).collect(Collectors.toMap(Volume::path, Volume::flushTimes)); }
+    public Map<Path, FlushTimes> flushTimes() {
+        return directories.all().stream()
+                .map(LogDirectory::volume)
+                .collect(Collectors.toMap(Volume::path, Volume::flushTimes));
+    }
 
-@Override
+    @Override
     public long corruptBatches() {
         return directories.all().stream()
                 .mapToLong(directory -> directory.volume().corruptBatches())

@@ -217,8 +217,8 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
                     : reader.partition(fetchContext.partitions().get(i));
             if (partition != null) {
                 long from = fetchContext.partitions().get(i).fetchOffset();
-long to = results[i].records() instanceof LogSlice slice ? slice.upperOffset() : from;
-partition.traffic().sent(bytes, Math.max(0, to - from));
+                long to = results[i].records() instanceof LogSlice slice ? slice.upperOffset() : from;
+                partition.traffic().sent(bytes, Math.max(0, to - from));
             }
         }
     }

@@ -269,8 +269,9 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
         protected void completed(Errors error, @Nullable String message, long baseOffset, long appendTimeMs) {
             if (error == Errors.NONE) {
                 partition.traffic().received(bytes, records);
-                boolean replicated = acks == ACKS_ALL && partition.leaderAndEpoch().image().inSync().size() > 1;
-context.wrote(partition.id().topicId(), bytes, records, replicated);
+                boolean replicated = acks == ACKS_ALL
+                        && partition.leaderAndEpoch().image().inSync().size() > 1;
+                context.wrote(partition.id().topicId(), bytes, records, replicated);
                 result.setBaseOffset(baseOffset)
                         .setLogAppendTimeMs(appendTimeMs)
                         .setLogStartOffset(logStartOffset(partition));

@@ -40,9 +40,9 @@ public final class BrokerConfigs {
     public static final String REPLICA_ALTER_LOG_DIRS_IO_MAX_BYTES_PER_SECOND =
             "replica.alter.log.dirs.io.max.bytes.per.second";
     public static final String METRICS_LISTEN = "metrics.listen";
-public static final String METRICS_OTLP_ENDPOINT = "metrics.otlp.endpoint";
-public static final String METRICS_OTLP_HEADERS = "metrics.otlp.headers";
-public static final String METRICS_OTLP_INTERVAL_MS = "metrics.otlp.interval.ms";
+    public static final String METRICS_OTLP_ENDPOINT = "metrics.otlp.endpoint";
+    public static final String METRICS_OTLP_HEADERS = "metrics.otlp.headers";
+    public static final String METRICS_OTLP_INTERVAL_MS = "metrics.otlp.interval.ms";
     public static final String CONSOLE_LISTEN = "console.listen";
     public static final String LOG_DIR_RESERVE_BYTES = "log.dir.reserve.bytes";
     public static final String LOG_CLEANER_ENABLE = "log.cleaner.enable";

@@ -45,10 +45,15 @@ final class BrokerNodeKeys {
                         .doc("Addresses on which the broker accepts connections, as NAME://HOST:PORT, separated by"
                                 + " commas. Change it to serve other machines; other brokers connect to the first"
                                 + " address."),
-                broker(BrokerConfigs.METRICS_OTLP_ENDPOINT, STRING, null, ValidValues.any()).doc("URL of a collector that accepts OTLP over HTTP; the default path is /v1/metrics. Set it to send the metrics to OpenTelemetry."),
-broker(BrokerConfigs.METRICS_OTLP_HEADERS, PASSWORD, null, ValidValues.any()).doc("HTTP headers of the OTLP export, as NAME=VALUE separated by commas. Set it if the collector needs a login."),
-broker(BrokerConfigs.METRICS_OTLP_INTERVAL_MS, LONG, "15000", ValidValues.atLeast(1_000)).doc("Time in ms between two OTLP exports. Raise it to send fewer values."),
-broker(BrokerConfigs.METRICS_LISTEN, STRING, null, ValidValues.any())
+                broker(BrokerConfigs.METRICS_OTLP_ENDPOINT, STRING, null, ValidValues.any())
+                        .doc(
+                                "URL of a collector that accepts OTLP over HTTP; the default path is /v1/metrics. Set it to send the metrics to OpenTelemetry."),
+                broker(BrokerConfigs.METRICS_OTLP_HEADERS, PASSWORD, null, ValidValues.any())
+                        .doc(
+                                "HTTP headers of the OTLP export, as NAME=VALUE separated by commas. Set it if the collector needs a login."),
+                broker(BrokerConfigs.METRICS_OTLP_INTERVAL_MS, LONG, "15000", ValidValues.atLeast(1_000))
+                        .doc("Time in ms between two OTLP exports. Raise it to send fewer values."),
+                broker(BrokerConfigs.METRICS_LISTEN, STRING, null, ValidValues.any())
                         .doc("PORT or HOST:PORT of the HTTP endpoint /metrics. Set it to monitor the broker with"
                                 + " Prometheus."),
                 broker(BrokerConfigs.CONSOLE_LISTEN, STRING, "127.0.0.1:9080", ValidValues.any())

@@ -38,7 +38,10 @@ class CatalogueAgainstKafkaTest {
             "durability",
             "log.dir.reserve.bytes",
             "lost.replica.replace.after.ms",
-            "metrics.listen","metrics.otlp.endpoint","metrics.otlp.headers","metrics.otlp.interval.ms",
+            "metrics.listen",
+            "metrics.otlp.endpoint",
+            "metrics.otlp.headers",
+            "metrics.otlp.interval.ms",
             "ssl.principal.alternative.name",
             "super.users");
 

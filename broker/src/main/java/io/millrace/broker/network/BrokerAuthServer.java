@@ -14,6 +14,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +61,8 @@ final class BrokerAuthServer extends ChannelInboundHandlerAdapter {
                         context, new Peer(clients.principal(present.tls.engine().getSession()), false));
             }
         }
-        context.fireUserEventTriggered(event);
+        if (event instanceof SslHandshakeCompletionEvent ended && ended.cause() instanceof SSLException) { CloseReason.AUTHENTICATION.mark(context.channel()); }
+context.fireUserEventTriggered(event);
     }
 
     private void closeWithoutProof(ChannelHandlerContext context) {

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.DefaultHostResolver;
@@ -17,6 +20,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Timer;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.LogContext;
 
@@ -25,18 +29,24 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * to the advertised addresses, so it also works if those are wrong.
  */
 public final class MetadataProbe {
-    private final ClientOptions options;
+    private static final long RETRY_MS = 500;
+
+private final ClientOptions options;
     private final AdminClientConfig config;
 
     /** @throws CliException if no broker accepts a connection */
     public MetadataProbe(ClientOptions options) {
         this.options = options;
-        this.config = new AdminClientConfig(options.withUserProperties(options.connect()));
+        // Connecting sets the log level, which must happen before the classes of the client are initialized.
+Map<String, Object> properties = options.withUserProperties(options.connect());
+this.config = new AdminClientConfig(properties);
     }
 
-    /** Returns all brokers and topics, from the first bootstrap address that answers. */
+    /** Returns all brokers and topics, from the first bootstrap address that answers. Waits for a broker that is starting. */
     public MetadataResponseData cluster() {
-        List<String> failures = new ArrayList<>();
+        Set<String> failures = new LinkedHashSet<>();
+Timer timer = Time.SYSTEM.timer(options.timeoutMs());
+while (timer.notExpired()) {
         for (InetSocketAddress address : options.bootstrapServers().resolve()) {
             try {
                 return ask(address.getHostString(), address.getPort(), MetadataRequest.Builder.allTopics());
@@ -44,7 +54,8 @@ public final class MetadataProbe {
                 failures.add(e.getMessage());
             }
         }
-        throw new TimeoutException(String.join("; ", failures));
+        timer.sleep(RETRY_MS); }
+throw new TimeoutException(String.join("; ", failures));
     }
 
     /** Returns the id of the cluster that answers at an address. */

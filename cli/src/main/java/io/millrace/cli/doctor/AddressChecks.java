@@ -6,8 +6,10 @@ import io.millrace.cli.doctor.Diagnosis.Level;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -19,22 +21,24 @@ record AddressChecks(Diagnosis diagnosis, MetadataProbe probe, MetadataResponseD
     private static final String ADVERTISE =
             "Set advertised.listeners of the broker to an address that its clients can reach";
 
-    /** Returns false if no broker is usable, so that further checks could only time out. */
-    boolean run(IntPredicate selected) {
-        List<MetadataResponseBroker> brokers = cluster.brokers().stream()
-                .filter(broker -> selected.test(broker.nodeId()))
-                .toList();
-        if (brokers.isEmpty()) {
-            return true;
-        }
-        diagnosis.check("addresses", () -> {
-            brokers.forEach(this::connect);
-            return "Every advertised address resolves and answers.";
-        });
-        return diagnosis.count(Level.ERROR) < brokers.size();
-    }
+    /** Returns the ids of the brokers that a client cannot use. */
+Set<Integer> run(IntPredicate selected) {
+List<MetadataResponseBroker> brokers = cluster.brokers().stream().filter(broker -> selected.test(broker.nodeId())).toList();
+Set<Integer> unusable = new HashSet<>();
+if (!brokers.isEmpty()) {
+diagnosis.check("addresses", () -> {
+for (MetadataResponseBroker broker : brokers) {
+int errors = diagnosis.count(Level.ERROR);
+connect(broker);
+if (diagnosis.count(Level.ERROR) > errors) { unusable.add(broker.nodeId()); }
+}
+return "Every advertised address resolves and answers.";
+});
+}
+return unusable;
+}
 
-    private static String address(MetadataResponseBroker broker) {
+private static String address(MetadataResponseBroker broker) {
         return Utils.formatAddress(broker.host(), broker.port());
     }
 
@@ -60,7 +64,7 @@ record AddressChecks(Diagnosis diagnosis, MetadataProbe probe, MetadataResponseD
         } catch (IOException e) {
             diagnosis.error(
                     advertises + ", but " + e.getMessage() + '.',
-                    ADVERTISE + ", and check firewalls and published ports.");
+                    "Check that it runs, and that no firewall is in the way. " + ADVERTISE + '.' );
         } catch (AuthenticationException e) {
             diagnosis.error(
                     advertises + ", but TLS or the login fails there.",

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -72,7 +73,8 @@ final class Diagnosis {
 
     /** Reports one finding for all names, if there are any. */
     void addForAny(Level level, String problem, Stream<?> names, String action) {
-        List<String> all = names.map(String::valueOf).sorted().toList();
+        Comparator<String> internalLast = Comparator.comparing(name -> name.startsWith("__"));
+List<String> all = names.map(String::valueOf).sorted(internalLast.thenComparing(Comparator.naturalOrder())).toList();
         if (!all.isEmpty()) {
             add(
                     level,

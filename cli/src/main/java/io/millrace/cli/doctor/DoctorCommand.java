@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -94,15 +95,15 @@ public final class DoctorCommand extends ResultCommand {
         var probe = new MetadataProbe(client);
         MetadataResponseData cluster = probe.cluster();
         IntPredicate selected = id -> broker == null || broker == id;
-        if (!new AddressChecks(diagnosis, probe, cluster).run(selected)) {
-            return;
+        Set<Integer> unusable = new AddressChecks(diagnosis, probe, cluster).run(selected);
+if (!unusable.isEmpty() && unusable.size() == cluster.brokers().size()) { return; // further checks could only time out
         }
         try (Admin admin = client.admin()) {
             if (group != null) {
                 new GroupChecks(diagnosis, admin, group, this::progress).run(Duration.ofSeconds(observeSeconds));
                 return;
             }
-            new ReplicaChecks(diagnosis, admin, cluster, selected).run();
+            new ReplicaChecks(diagnosis, admin, cluster, selected).run(unusable);
             var brokers = new BrokerChecks(diagnosis, admin, selected);
             brokers.run();
             if (broker == null) {

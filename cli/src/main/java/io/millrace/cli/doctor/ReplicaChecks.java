@@ -5,6 +5,7 @@ import static io.millrace.cli.command.AdminCommand.await;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.doctor.Diagnosis.Level;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,14 +25,15 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 
 /** Checks brokers, the metadata quorum and replicas, with requests that Apache Kafka answers too. */
 record ReplicaChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData cluster, IntPredicate selected) {
-    void run() {
-        diagnosis.check("brokers", this::brokers);
-        diagnosis.check("quorum", this::quorum);
+    /** @param unusable brokers that do not answer. Without a majority, the controller cannot fence them */
+void run(Set<Integer> unusable) { Set<Integer> down = new HashSet<>(unusable);
+        diagnosis.check("brokers", () -> brokers(down));
+        diagnosis.check("quorum", () -> quorum(down));
         diagnosis.check("replicas", this::replicas);
         diagnosis.check("topics", this::topics);
     }
 
-    private String brokers() {
+    private String brokers(Set<Integer> down) {
         List<Node> nodes =
                 await(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
                                 .nodes())
@@ -47,13 +49,15 @@ record ReplicaChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData clus
                 "Brokers that are down",
                 nodes.stream().filter(Node::isFenced).map(Node::id),
                 "Start them. Remove one that is lost for good with 'millrace cluster remove'.");
-        return nodes.size() + " of " + nodes.size() + " running.";
+        nodes.stream().filter(Node::isFenced).map(Node::id).forEach(down::add);
+return "None of " + nodes.size() + " is fenced.";
     }
 
-    private String quorum() {
+    private String quorum(Set<Integer> down) {
         try {
             QuorumInfo quorum = await(admin.describeMetadataQuorum().quorumInfo());
-            if (quorum.leaderId() < 0) {
+            long lost = quorum.voters().stream().filter(voter -> down.contains(voter.replicaId())).count();
+if (quorum.leaderId() < 0 || 2 * lost >= quorum.voters().size()) {
                 reportNoController();
             } else if (quorum.voters().size() + quorum.observers().size() == 2) {
                 diagnosis.warning(
@@ -68,7 +72,7 @@ record ReplicaChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData clus
 
     private void reportNoController() {
         diagnosis.error(
-                "No controller answers, so the state of brokers and replicas may be out of date.",
+                "The controller or a majority of the voters does not answer, so the state of brokers and replicas may be out of date.",
                 "Start a majority of the brokers. If they are lost, see 'millrace help cluster recover'.");
     }
 

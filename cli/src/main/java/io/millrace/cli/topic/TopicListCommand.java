@@ -1,6 +1,10 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.MetadataProbe;
+import io.millrace.cli.command.ResultCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import java.util.ArrayList;
@@ -9,7 +13,9 @@ import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code millrace topic list}. */
@@ -18,17 +24,17 @@ import picocli.CommandLine.Option;
       millrace topic list
       millrace topic list --internal --json\
     """)
-final class TopicListCommand extends AdminCommand {
+final class TopicListCommand extends ResultCommand {
+@Mixin
+ClientOptions client = new ClientOptions();
+
     @Option(names = "--internal", description = "Include internal topics such as __consumer_offsets.")
     boolean internal;
 
-    @Override
-    protected void run(Admin admin) {
-        var names = await(
-                admin.listTopics(new ListTopicsOptions().listInternal(internal)).names());
-        List<TopicDescription> topics = new ArrayList<>(
-                await(admin.describeTopics(names).allTopicNames()).values());
-        topics.sort(Comparator.comparing(TopicDescription::name));
+    /** One Metadata request has all that is needed. The admin client would describe the topics page by page. */
+@Override
+public Integer call() {
+List<MetadataResponseTopic> topics = new MetadataProbe(client).cluster().topics().stream().filter(topic -> internal || !topic.isInternal()).sorted(Comparator.comparing(MetadataResponseTopic::name)).toList();
         if (json) {
             topics.forEach(topic -> printJson(JsonText.object(
                     "topic", topic.name(),
@@ -39,9 +45,10 @@ final class TopicListCommand extends AdminCommand {
         } else {
             print(table(topics));
         }
+return ExitCode.DONE;
     }
 
-    private static String table(List<TopicDescription> topics) {
+    private static String table(List<MetadataResponseTopic> topics) {
         if (topics.isEmpty()) {
             return "There are no topics. Create one with 'millrace topic create NAME'.\n";
         }
@@ -51,9 +58,9 @@ final class TopicListCommand extends AdminCommand {
     }
 
     /** The highest of all partitions, which may differ after reassignments. */
-    private static int replicationFactor(TopicDescription topic) {
+    private static int replicationFactor(MetadataResponseTopic topic) {
         return topic.partitions().stream()
-                .mapToInt(partition -> partition.replicas().size())
+                .mapToInt(partition -> partition.replicaNodes().size())
                 .max()
                 .orElse(0);
     }

@@ -1,8 +1,8 @@
 package io.millrace.broker.metrics;
 
-import io.millrace.broker.network.CloseReason;
-import io.millrace.broker.network.ListenerStats;
 import io.millrace.broker.network.NetworkServer;
+import io.millrace.broker.network.stats.CloseReason;
+import io.millrace.broker.network.stats.ListenerStats;
 import java.util.Locale;
 import java.util.Map;
 

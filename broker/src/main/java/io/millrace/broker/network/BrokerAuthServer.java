@@ -1,6 +1,7 @@
 package io.millrace.broker.network;
 
 import io.millrace.broker.audit.AuditLog;
+import io.millrace.broker.network.stats.CloseReason;
 import io.millrace.security.ClusterKey.End;
 import io.millrace.security.tls.BrokerTls;
 import io.millrace.security.tls.ListenerTls;
@@ -61,8 +62,10 @@ final class BrokerAuthServer extends ChannelInboundHandlerAdapter {
                         context, new Peer(clients.principal(present.tls.engine().getSession()), false));
             }
         }
-        if (event instanceof SslHandshakeCompletionEvent ended && ended.cause() instanceof SSLException) { CloseReason.AUTHENTICATION.mark(context.channel()); }
-context.fireUserEventTriggered(event);
+        if (event instanceof SslHandshakeCompletionEvent ended && ended.cause() instanceof SSLException) {
+            CloseReason.AUTHENTICATION.mark(context.channel());
+        }
+        context.fireUserEventTriggered(event);
     }
 
     private void closeWithoutProof(ChannelHandlerContext context) {

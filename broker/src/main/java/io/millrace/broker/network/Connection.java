@@ -11,6 +11,8 @@ import io.millrace.broker.network.ConnectionState.HandedOver;
 import io.millrace.broker.network.ConnectionState.Unidentified;
 import io.millrace.broker.network.frame.FrameReader;
 import io.millrace.broker.network.frame.ResponseMemory;
+import io.millrace.broker.network.stats.CloseReason;
+import io.millrace.broker.network.stats.ConnectionUsage;
 import io.millrace.security.BrokerKey;
 import io.millrace.security.acl.ClientAccess;
 import io.netty.buffer.ByteBuf;
@@ -75,7 +77,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.channel = channel;
         this.clientAddress = clientAddress;
         this.reader = reader;
-        this.usage = new ConnectionUsage(listener.stats().clients());
+        this.usage = new ConnectionUsage(listener.stats().clients(), this::mayBeBroker);
         this.throttle = new ConnectionThrottle(listener.quotas(), channel.eventLoop(), this::writeResponses);
         this.responses = new ResponseQueue(listener, channel, clientAddress, throttle, this::writeResponses);
         this.requests = new RequestIntake(this, listener, channel, reader, responses);

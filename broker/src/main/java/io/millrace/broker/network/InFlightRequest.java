@@ -60,7 +60,7 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
         this.frame = frame;
         this.frameBytes = frameBytes;
         this.access = connection.access(request.header().clientId());
-        this.usage = connection.usage().of(connection, access, request.header().key());
+        this.usage = connection.usage().of(access, request.header().key());
         this.reservation = reservation;
     }
 

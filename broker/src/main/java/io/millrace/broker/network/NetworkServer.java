@@ -9,6 +9,8 @@ import io.millrace.broker.network.frame.FrameReader;
 import io.millrace.broker.network.frame.MemoryBudget;
 import io.millrace.broker.network.frame.NetworkTraffic;
 import io.millrace.broker.network.frame.ResponseMemory;
+import io.millrace.broker.network.stats.CloseReason;
+import io.millrace.broker.network.stats.ListenerStats;
 import io.millrace.broker.quota.ClientQuotas;
 import io.millrace.security.acl.Authorizer;
 import io.netty.bootstrap.ServerBootstrap;

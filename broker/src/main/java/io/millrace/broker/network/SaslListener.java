@@ -4,6 +4,7 @@ import io.millrace.broker.api.ConnectionClosedException;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.broker.network.frame.SaslTokenDecoder;
+import io.millrace.broker.network.stats.CloseReason;
 import io.millrace.protocol.ErrorMapping;
 import io.millrace.security.sasl.ConfiguredUsers;
 import io.millrace.security.sasl.SaslExchange;

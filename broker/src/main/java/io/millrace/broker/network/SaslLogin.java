@@ -7,6 +7,7 @@ import static io.millrace.broker.network.SaslListener.REQUEST_BYTES_MAX;
 import io.millrace.broker.api.ConnectionClosedException;
 import io.millrace.broker.api.SaslSession;
 import io.millrace.broker.audit.AuditLog;
+import io.millrace.broker.network.stats.CloseReason;
 import io.millrace.protocol.ErrorMapping;
 import io.millrace.security.sasl.SaslExchange;
 import io.netty.buffer.ByteBuf;

@@ -1,6 +1,7 @@
 package io.millrace.broker.network;
 
 import io.millrace.broker.network.frame.FrameReader;
+import io.millrace.broker.network.stats.CloseReason;
 import io.millrace.security.tls.BrokerTls;
 import io.millrace.security.tls.ListenerTls;
 import io.netty.channel.Channel;

@@ -1,5 +1,6 @@
 package io.millrace.broker.network;
 
+import io.millrace.broker.network.stats.CloseReason;
 import io.netty.channel.Channel;
 import java.net.Inet6Address;
 import java.net.InetAddress;

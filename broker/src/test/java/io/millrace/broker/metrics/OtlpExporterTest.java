@@ -40,7 +40,9 @@ class OtlpExporterTest {
                         "metrics.otlp.headers",
                         headers,
                         "metrics.otlp.interval.ms",
-                        "1000"), Map.of(), Map.of());
+                        "1000"),
+                Map.of(),
+                Map.of());
     }
 
     private static List<Metric> metrics(byte[] body) throws IOException {

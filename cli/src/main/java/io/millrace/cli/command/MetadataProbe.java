@@ -3,7 +3,6 @@ package io.millrace.cli.command;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,31 +30,32 @@ import org.apache.kafka.common.utils.internals.LogContext;
 public final class MetadataProbe {
     private static final long RETRY_MS = 500;
 
-private final ClientOptions options;
+    private final ClientOptions options;
     private final AdminClientConfig config;
 
     /** @throws CliException if no broker accepts a connection */
     public MetadataProbe(ClientOptions options) {
         this.options = options;
         // Connecting sets the log level, which must happen before the classes of the client are initialized.
-Map<String, Object> properties = options.withUserProperties(options.connect());
-this.config = new AdminClientConfig(properties);
+        Map<String, Object> properties = options.withUserProperties(options.connect());
+        this.config = new AdminClientConfig(properties);
     }
 
     /** Returns all brokers and topics, from the first bootstrap address that answers. Waits for a broker that is starting. */
     public MetadataResponseData cluster() {
         Set<String> failures = new LinkedHashSet<>();
-Timer timer = Time.SYSTEM.timer(options.timeoutMs());
-while (timer.notExpired()) {
-        for (InetSocketAddress address : options.bootstrapServers().resolve()) {
-            try {
-                return ask(address.getHostString(), address.getPort(), MetadataRequest.Builder.allTopics());
-            } catch (IOException e) {
-                failures.add(e.getMessage());
+        Timer timer = Time.SYSTEM.timer(options.timeoutMs());
+        while (timer.notExpired()) {
+            for (InetSocketAddress address : options.bootstrapServers().resolve()) {
+                try {
+                    return ask(address.getHostString(), address.getPort(), MetadataRequest.Builder.allTopics());
+                } catch (IOException e) {
+                    failures.add(e.getMessage());
+                }
             }
+            timer.sleep(RETRY_MS);
         }
-        timer.sleep(RETRY_MS); }
-throw new TimeoutException(String.join("; ", failures));
+        throw new TimeoutException(String.join("; ", failures));
     }
 
     /** Returns the id of the cluster that answers at an address. */

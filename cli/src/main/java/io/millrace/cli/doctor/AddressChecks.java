@@ -22,23 +22,27 @@ record AddressChecks(Diagnosis diagnosis, MetadataProbe probe, MetadataResponseD
             "Set advertised.listeners of the broker to an address that its clients can reach";
 
     /** Returns the ids of the brokers that a client cannot use. */
-Set<Integer> run(IntPredicate selected) {
-List<MetadataResponseBroker> brokers = cluster.brokers().stream().filter(broker -> selected.test(broker.nodeId())).toList();
-Set<Integer> unusable = new HashSet<>();
-if (!brokers.isEmpty()) {
-diagnosis.check("addresses", () -> {
-for (MetadataResponseBroker broker : brokers) {
-int errors = diagnosis.count(Level.ERROR);
-connect(broker);
-if (diagnosis.count(Level.ERROR) > errors) { unusable.add(broker.nodeId()); }
-}
-return "Every advertised address resolves and answers.";
-});
-}
-return unusable;
-}
+    Set<Integer> run(IntPredicate selected) {
+        List<MetadataResponseBroker> brokers = cluster.brokers().stream()
+                .filter(broker -> selected.test(broker.nodeId()))
+                .toList();
+        Set<Integer> unusable = new HashSet<>();
+        if (!brokers.isEmpty()) {
+            diagnosis.check("addresses", () -> {
+                for (MetadataResponseBroker broker : brokers) {
+                    int errors = diagnosis.count(Level.ERROR);
+                    connect(broker);
+                    if (diagnosis.count(Level.ERROR) > errors) {
+                        unusable.add(broker.nodeId());
+                    }
+                }
+                return "Every advertised address resolves and answers.";
+            });
+        }
+        return unusable;
+    }
 
-private static String address(MetadataResponseBroker broker) {
+    private static String address(MetadataResponseBroker broker) {
         return Utils.formatAddress(broker.host(), broker.port());
     }
 
@@ -64,7 +68,7 @@ private static String address(MetadataResponseBroker broker) {
         } catch (IOException e) {
             diagnosis.error(
                     advertises + ", but " + e.getMessage() + '.',
-                    "Check that it runs, and that no firewall is in the way. " + ADVERTISE + '.' );
+                    "Check that it runs, and that no firewall is in the way. " + ADVERTISE + '.');
         } catch (AuthenticationException e) {
             diagnosis.error(
                     advertises + ", but TLS or the login fails there.",

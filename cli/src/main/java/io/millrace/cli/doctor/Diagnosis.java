@@ -74,7 +74,9 @@ final class Diagnosis {
     /** Reports one finding for all names, if there are any. */
     void addForAny(Level level, String problem, Stream<?> names, String action) {
         Comparator<String> internalLast = Comparator.comparing(name -> name.startsWith("__"));
-List<String> all = names.map(String::valueOf).sorted(internalLast.thenComparing(Comparator.naturalOrder())).toList();
+        List<String> all = names.map(String::valueOf)
+                .sorted(internalLast.thenComparing(Comparator.naturalOrder()))
+                .toList();
         if (!all.isEmpty()) {
             add(
                     level,

@@ -96,7 +96,8 @@ public final class DoctorCommand extends ResultCommand {
         MetadataResponseData cluster = probe.cluster();
         IntPredicate selected = id -> broker == null || broker == id;
         Set<Integer> unusable = new AddressChecks(diagnosis, probe, cluster).run(selected);
-if (!unusable.isEmpty() && unusable.size() == cluster.brokers().size()) { return; // further checks could only time out
+        if (!unusable.isEmpty() && unusable.size() == cluster.brokers().size()) {
+            return; // further checks could only time out
         }
         try (Admin admin = client.admin()) {
             if (group != null) {

@@ -26,7 +26,8 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 /** Checks brokers, the metadata quorum and replicas, with requests that Apache Kafka answers too. */
 record ReplicaChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData cluster, IntPredicate selected) {
     /** @param unusable brokers that do not answer. Without a majority, the controller cannot fence them */
-void run(Set<Integer> unusable) { Set<Integer> down = new HashSet<>(unusable);
+    void run(Set<Integer> unusable) {
+        Set<Integer> down = new HashSet<>(unusable);
         diagnosis.check("brokers", () -> brokers(down));
         diagnosis.check("quorum", () -> quorum(down));
         diagnosis.check("replicas", this::replicas);
@@ -50,14 +51,16 @@ void run(Set<Integer> unusable) { Set<Integer> down = new HashSet<>(unusable);
                 nodes.stream().filter(Node::isFenced).map(Node::id),
                 "Start them. Remove one that is lost for good with 'millrace cluster remove'.");
         nodes.stream().filter(Node::isFenced).map(Node::id).forEach(down::add);
-return "None of " + nodes.size() + " is fenced.";
+        return "None of " + nodes.size() + " is fenced.";
     }
 
     private String quorum(Set<Integer> down) {
         try {
             QuorumInfo quorum = await(admin.describeMetadataQuorum().quorumInfo());
-            long lost = quorum.voters().stream().filter(voter -> down.contains(voter.replicaId())).count();
-if (quorum.leaderId() < 0 || 2 * lost >= quorum.voters().size()) {
+            long lost = quorum.voters().stream()
+                    .filter(voter -> down.contains(voter.replicaId()))
+                    .count();
+            if (quorum.leaderId() < 0 || 2 * lost >= quorum.voters().size()) {
                 reportNoController();
             } else if (quorum.voters().size() + quorum.observers().size() == 2) {
                 diagnosis.warning(

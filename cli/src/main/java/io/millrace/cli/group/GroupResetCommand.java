@@ -150,7 +150,10 @@ final class GroupResetCommand extends AdminCommand {
 
     private static Collection<TopicPartition> partitionsOf(Admin admin, List<String> topics) {
         var described = admin.describeTopics(topics).topicNameValues();
-return topics.stream().distinct().map(name -> await(described.get(name), UnknownTopicOrPartitionException.class, CliException.topicNotFound(name)))
+        return topics.stream()
+                .distinct()
+                .map(name -> await(
+                        described.get(name), UnknownTopicOrPartitionException.class, CliException.topicNotFound(name)))
                 .flatMap(topic -> IntStream.range(0, topic.partitions().size())
                         .mapToObj(index -> new TopicPartition(topic.name(), index)))
                 .toList();

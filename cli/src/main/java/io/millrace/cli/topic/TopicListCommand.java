@@ -1,18 +1,13 @@
 package io.millrace.cli.topic;
 
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.MetadataProbe;
 import io.millrace.cli.command.ResultCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,16 +20,20 @@ import picocli.CommandLine.Option;
       millrace topic list --internal --json\
     """)
 final class TopicListCommand extends ResultCommand {
-@Mixin
-ClientOptions client = new ClientOptions();
+    @Mixin
+    ClientOptions client = new ClientOptions();
 
     @Option(names = "--internal", description = "Include internal topics such as __consumer_offsets.")
     boolean internal;
 
     /** One Metadata request has all that is needed. The admin client would describe the topics page by page. */
-@Override
-public Integer call() {
-List<MetadataResponseTopic> topics = new MetadataProbe(client).cluster().topics().stream().filter(topic -> internal || !topic.isInternal()).sorted(Comparator.comparing(MetadataResponseTopic::name)).toList();
+    @Override
+    public Integer call() {
+        List<MetadataResponseTopic> topics = new MetadataProbe(client)
+                .cluster().topics().stream()
+                        .filter(topic -> internal || !topic.isInternal())
+                        .sorted(Comparator.comparing(MetadataResponseTopic::name))
+                        .toList();
         if (json) {
             topics.forEach(topic -> printJson(JsonText.object(
                     "topic", topic.name(),
@@ -45,7 +44,7 @@ List<MetadataResponseTopic> topics = new MetadataProbe(client).cluster().topics(
         } else {
             print(table(topics));
         }
-return ExitCode.DONE;
+        return ExitCode.DONE;
     }
 
     private static String table(List<MetadataResponseTopic> topics) {

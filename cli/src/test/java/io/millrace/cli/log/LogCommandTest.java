@@ -70,7 +70,7 @@ class LogCommandTest {
 
         append(log, 4, 5); // as with a pipe, only the next output notices that the reader has ended
 
-assertThat(exitCode.get(60, TimeUnit.SECONDS)).isZero();
+        assertThat(exitCode.get(60, TimeUnit.SECONDS)).isZero();
         assertThat(Pattern.compile("value: (r\\d)")
                         .matcher(out.toString())
                         .results()

@@ -1,4 +1,4 @@
-package io.millrace.broker.network;
+package io.millrace.broker.network.stats;
 
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
@@ -20,7 +20,7 @@ public enum CloseReason {
     private static final AttributeKey<CloseReason> KEY = AttributeKey.valueOf("closeReason");
 
     /** Notes the reason for closing a channel. The first one counts. */
-    void mark(Channel channel) {
+    public void mark(Channel channel) {
         channel.attr(KEY).setIfAbsent(this);
     }
 

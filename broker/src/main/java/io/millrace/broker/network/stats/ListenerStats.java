@@ -1,4 +1,4 @@
-package io.millrace.broker.network;
+package io.millrace.broker.network.stats;
 
 import io.netty.channel.Channel;
 import java.util.Map;
@@ -10,9 +10,9 @@ public final class ListenerStats {
     private final AtomicLong open = new AtomicLong();
     private final Map<CloseReason, Long> closed = new ConcurrentHashMap<>();
 
-    ListenerStats() {}
+    public ListenerStats() {}
 
-    void track(Channel channel) {
+    public void track(Channel channel) {
         open.incrementAndGet();
         var _ = channel.closeFuture().addListener(_ -> {
             open.decrementAndGet();

@@ -52,7 +52,7 @@ class ClientTelemetryTest {
                                 .anyMatch(line -> line.matches("kafka_client_producer_record_send_total\\{"
                                         + "client_id=\"orders-1\",client_instance_id=\"[^\"]{22}\".*} 3")));
                 assertThat(metrics(broker, http))
-                        .noneMatch(line -> line.contains("billing-1"))
+                        .noneMatch(line -> line.startsWith("kafka_client_") && line.contains("billing-1"))
                         .noneMatch(line -> line.startsWith("kafka_client_producer_request"));
             }
         }

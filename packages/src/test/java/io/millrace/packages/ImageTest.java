@@ -44,10 +44,26 @@ class ImageTest {
                 .finish();
 
         assertThat(host.start("consume", "events", "--until-end").finish()).contains("zstd\nsnappy\n");
+        broker.awaitOutput("Console: ");
+        assertThat(host.beside("curl -fsS http://localhost:9080").finish()).contains("Millrace");
         Path process = Path.of("/proc/" + broker.forked().pid());
         assertThat(process.resolve("status")).content().contains("Uid:\t1000\t");
         assertThat(process.resolve("maps")).content().contains("libnetty_transport_native_epoll");
         broker.terminate();
+    }
+
+    @Test
+    @Tag("slow")
+    void issuesItsCertificateOnANewFileSystemWithoutTmp() throws Exception {
+        var host = image.host("secure");
+        Path volume = host.volume("/var/lib/kafka/data");
+        ChildProcess.run("mkdir", "-m", "700", volume + "/lost+found");
+        host.environment.put("KAFKA_LOG_DIRS", "/var/lib/kafka/data");
+        host.start("--listen", "SASL_SSL://secure:9092").awaitOutput("is ready");
+
+        host.environment.put("MILLRACE_CLIENT_CONFIG", "/var/lib/kafka/data/client.properties");
+
+        assertThat(host.start("sh", "-c", FIRST_RECORD).finish()).contains("hello\n");
     }
 
     @Test

@@ -9,6 +9,7 @@ services:
     ports: ['127.0.0.1:9092:9092', '127.0.0.1:9080:9080']
     volumes: ['data:/var/lib/millrace']
     environment:
+      MILLRACE_INSECURE: 'true'
       MILLRACE_LISTENERS: PLAINTEXT://:19092,HOST://:9092
       MILLRACE_ADVERTISED_LISTENERS: PLAINTEXT://millrace:19092,HOST://localhost:9092
       MILLRACE_LISTENER_SECURITY_PROTOCOL_MAP: PLAINTEXT:PLAINTEXT,HOST:PLAINTEXT

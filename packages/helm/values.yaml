@@ -20,9 +20,11 @@ storage:
   # Default: the default class of the Kubernetes cluster.
   className: ''
 
+# Allows an installation without tls.secretName. Every pod that can reach the brokers then has full access.
+insecure: false
+
 tls:
   # A secret of cert-manager with tls-combined.pem and ca.crt. With it, clients use SASL_SSL.
-  # Without it, every pod that can reach the brokers has full access.
   secretName: ''
   # A secret with admin-password and cluster-key. Default: the chart creates one with random values.
   credentialsSecretName: ''

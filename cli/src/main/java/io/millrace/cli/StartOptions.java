@@ -52,9 +52,8 @@ record StartOptions(
           --set KEY=VALUE       Set a configuration key. May be repeated.
           --insecure            Allow clients on other machines without TLS and
                                 authentication.
-          --container           Use the defaults of the container image, which include
-                                --insecure, and read the KAFKA_ variables of Apache
-                                Kafka's image.
+          --container           Use the defaults of the container image, and read the
+                                KAFKA_ variables of Apache Kafka's image.
           --log-level LEVEL     Log level on stderr: error, warn, info, debug or trace.
                                 Default: info.
           -h, --help            Show this help.

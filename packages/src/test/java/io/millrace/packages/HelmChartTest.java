@@ -58,6 +58,15 @@ class HelmChartTest {
     }
 
     @Test
+    void rendersWithoutTlsOnlyIfInsecureIsSet() throws Exception {
+        var operator = image.host("operator");
+        String withoutTls = "helm template " + release + "--set tls.secretName=";
+
+        assertThat(run(operator, "! " + withoutTls + " 2>&1")).contains("Set tls.secretName");
+        assertThat(run(operator, withoutTls + ",insecure=true")).contains("listeners=PLAINTEXT");
+    }
+
+    @Test
     @Tag("slow")
     void apiServerAcceptsTheChartAndScalingDownKeepsAllRecords() throws Exception {
         var chart = installAndRenderScaleDown();

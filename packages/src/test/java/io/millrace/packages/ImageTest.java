@@ -37,7 +37,7 @@ class ImageTest {
     void loadsNativeLibrariesWithoutRootOrWritableFilesAndStopsOnSigterm() throws Exception {
         var host = image.host("plain");
         host.environment.put("MILLRACE_JAVA_OPTS", "-XX:AOTMode=on");
-        var broker = host.start();
+        var broker = host.start("--insecure");
         broker.awaitOutput("is ready");
 
         host.start("sh", "-ec", "for c in zstd snappy; do echo $c | millrace produce events --compression $c; done")

@@ -36,11 +36,16 @@ public final class ContainerConfig {
                 || options.containsKey(key)
                 || environment.containsKey(StaticConfig.environmentVariable(key));
         settings.putIfAbsent(BrokerConfigs.LOG_DIR, "/var/lib/millrace");
-        // The container's network and its published ports decide who can connect.
-        settings.putIfAbsent("insecure", "true");
+        if (kafka.settings().containsKey(BrokerConfigs.LISTENERS)
+                || kafka.settings().containsKey(BrokerConfigs.ADVERTISED_LISTENERS)) {
+            // Files for Kafka's image must work unchanged, and they name the security protocol of each listener.
+            settings.putIfAbsent("insecure", "true");
+        }
         if (!isSet.test(BrokerConfigs.LISTENERS) && !isSet.test("listen")) {
             settings.put(BrokerConfigs.LISTENERS, "PLAINTEXT://:9092");
-            settings.putIfAbsent(BrokerConfigs.CONSOLE_LISTEN, "0.0.0.0:9080");
+            if (!kafka.settings().containsKey(BrokerConfigs.ADVERTISED_LISTENERS)) {
+                settings.putIfAbsent(BrokerConfigs.CONSOLE_LISTEN, "0.0.0.0:9080");
+            }
             if (!isSet.test("join")) {
                 settings.putIfAbsent(BrokerConfigs.ADVERTISED_LISTENERS, "PLAINTEXT://localhost:9092");
             }

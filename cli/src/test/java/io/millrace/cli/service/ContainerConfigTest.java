@@ -16,7 +16,7 @@ class ContainerConfigTest {
         Map<String, String> environment = Stream.of(variables)
                 .map(each -> each.split("=", 2))
                 .collect(Collectors.toMap(each -> each[0], each -> each[1]));
-        return ContainerConfig.of(Map.of(), environment, Map.of());
+        return ContainerConfig.of(Map.of("insecure", "true"), environment, Map.of());
     }
 
     @Test
@@ -35,6 +35,19 @@ class ContainerConfigTest {
     @Test
     void keepsConsoleOnLoopbackWhenListenersAreSet() {
         assertThat(config("MILLRACE_LISTEN=0.0.0.0:9092").properties().values()).doesNotContainKey("console.listen");
+    }
+
+    @Test
+    void refusesOpenListenerByDefault() {
+        assertThatThrownBy(() -> ContainerConfig.of(Map.of(), Map.of(), Map.of()))
+                .hasMessageContainingAll("without TLS", "--insecure");
+    }
+
+    @Test
+    void acceptsOpenListenerFromKafkaVariables() {
+        BrokerConfig config = ContainerConfig.of(Map.of(), Map.of("KAFKA_LISTENERS", "PLAINTEXT://:9092"), Map.of());
+
+        assertThat(config.listeners()).hasToString("[PLAINTEXT://:9092]");
     }
 
     @Test

@@ -309,7 +309,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        lastProgressNanos = System.nanoTime();
+        if (reader.takeProgress()) {
+            lastProgressNanos = System.nanoTime();
+        }
         reader.trim(channel.alloc());
         writeResponses();
     }
@@ -447,8 +449,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private void closeIfOthersWait(long idleMs) {
         if (reader.isReceivingLargeFrame() && listener.requestMemory().hasWaiters()) {
             CloseReason.STALLED.mark(channel);
-            close("it sent only a part of a request of " + reader.nextSize() + " bytes, then nothing for " + idleMs
-                    + " ms, while others wait for memory");
+            close("it sent only a part of a request of " + reader.nextSize() + " bytes, then almost nothing for "
+                    + idleMs + " ms, while others wait for memory");
         } else if (responses.isSendingLarge() && listener.responseMemory().hasWaiters()) {
             CloseReason.STALLED.mark(channel);
             close("it has not read a large response for " + idleMs + " ms, while others wait for memory");

@@ -12,6 +12,7 @@ import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -132,6 +133,23 @@ class LargeResponsesTest {
             assertThat(listed(slow, 1)).hasSize(MANY_GROUPS);
             lists.answerNext(MANY_GROUPS);
             assertThat(listed(waiting, 2)).hasSize(MANY_GROUPS);
+        }
+    }
+
+    @Test
+    void closesClientThatNeverReadsWhileAnotherWaitsForItsMemory() throws IOException {
+        try (TestClient stalled = new TestClient(address, 8 << 10);
+                TestClient waiting = new TestClient(address)) {
+            list(stalled, 1);
+            lists.answerNext(MANY_GROUPS);
+            await().until(() -> server.responseBytes() > MEMORY_BYTES);
+            list(waiting, 2);
+
+            await().atMost(Duration.ofSeconds(90)).until(() -> !lists.pending.isEmpty());
+
+            lists.answerNext(MANY_GROUPS);
+            assertThat(listed(waiting, 2)).hasSize(MANY_GROUPS);
+            await().until(() -> server.connectionCount() == 1);
         }
     }
 

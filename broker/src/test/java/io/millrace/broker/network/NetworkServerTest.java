@@ -1,6 +1,7 @@
 package io.millrace.broker.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.broker.api.ConnectionClosedException;
@@ -16,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -299,6 +301,17 @@ class NetworkServerTest {
             heartbeatResponse(client);
 
             assertThat(client.isClosedByServer()).isTrue();
+        }
+    }
+
+    @Test
+    void closesConnectionThatSendsALargeRequestByteByByte() throws IOException {
+        try (TestClient client = connect(config(new ConnectionLimits(1 << 20, 10, 10, 10, 1_000)))) {
+            client.send(ByteBuffer.allocate(16).putInt(0, 500_000));
+
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThatThrownBy(() -> client.send(ByteBuffer.allocate(1)))
+                            .isInstanceOf(IOException.class));
         }
     }
 

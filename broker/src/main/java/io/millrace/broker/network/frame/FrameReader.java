@@ -30,6 +30,8 @@ public final class FrameReader {
     private static final int TRIMMED_BYTES_MAX = 1 << 10;
 
     private static final int SIZE_FIELD_BYTES = 4;
+    /** Fewer bytes of a large frame are no progress. Otherwise a client could hold its memory with a byte now and then. */
+    private static final int PROGRESS_BYTES_MIN = 16 << 10;
 
     private int frameBytesMax;
     private final int initialFrameBytesMax;
@@ -38,6 +40,7 @@ public final class FrameReader {
     private @Nullable ByteBuf largeFrame;
 
     private int largeFrameBytes;
+    private int nextProgressBytes;
     private boolean released;
 
     public FrameReader(int frameBytesMax) {
@@ -93,6 +96,17 @@ public final class FrameReader {
     /** The received bytes that are not part of a returned frame. The reader keeps ownership. */
     public ByteBuf buffered() {
         return chunk == null ? Unpooled.EMPTY_BUFFER : chunk;
+    }
+
+    /** Called after a read. Returns whether enough has arrived since the last progress. */
+    public boolean takeProgress() {
+        if (largeFrame != null) {
+            if (largeFrame.writerIndex() < nextProgressBytes) {
+                return false;
+            }
+            nextProgressBytes = largeFrame.writerIndex() + PROGRESS_BYTES_MIN;
+        }
+        return true;
     }
 
     /** Whether a frame with its own buffer is being received. */
@@ -154,6 +168,7 @@ public final class FrameReader {
         int capacity = Math.min(size, Math.max(initialFrameBytesMax, from.readableBytes()));
         largeFrame = allocator.directBuffer(capacity, size).writeBytes(from);
         largeFrameBytes = size;
+        nextProgressBytes = 0;
         from.release();
         chunk = null;
     }

@@ -111,7 +111,7 @@ class RecordConversionTest {
     @Test
     void rejectsRecordWhoseSizeDiffersFromItsFields() throws IOException {
         byte[] plain = Utils.toArray(TestBatches.batch(1, NOW));
-        plain[RecordBatchFormat.RECORDS] += 2;
+        plain[RecordBatchFormat.RECORDS] = (byte) (plain[RecordBatchFormat.RECORDS] + 2);
         var out = new ByteArrayOutputStream();
         out.write(plain, 0, RecordBatchFormat.RECORDS);
         try (var gzip = new GZIPOutputStream(out)) {

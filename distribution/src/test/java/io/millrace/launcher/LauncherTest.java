@@ -164,6 +164,14 @@ class LauncherTest {
     }
 
     @Test
+    void passesJvmOptionsWithAsterisks() throws Exception {
+        sandbox.with("MILLRACE_AOT", "");
+        sandbox.with("MILLRACE_JAVA_OPTS", "-Xlog:gc*");
+        sandbox.run(launcher, "topic");
+        assertThat(sandbox.calls("java").getLast()).contains("-Xlog:aot*=off", "-Xlog:gc*");
+    }
+
+    @Test
     void createsAotCacheOnce() throws Exception {
         sandbox.with("MILLRACE_AOT", "");
         sandbox.run(launcher, "start");

@@ -42,8 +42,8 @@ class QuotaOptionsTest {
                         Map.of("producer_byte_rate", 1e7, "request_percentage", 12.5))))
                 .isEqualTo("""
                     CLIENTS   QUOTA               PER SECOND
-                    user ann  producer_byte_rate  10000000
-                    user ann  request_percentage  12.5
+                    user ann  producer_byte_rate    10000000
+                    user ann  request_percentage        12.5
                     """);
     }
 }

@@ -46,6 +46,7 @@ class DiskFullIT {
                 await("the volume to be full", () -> broker.log().contains("nearly full"));
                 assertOtherRequestsSucceed(clients, kept, group);
                 int acknowledgedWhenFull = awaitNoMoreAcknowledgements(writer);
+                writer.pauseAfter(200);
                 deleteAllRecords(admin, filler);
                 await("appends to resume", () -> writer.acknowledged() > acknowledgedWhenFull + 50);
                 assertThat(writer.failures()).as("failed sends").isZero();
@@ -95,8 +96,10 @@ class DiskFullIT {
         var topic = clients.createTopic("kept", PARTITIONS);
         Path otherFile = volume.path().resolve("other");
         try (var writer = new RecordWriter(clients, topic, PARTITIONS, 120_000)) {
+            writer.pauseAfter(1_000);
             await("acknowledgements", () -> writer.acknowledged() > 200);
             fillVolume(otherFile);
+            writer.pauseAfter(3_000); // more than fits into the space of a journal that is deleted now
             await("the volume to be full", () -> broker.log().contains("is full. Appends are rejected until"));
             int acknowledgedWhenFull = awaitNoMoreAcknowledgements(writer);
             Files.delete(otherFile);
@@ -104,7 +107,9 @@ class DiskFullIT {
             assertThat(writer.failures()).as("failed sends").isZero();
             broker.kill();
             broker.startAgain();
-            await("appends to resume after a kill", () -> writer.acknowledged() > acknowledgedWhenFull + 100);
+            int acknowledgedAtRestart = writer.acknowledged();
+            writer.pauseAfter(200);
+            await("appends to resume after a kill", () -> writer.acknowledged() > acknowledgedAtRestart + 100);
             writer.finish();
             writer.assertNothingLost();
         }
@@ -132,6 +137,7 @@ class DiskFullIT {
 
     private static void writeFiller(JavaClients clients, String topic) {
         try (var writer = new RecordWriter(clients, topic, 1, 120_000)) {
+            writer.pauseAfter(4_001);
             await("filler", () -> writer.acknowledged() > 4_000);
         }
     }

@@ -28,6 +28,7 @@ final class RecordWriter implements AutoCloseable {
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicInteger failures = new AtomicInteger();
     private final Semaphore permits = new Semaphore(IN_FLIGHT_MAX);
+    private final Semaphore remaining = new Semaphore(Integer.MAX_VALUE);
     private final Thread thread;
     private volatile boolean stopped;
 
@@ -49,6 +50,7 @@ final class RecordWriter implements AutoCloseable {
 
     private void write() {
         for (int number = 0; !stopped; number++) {
+            remaining.acquireUninterruptibly();
             permits.acquireUninterruptibly();
             if (stopped) {
                 return;
@@ -70,6 +72,12 @@ final class RecordWriter implements AutoCloseable {
                 count.incrementAndGet();
             }
         });
+    }
+
+    /** Sends so many more records, and then waits for the next call. On a small volume, the result then does not depend on the writer's speed. */
+    void pauseAfter(int records) {
+        remaining.drainPermits();
+        remaining.release(records);
     }
 
     int acknowledged() {
@@ -114,6 +122,7 @@ final class RecordWriter implements AutoCloseable {
     /** Stops producing. Returns when each record is acknowledged or has failed. */
     void finish() {
         stopped = true;
+        pauseAfter(1);
         permits.release();
         try {
             thread.join();

@@ -112,10 +112,13 @@ public final class Journal {
 
     private void write(List<LogFlush.Unflushed> appends, JournalPart part) throws IOException {
         JournalFile file = part.file();
+        long sizeBefore = file.size();
         for (LogFlush.Unflushed append : appends) {
             file.add(append.entry(), append.bytes(), append.writer()::read);
         }
         file.writeFrame();
+        // The file may have grown. Without this, appends would use the reserve until the next periodic check.
+        var _ = volume.takesSpace((int) (file.size() - sizeBefore));
         flush(file);
         for (LogFlush.Unflushed append : appends) {
             part.add(append.log(), append.to());

@@ -171,7 +171,7 @@ class JournalTest {
     void flushesTheLogsDirectlyWithoutSpaceForTheJournal() throws IOException {
         SimDisk disk = new SimDisk(() -> 1_000, random);
         ManualWorkers workers = new ManualWorkers();
-        DiskLogStore store = DiskLogStore.open(withoutReserve(), disk, workers);
+        DiskLogStore store = DiskLogStore.open(withReserve(0), disk, workers);
         List<PartitionLog> logs = logs(store, workers);
         appendToAll(logs, workers);
         disk.capacity("data", disk.usedBytes("data") + LOGS * 100L); // enough for the appends, not for the journal
@@ -181,8 +181,26 @@ class JournalTest {
         assertThat(disk.list(DATA.resolve("journal"))).isEmpty();
         assertThat(logs).allSatisfy(log -> assertThat(log.durableEnd().offset()).isEqualTo(2));
         ManualWorkers fresh = new ManualWorkers();
-        assertThat(logs(DiskLogStore.open(withoutReserve(), disk.afterPowerFailure(), fresh), fresh))
+        assertThat(logs(DiskLogStore.open(withReserve(0), disk.afterPowerFailure(), fresh), fresh))
                 .allSatisfy(log -> assertThat(log.end().offset()).isEqualTo(2));
+    }
+
+    @Test
+    void leavesTheReserveFreeWhileTheJournalGrows() throws IOException {
+        SimDisk disk = new SimDisk(() -> 1_000, random);
+        disk.capacity("data", 4_000_000);
+        ManualWorkers workers = new ManualWorkers();
+        List<PartitionLog> logs = logs(DiskLogStore.open(withReserve(2_000_000), disk, workers), workers);
+        String value = "v".repeat(1_000);
+
+        for (int round = 0; round < 60; round++) {
+            logs.forEach(
+                    log -> log.append(new LogAppend(Batches.batch(1_000, value), 0, Origin.CLIENT, outcome -> {})));
+            workers.drain(random);
+        }
+
+        assertThat(disk.list(DATA.resolve("journal"))).hasSize(1);
+        assertThat(disk.usableBytes(DATA)).isBetween(1_800_000L, 2_000_000L);
     }
 
     @Test
@@ -199,7 +217,7 @@ class JournalTest {
         assertThat(logs).allSatisfy(log -> assertThat(log.durableEnd().offset()).isEqualTo(1));
     }
 
-    private static LogStoreConfig withoutReserve() {
+    private static LogStoreConfig withReserve(long bytes) {
         LogStoreConfig defaults = LogStoreConfig.of(DATA);
         return new LogStoreConfig(
                 defaults.directories(),
@@ -212,7 +230,7 @@ class JournalTest {
                 defaults.maxProducersPerPartition(),
                 defaults.maxOpenFiles(),
                 defaults.journalFromLogs(),
-                0,
+                bytes,
                 defaults.cleaner());
     }
 

@@ -70,7 +70,7 @@ final class BrokerNodeKeys {
                                 + " operating system. Raise it for clients with a high network latency."),
                 broker(BrokerConfigs.SOCKET_RECEIVE_BUFFER_BYTES, INT, "-1", ValidValues.positiveOrUnlimited())
                         .doc("Receive buffer of a connection in bytes (SO_RCVBUF); -1 means the default of the"
-                                + " operating system. Linux then adapts it to each connection."),
+                                + " operating system. Linux then grows it for large batches, which saves CPU."),
                 broker(BrokerConfigs.QUEUED_MAX_REQUEST_BYTES, LONG, "-1", ValidValues.positiveOrUnlimited())
                         .doc("Memory in bytes for requests in progress, and as much for large responses; -1 means"
                                 + " 64 MiB. Further requests wait. Raise it, with the heap, for many clients with"

@@ -31,13 +31,24 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /** Millrace or Apache Kafka with the users of {@link AccessUsers}, who log in with PLAIN and a password that is their name. */
 final class AccessBroker implements AutoCloseable {
     private static final Map<String, String> SETTINGS = Map.of(
-            "group.initial.rebalance.delay.ms", "0",
-            "offsets.topic.num.partitions", "1",
-            "transaction.state.log.num.partitions", "1",
-            "auto.create.topics.enable", "false",
-            "log.retention.ms", "-1",
-            "group.consumer.max.session.timeout.ms", "600000",
-            "group.consumer.session.timeout.ms", "600000");
+            "group.initial.rebalance.delay.ms",
+            "0",
+            "offsets.topic.num.partitions",
+            "1",
+            "offsets.commit.timeout.ms",
+            "60000",
+            "share.coordinator.state.topic.num.partitions",
+            "1",
+            "transaction.state.log.num.partitions",
+            "1",
+            "auto.create.topics.enable",
+            "false",
+            "log.retention.ms",
+            "-1",
+            "group.consumer.max.session.timeout.ms",
+            "600000",
+            "group.consumer.session.timeout.ms",
+            "600000");
 
     private final StartedBroker broker;
     private final Admin admin;
@@ -125,7 +136,6 @@ final class AccessBroker implements AutoCloseable {
     /** Opens a connection on which the user has logged in. */
     RawConnection connect(String user) throws IOException {
         var connection = new RawConnection(broker.port());
-        connection.timeoutMs(30_000);
         connection.send(ApiKeys.SASL_HANDSHAKE, (short) 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
         var token = ("\0" + user + "\0" + user).getBytes(UTF_8);
         var answer = (SaslAuthenticateResponseData) connection.send(

@@ -18,6 +18,7 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,7 @@ final class AccessUsers {
     static final String SUPER_USER = "admin";
     static final String NOBODY = "nobody";
 
-    private static final Map<ResourceType, List<AclOperation>> PERMISSIONS = new LinkedHashMap<>(Map.of(
+    private static final Map<ResourceType, List<AclOperation>> PERMISSIONS = new EnumMap<>(Map.of(
             TOPIC,
             List.of(READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS),
             GROUP,

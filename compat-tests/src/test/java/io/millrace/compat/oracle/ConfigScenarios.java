@@ -275,13 +275,23 @@ final class ConfigScenarios {
 
     /** Waits until the topic's configuration contains the value, and records the keys that the scenarios change. */
     private static void awaitAndRecord(Exchange e, String topic, String key, String value) throws IOException {
+        awaitValue(e, topic, key, value);
+        var keys = List.of("retention.ms", "segment.bytes", "cleanup.policy");
+        e.send(DESCRIBE_CONFIGS, description(TOPIC, topic, keys));
+    }
+
+    /** Sets a value of a topic, and waits until the broker shows it. */
+    static void setAndAwait(Exchange e, String topic, String key, String value) throws IOException {
+        e.sendUnrecorded(INCREMENTAL_ALTER_CONFIGS, increment(TOPIC, topic, 0, key, value));
+        awaitValue(e, topic, key, value);
+    }
+
+    private static void awaitValue(Exchange e, String topic, String key, String value) throws IOException {
         e.sendUntil(
                 DESCRIBE_CONFIGS,
                 description(TOPIC, topic, List.of(key)),
                 DescribeConfigsResponseData.class,
                 r -> value.equals(r.results().getFirst().configs().getFirst().value()));
-        var keys = List.of("retention.ms", "segment.bytes", "cleanup.policy");
-        e.send(DESCRIBE_CONFIGS, description(TOPIC, topic, keys));
     }
 
     private static DescribeConfigsRequestData description(byte type, String name, @Nullable List<String> keys) {

@@ -15,6 +15,7 @@ import static org.apache.kafka.common.protocol.ApiKeys.SYNC_GROUP;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -59,7 +60,7 @@ final class ConsumerGroupScenarios {
     }
 
     private static String topic(Exchange e) throws IOException {
-        return GroupTopic.name(e);
+        return e.createTopic("t", 4, Map.of());
     }
 
     private static ConsumerGroupHeartbeatRequestData heartbeatRequest(Exchange e, String member, int epoch) {

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
@@ -238,9 +237,9 @@ final class ControllerScenarios {
                         .since(1));
     }
 
-    /** Records the levels in ApiVersions. The delay gives the brokers time to apply the update. */
+    /** Records the levels in ApiVersions. */
     private static void recordFeatureLevels(Exchange e) throws IOException {
-        LockSupport.parkNanos(300_000_000);
+        e.awaitMetadata();
         var response = (ApiVersionsResponseData) e.sendUnrecorded(
                 ApiKeys.API_VERSIONS,
                 new ApiVersionsRequestData().setClientSoftwareName("x").setClientSoftwareVersion("1"));

@@ -3,14 +3,18 @@ package io.millrace.compat.oracle;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.compat.JavaClients;
 import io.millrace.compat.RawConnection;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -30,7 +34,12 @@ import org.jspecify.annotations.Nullable;
  * Sends the requests of one scenario at one version to one broker and records the responses that are to be compared.
  */
 final class Exchange implements AutoCloseable {
-    private static final int ATTEMPTS = 200;
+    /** Names of the API keys that group coordinators answer. */
+    private static final Pattern GROUP_KEYS = Pattern.compile("Group|Share|Offset(Commit|Fetch|Delete)");
+
+    /** Values of delete.retention.ms that have not been used yet. */
+    private static final AtomicLong MARKERS = new AtomicLong(86_400_000);
+
     private static final Uuid UNKNOWN_ID = new Uuid(7, 7);
 
     private final Scenario scenario;
@@ -157,8 +166,26 @@ final class Exchange implements AutoCloseable {
             for (var topic : request.topics()) {
                 awaitLeaders(topic.name(), partitions);
             }
+            if (GROUP_KEYS.matcher(scenario.key().name).find()) {
+                awaitMarker();
+            }
         }
         return name(suffix);
+    }
+
+    /**
+     * Waits until all parts of the broker have the changes so far. Apache Kafka responds first, then shows a change, and then passes it to its
+     * coordinators. The first marker may be applied together with the change, but the second one only after it.
+     */
+    void awaitMetadata() throws IOException {
+        awaitMarker();
+        awaitMarker();
+    }
+
+    /** Changes a value that no scenario compares, and waits until the broker shows it. */
+    private void awaitMarker() throws IOException {
+        ConfigScenarios.setAndAwait(
+                this, Topic.GROUP_METADATA_TOPIC_NAME, "delete.retention.ms", Long.toString(MARKERS.incrementAndGet()));
     }
 
     private static CreateTopicsRequestData.CreatableTopic creatable(
@@ -179,7 +206,7 @@ final class Exchange implements AutoCloseable {
     }
 
     void awaitLeaders(String topic, int partitions) throws IOException {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        for (long end = deadline(); System.nanoTime() < end; ) {
             var found = metadata(topic);
             if (found.errorCode() == 0
                     && found.partitions().size() == partitions
@@ -190,7 +217,7 @@ final class Exchange implements AutoCloseable {
             }
             pause();
         }
-        throw new IOException("Topic " + topic + " still has partitions without a leader");
+        throw new AssertionError("Topic " + topic + " still has partitions without a leader");
     }
 
     /**
@@ -213,13 +240,13 @@ final class Exchange implements AutoCloseable {
 
     /** Waits until the broker's metadata no longer contain a deleted topic. */
     void awaitDeleted(String topic) throws IOException {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        for (long end = deadline(); System.nanoTime() < end; ) {
             if (metadata(topic).errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
                 return;
             }
             pause();
         }
-        throw new IOException("Topic " + topic + " has not been deleted");
+        throw new AssertionError("Topic " + topic + " has not been deleted");
     }
 
     private MetadataResponseData.MetadataResponseTopic metadata(String topic) throws IOException {
@@ -261,7 +288,7 @@ final class Exchange implements AutoCloseable {
                 .setAcks((short) -1)
                 .setTimeoutMs(30_000);
         request.topicData().add(data);
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        for (long end = deadline(); System.nanoTime() < end; ) {
             var response = (ProduceResponseData) sendUnrecorded(ApiKeys.PRODUCE, request);
             var answer =
                     response.responses().iterator().next().partitionResponses().getFirst();
@@ -270,24 +297,28 @@ final class Exchange implements AutoCloseable {
             }
             pause();
         }
-        throw new IOException("Cannot append to " + topic + "-" + partition);
+        throw new AssertionError("Cannot append to " + topic + "-" + partition);
     }
 
     /** Repeats a request until its response satisfies the condition. The responses are not compared. */
     <T extends ApiMessage> T sendUntil(ApiKeys key, ApiMessage request, Class<T> type, Condition<T> condition)
             throws IOException {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        for (long end = deadline(); System.nanoTime() < end; ) {
             var response = type.cast(sendUnrecorded(key, request));
             if (condition.holds(response)) {
                 return response;
             }
             pause();
         }
-        throw new IOException("No response to " + key + " satisfied the condition in " + ATTEMPTS + " attempts");
+        throw new AssertionError("No response to " + key + " satisfied the condition within " + JavaClients.LIMIT);
     }
 
     interface Condition<T> {
         boolean holds(T response);
+    }
+
+    private static long deadline() {
+        return System.nanoTime() + JavaClients.LIMIT.toNanos();
     }
 
     private static void pause() {

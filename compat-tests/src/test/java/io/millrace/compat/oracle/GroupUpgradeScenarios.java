@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
@@ -216,7 +217,7 @@ final class GroupUpgradeScenarios {
     }
 
     private static String topic(Exchange e) throws IOException {
-        return GroupTopic.name(e);
+        return e.createTopic("t", 4, Map.of());
     }
 
     private static ConsumerGroupHeartbeatRequestData joinRequest(Exchange e) throws IOException {

@@ -36,16 +36,16 @@ final class OracleComparisonIT {
     /** Runs only the scenarios of API keys whose names contain this, for example {@code -Dcompat.keys=Share}. */
     private static final String ONLY = System.getProperty("compat.keys", "");
 
-    /** The number of partitions of the offsets topic. Each of them has its own group coordinator. */
-    static final int COORDINATORS = 4;
-
     private static final Map<String, String> SETTINGS = Map.ofEntries(
             Map.entry("group.initial.rebalance.delay.ms", "0"),
             Map.entry("group.consumer.assignment.interval.ms", "0"),
             Map.entry("group.consumer.assignor.offload.enable", "false"),
             Map.entry("group.share.assignment.interval.ms", "0"),
             Map.entry("group.share.assignor.offload.enable", "false"),
-            Map.entry("offsets.topic.num.partitions", String.valueOf(COORDINATORS)),
+            Map.entry("offsets.topic.num.partitions", "4"),
+            Map.entry("offsets.commit.timeout.ms", "60000"),
+            Map.entry("share.coordinator.state.topic.num.partitions", "4"),
+            Map.entry("share.coordinator.write.timeout.ms", "60000"),
             Map.entry("group.min.session.timeout.ms", "1000"),
             Map.entry("log.retention.ms", "-1"),
             Map.entry("transaction.state.log.num.partitions", "4"),

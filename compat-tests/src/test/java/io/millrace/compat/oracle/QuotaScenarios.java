@@ -172,6 +172,7 @@ final class QuotaScenarios {
 
     /** Apache Kafka's brokers learn of a change after its answer. */
     private static void showWhen(Exchange e, String user, int quotas) throws IOException {
+        e.awaitMetadata();
         var request = describe(true, match("user", EXACT, user));
         e.sendUntil(
                 DESCRIBE_CLIENT_QUOTAS,

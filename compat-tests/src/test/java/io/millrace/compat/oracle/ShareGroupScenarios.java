@@ -66,6 +66,7 @@ final class ShareGroupScenarios {
         var request = new IncrementalAlterConfigsRequestData();
         request.resources().add(resource);
         e.sendUnrecorded(INCREMENTAL_ALTER_CONFIGS, request);
+        e.awaitMetadata();
         return e.sendUntil(
                         SHARE_GROUP_HEARTBEAT,
                         join(e),

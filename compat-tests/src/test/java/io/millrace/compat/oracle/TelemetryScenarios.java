@@ -65,6 +65,7 @@ final class TelemetryScenarios {
 
     /** Apache Kafka changes configurations on its controller. They appear on the broker some time later. */
     private static void awaitKeys(Exchange e, String name, int count) throws IOException {
+        e.awaitMetadata();
         e.sendUntil(
                 DESCRIBE_CONFIGS,
                 describe(name),

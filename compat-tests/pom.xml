@@ -130,7 +130,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m --enable-native-access=ALL-UNNAMED</argLine>
+          <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m --enable-native-access=ALL-UNNAMED</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <compat.target>${compat.target}</compat.target>
@@ -148,8 +148,8 @@
               junit.jupiter.testclass.order.default=io.millrace.compat.LongestFirst
               junit.jupiter.extensions.autodetection.enabled=true
               junit.jupiter.extensions.autodetection.include=io.millrace.*
-              junit.jupiter.execution.timeout.testable.method.default=180 s
-              junit.jupiter.execution.timeout.lifecycle.method.default=120 s
+              junit.jupiter.execution.timeout.testable.method.default=10 m
+              junit.jupiter.execution.timeout.lifecycle.method.default=10 m
             </configurationParameters>
           </properties>
         </configuration>

@@ -43,12 +43,9 @@ const textOfEach = headers => Object.fromEntries(Object.entries(headers ?? {}).m
 
 export class Client {
   constructor (bootstrap) {
-    this.kafka = new Kafka({
-      brokers: bootstrap.split(','),
-      logLevel: logLevel.NOTHING,
-      retry: { initialRetryTime: 50, maxRetryTime: 500, retries: 60 }
-    })
-    this.failFast = new Kafka({ brokers: bootstrap.split(','), logLevel: logLevel.NOTHING, retry: { initialRetryTime: 50, retries: 2 } })
+    const base = { brokers: bootstrap.split(','), logLevel: logLevel.NOTHING, connectionTimeout: 30000 }
+    this.kafka = new Kafka({ ...base, retry: { initialRetryTime: 50, maxRetryTime: 500, retries: 60 } })
+    this.failFast = new Kafka({ ...base, retry: { initialRetryTime: 50, retries: 2 } })
   }
 
   async admin (task) {
@@ -123,7 +120,7 @@ export class Client {
       groupId: group,
       sessionTimeout: session,
       rebalanceTimeout: 2 * session,
-      heartbeatInterval: session / 6,
+      heartbeatInterval: 500,
       maxWaitTimeInMs: 100
     })
     consumer.on(consumer.events.GROUP_JOIN, ({ payload }) =>
@@ -171,13 +168,13 @@ export class Client {
   async create ({ topic, partitions: numPartitions, config }) {
     const configEntries = Object.entries(config).map(([name, value]) => ({ name, value }))
     const topics = [{ topic, numPartitions, configEntries }]
-    const created = await this.admin(admin => admin.createTopics({ topics, waitForLeaders: false }))
+    const created = await this.admin(admin => admin.createTopics({ topics, waitForLeaders: false, timeout: 30000 }))
     // createTopics returns false instead of the error TOPIC_ALREADY_EXISTS (36).
     return created ? {} : { error: 36 }
   }
 
   async grow ({ topic, partitions: count }) {
-    await this.admin(admin => admin.createPartitions({ topicPartitions: [{ topic, count }] }))
+    await this.admin(admin => admin.createPartitions({ topicPartitions: [{ topic, count }], timeout: 30000 }))
     return {}
   }
 
@@ -202,7 +199,7 @@ export class Client {
   }
 
   async delete ({ topic }) {
-    await this.admin(admin => admin.deleteTopics({ topics: [topic] }))
+    await this.admin(admin => admin.deleteTopics({ topics: [topic], timeout: 30000 }))
     return {}
   }
 

@@ -39,7 +39,7 @@ const sorted = numbers => numbers.toSorted((a, b) => a - b)
 export class Client {
   constructor (bootstrap) {
     this.base = { clientId: 'compat', bootstrapBrokers: bootstrap.split(','), retries: 100, retryDelay: 100 }
-    this.admin = new Admin({ ...this.base, retries: 0 })
+    this.admin = new Admin({ ...this.base, retries: 0, timeout: 25000, connectTimeout: 25000 })
   }
 
   consumer (options) {
@@ -96,7 +96,7 @@ export class Client {
       groupId: group,
       sessionTimeout: session,
       rebalanceTimeout: 2 * session,
-      heartbeatInterval: session / 6
+      heartbeatInterval: 500
     })
     consumer.on('consumer:group:join', ({ assignments }) =>
       emit({ assigned: sorted(assignments?.find(a => a.topic === topic)?.partitions ?? []) }))

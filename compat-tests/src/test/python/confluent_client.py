@@ -94,7 +94,7 @@ class Client:
                 "auto.offset.reset": "earliest",
                 "enable.auto.commit": False,
                 "session.timeout.ms": session,
-                "heartbeat.interval.ms": session // 6,
+                "heartbeat.interval.ms": 500,
                 "reconnect.backoff.max.ms": 200,
             }
         )

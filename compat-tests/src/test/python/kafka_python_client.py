@@ -21,13 +21,13 @@ def encoded(string):
 
 class Client:
     def __init__(self, bootstrap):
-        self.bootstrap = bootstrap
+        self.connection = {"bootstrap_servers": bootstrap, "api_version_auto_timeout_ms": LIMIT_MS}
 
     # --- records
 
     def produce(self, topic, records, partition=0, compression="none", acks=-1):
         producer = kafka.KafkaProducer(
-            bootstrap_servers=self.bootstrap,
+            **self.connection,
             compression_type=None if compression == "none" else compression,
             acks="all" if acks == -1 else acks,
             linger_ms=5,
@@ -49,7 +49,7 @@ class Client:
         return {"offsets": offsets}
 
     def consume(self, topic, start, partition=0):
-        consumer = kafka.KafkaConsumer(bootstrap_servers=self.bootstrap, consumer_timeout_ms=LIMIT_MS)
+        consumer = kafka.KafkaConsumer(**self.connection, consumer_timeout_ms=LIMIT_MS)
         where = kafka.TopicPartition(topic, partition)
         consumer.assign([where])
         if start == "earliest":
@@ -86,12 +86,12 @@ class Client:
                 emit({"assigned": sorted(p.partition for p in assigned)})
 
         consumer = kafka.KafkaConsumer(
-            bootstrap_servers=self.bootstrap,
+            **self.connection,
             group_id=group,
             auto_offset_reset="earliest",
             enable_auto_commit=False,
             session_timeout_ms=session,
-            heartbeat_interval_ms=session // 6,
+            heartbeat_interval_ms=500,
             metadata_max_age_ms=2000,
             reconnect_backoff_ms=20,
             reconnect_backoff_max_ms=200,
@@ -123,7 +123,7 @@ class Client:
     # --- administration
 
     def admin(self):
-        return kafka.KafkaAdminClient(bootstrap_servers=self.bootstrap, request_timeout_ms=LIMIT_MS)
+        return kafka.KafkaAdminClient(**self.connection, request_timeout_ms=LIMIT_MS)
 
     def create(self, topic, partitions, config):
         self.admin().create_topics([NewTopic(topic, partitions, 1, topic_configs=config)])

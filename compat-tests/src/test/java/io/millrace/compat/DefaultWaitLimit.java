@@ -10,5 +10,7 @@ public final class DefaultWaitLimit implements BeforeAllCallback {
     @Override
     public void beforeAll(ExtensionContext context) {
         Awaitility.setDefaultTimeout(Duration.ofSeconds(60));
+        // Otherwise an exception in a thread of one test fails the wait of another.
+        Awaitility.doNotCatchUncaughtExceptionsByDefault();
     }
 }

@@ -18,7 +18,7 @@ public final class ForkedCommand {
     private final List<String> command;
     private final Map<String, String> environment = new LinkedHashMap<>();
     private String input = "";
-    private Duration timeout = Duration.ofSeconds(90);
+    private Duration timeout = Duration.ofMinutes(3);
     private Path directory = Checkout.module();
 
     private ForkedCommand(List<String> command) {

@@ -135,7 +135,9 @@ public record JavaClients(String bootstrap) {
         for (int p = 0; p < partitions; p++) {
             all.add(new TopicPartition(topic, p));
         }
-        try (var consumer = consumer(Map.of(ConsumerConfig.ISOLATION_LEVEL_CONFIG, isolation))) {
+        // Closing the consumer waits for its last fetch.
+        try (var consumer = consumer(Map.of(
+                ConsumerConfig.ISOLATION_LEVEL_CONFIG, isolation, ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 20))) {
             var ends = consumer.endOffsets(all);
             consumer.assign(all);
             consumer.seekToBeginning(all);

@@ -16,16 +16,20 @@ import org.apache.kafka.common.requests.RequestUtils;
 
 /** Sends single requests over a socket, without the retries and validation of a Kafka client. */
 public final class RawConnection implements AutoCloseable {
-    private static final int TIMEOUT_MS = 5_000;
+    private static final int TIMEOUT_MS = 60_000;
 
     private final Socket socket = new Socket();
     private final DataInputStream in;
     private int correlationId;
 
     public RawConnection(int port) throws IOException {
+        this(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    }
+
+    RawConnection(InetSocketAddress address) throws IOException {
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MS);
-        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MS);
+        socket.connect(address, TIMEOUT_MS);
         in = new DataInputStream(socket.getInputStream());
     }
 

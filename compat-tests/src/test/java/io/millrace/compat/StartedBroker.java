@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +81,10 @@ public final class StartedBroker implements AutoCloseable {
 
     /** Starts Apache Kafka, independent of the program under test. */
     public static StartedBroker startOracle(String name, Map<String, String> settings) {
-        return start(new ApacheKafkaProgram(), Host.LOCAL, name, settings);
+        var all = new HashMap<>(settings);
+        // On a busy machine the controller would fence its only broker.
+        all.putIfAbsent("broker.session.timeout.ms", "600000");
+        return start(new ApacheKafkaProgram(), Host.LOCAL, name, all);
     }
 
     private static StartedBroker start(BrokerProgram program, Host host, String name, Map<String, String> settings) {
@@ -101,6 +105,11 @@ public final class StartedBroker implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Changes a setting from the next start on. */
+    public void set(String key, String value) {
+        settings.put(key, value);
     }
 
     /** Sets the highest feature level that the program supports from its next start on, to simulate another version. */
@@ -165,6 +174,10 @@ public final class StartedBroker implements AutoCloseable {
 
     private BrokerProgram.Address address() {
         return new BrokerProgram.Address(host.address(), port);
+    }
+
+    RawConnection connect() throws IOException {
+        return new RawConnection(new InetSocketAddress(host.address(), port));
     }
 
     public int port() {

@@ -29,11 +29,15 @@ public final class StartedCluster implements AutoCloseable {
         return start(name, Collections.nCopies(size, Host.LOCAL), settings);
     }
 
-    /** Starts one broker on each host and returns when all of them accept requests. */
+    /** Starts one broker on each host and returns when all of them accept requests, and three of them are voters. */
     public static StartedCluster start(String name, List<Host> hosts, Map<String, String> settings) {
         var cluster = new StartedCluster();
         try {
             hosts.forEach(host -> cluster.addBroker(name, host, settings));
+            if (hosts.size() >= 3 && !settings.containsKey("listener.security.protocol.map")) {
+                ClusterMetadata.awaitThreeVoters(cluster.clients());
+                cluster.awaitMetadata();
+            }
             return cluster;
         } catch (RuntimeException | Error e) {
             cluster.killIfAlive();
@@ -90,11 +94,17 @@ public final class StartedCluster implements AutoCloseable {
     public void awaitInSync(String topic) {
         try (var admin = clients().admin()) {
             Awaitility.await("all replicas of " + topic + " in sync")
-                    .atMost(Duration.ofSeconds(60))
+                    .atMost(Duration.ofMinutes(3))
                     .pollInterval(Duration.ofMillis(50))
                     .ignoreExceptions()
                     .until(() -> inSync(admin, List.of(topic)));
         }
+        awaitMetadata();
+    }
+
+    /** Waits until all running brokers have applied the committed metadata. */
+    public void awaitMetadata() {
+        ClusterMetadata.awaitApplied(brokers);
     }
 
     /** As {@link #awaitInSync}, for all topics including internal ones. The timeout allows for a busy machine. */
@@ -133,6 +143,10 @@ public final class StartedCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        brokers.reversed().forEach(StartedBroker::close);
+        try {
+            brokers.reversed().forEach(StartedBroker::close);
+        } finally {
+            killIfAlive();
+        }
     }
 }

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class BadInputIT {
     /** Keys that may be answered late or, like a produce request with acks=0, never. */
     private static final Set<ApiKeys> MAY_STAY_UNANSWERED =
-            EnumSet.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.JOIN_GROUP, ApiKeys.SYNC_GROUP);
+            EnumSet.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.SHARE_FETCH, ApiKeys.JOIN_GROUP, ApiKeys.SYNC_GROUP);
 
     private static final int REQUESTS_PER_VERSION = Integer.getInteger("compat.badinput.each", 12);
 
@@ -184,8 +184,10 @@ final class BadInputIT {
             var bytes = new byte[8 + random.nextInt(200)];
             random.nextBytes(bytes);
             ByteBuffer.wrap(bytes).putInt(0, bytes.length - 4);
+            if (ByteBuffer.wrap(bytes).getShort(4) == ApiKeys.API_VERSIONS.id) {
+                continue; // the broker answers every version of it
+            }
             try (var connection = new RawConnection(BROKER.broker().port())) {
-                connection.timeoutMs(2_000);
                 connection.sendBytes(bytes);
                 assertThat(isClosed(connection))
                         .as("closed on %s", HexFormat.of().formatHex(bytes))
@@ -231,7 +233,7 @@ final class BadInputIT {
     private static void sendOne(ApiKeys key, short version, ByteBuffer frame) throws IOException {
         boolean mayStayUnanswered = MAY_STAY_UNANSWERED.contains(key) || BrokerUnderTest.isApacheKafka();
         try (var connection = new RawConnection(BROKER.broker().port())) {
-            connection.timeoutMs(mayStayUnanswered ? 50 : 10_000);
+            connection.timeoutMs(mayStayUnanswered ? 50 : 60_000);
             connection.sendFrame(frame);
             connection.receive();
         } catch (SocketTimeoutException e) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.Checkout;
+import io.millrace.compat.ClusterMetadata;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedBroker;
@@ -25,13 +26,11 @@ import org.junit.jupiter.api.Test;
 
 /** Brokers that join get replicas automatically. Commands rebalance the cluster and drain a broker. Millrace only. */
 class ClusterExpansionIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int PARTITIONS = 6;
     private static final int RECORDS = 600;
 
-    /** A dead broker is fenced after two seconds instead of nine. */
-    private static final Map<String, String> SETTINGS =
-            Map.of("broker.session.timeout.ms", "2000", "broker.heartbeat.interval.ms", "300");
+    private static final Map<String, String> SETTINGS = Map.of("broker.heartbeat.interval.ms", "300");
 
     private final List<StartedBroker> brokers = new ArrayList<>();
 
@@ -62,11 +61,13 @@ class ClusterExpansionIT {
         awaitReplicas(second, topic, 3);
         awaitReplicas(second, "__consumer_offsets", 3);
 
+        ClusterMetadata.awaitThreeVoters(new JavaClients(second.bootstrap()));
         first.kill();
         assertThat(new JavaClients(second.bootstrap()).readAll(topic, PARTITIONS))
                 .hasSize(RECORDS);
         assertThat(committedOffsets(second, topic, group)).isEqualTo(RECORDS);
         first.startAgain();
+        awaitReplicas(second, "__consumer_offsets", 3);
         awaitReplicas(second, topic, 3);
 
         StartedBroker fourth = startBroker();
@@ -121,7 +122,8 @@ class ClusterExpansionIT {
                 .partitions();
     }
 
-    private static long replicasOn(StartedBroker broker, int id) {
+    private long replicasOn(StartedBroker broker, int id) {
+        ClusterMetadata.awaitApplied(brokers);
         try (Admin admin = new JavaClients(broker.bootstrap()).admin()) {
             return Stream.concat(
                             partitions(admin, "__consumer_offsets").stream(),
@@ -133,11 +135,12 @@ class ClusterExpansionIT {
         }
     }
 
-    private static String millrace(StartedBroker broker, String... command) {
+    private String millrace(StartedBroker broker, String... command) {
+        ClusterMetadata.awaitApplied(brokers);
         List<String> all =
                 new ArrayList<>(List.of(Checkout.root().resolve("millrace").toString(), "cluster"));
         all.addAll(List.of(command));
-        all.addAll(List.of("--bootstrap", broker.bootstrap()));
+        all.addAll(List.of("--timeout", "60", "--bootstrap", broker.bootstrap()));
         return ForkedCommand.of(all).run().assertSucceeded().out();
     }
 }

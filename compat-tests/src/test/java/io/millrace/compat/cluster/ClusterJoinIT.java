@@ -4,6 +4,7 @@ import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.millrace.compat.ClusterMetadata;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedBroker;
 import java.io.BufferedOutputStream;
@@ -63,9 +64,9 @@ class ClusterJoinIT {
         second.startAgain();
         first.stop();
         try (var admin = new JavaClients(third.bootstrap()).admin()) {
-            assertThat(done(admin.describeMetadataQuorum().quorumInfo()).leaderId())
-                    .as("active controller after the first broker has stopped")
-                    .isIn(1, 2);
+            await("another active controller")
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(quorum(admin).leaderId()).isIn(1, 2));
         }
         first.startAgain();
         awaitBrokers(first, 0, 1, 2);
@@ -85,9 +86,10 @@ class ClusterJoinIT {
                     .orElseThrow();
             done(admin.removeRaftVoter(2, last.replicaDirectoryId()).all());
             awaitVoters(broker, 0, 1);
-            assertThat(quorum(admin).observers())
-                    .extracting(ReplicaState::replicaId)
-                    .containsExactly(2);
+            await().ignoreExceptions()
+                    .untilAsserted(() -> assertThat(quorum(admin).observers())
+                            .extracting(ReplicaState::replicaId)
+                            .containsExactly(2));
             RaftVoterEndpoint endpoint = new RaftVoterEndpoint("PLAINTEXT", "127.0.0.1", 1);
             done(admin.addRaftVoter(2, last.replicaDirectoryId(), Set.of(endpoint))
                     .all());
@@ -124,6 +126,7 @@ class ClusterJoinIT {
         StartedBroker second = start("second", Map.of(JOIN, first.bootstrap()));
         start("third", Map.of(JOIN, second.bootstrap()));
         awaitVoters(first, 0, 2, 3);
+        ClusterMetadata.awaitApplied(brokers);
         try (var admin = new JavaClients(first.bootstrap()).admin()) {
             var all = new DescribeClusterOptions().includeFencedBrokers(true);
             assertThat(done(admin.describeCluster(all).nodes()))
@@ -131,6 +134,7 @@ class ClusterJoinIT {
                     .extracting(Node::id)
                     .containsExactly(1);
             done(admin.unregisterBroker(1).all());
+            ClusterMetadata.awaitApplied(brokers);
             assertThat(done(admin.describeCluster(all).nodes())).hasSize(3);
         }
     }
@@ -167,6 +171,7 @@ class ClusterJoinIT {
         try (var admin = new JavaClients(broker.bootstrap()).admin()) {
             await("brokers " + List.of(ids))
                     .atMost(TIMEOUT)
+                    .ignoreExceptions()
                     .untilAsserted(() -> assertThat(done(admin.describeCluster().nodes()))
                             .extracting(Node::id)
                             .containsExactlyInAnyOrder(ids));
@@ -177,6 +182,7 @@ class ClusterJoinIT {
         try (var admin = new JavaClients(broker.bootstrap()).admin()) {
             await("voters " + List.of(ids))
                     .atMost(TIMEOUT)
+                    .ignoreExceptions()
                     .untilAsserted(() -> assertThat(quorum(admin).voters())
                             .extracting(ReplicaState::replicaId)
                             .containsExactlyInAnyOrder(ids));

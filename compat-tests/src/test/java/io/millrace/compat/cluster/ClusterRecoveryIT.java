@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.compat.Checkout;
+import io.millrace.compat.ClusterMetadata;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedBroker;
@@ -75,7 +76,8 @@ class ClusterRecoveryIT {
         first.startAgain();
         StartedBroker second = start("second", Map.of(JOIN, first.bootstrap()));
         start("third", Map.of(JOIN, first.bootstrap()));
-        awaitThreeVoters(second);
+        ClusterMetadata.awaitThreeVoters(new JavaClients(second.bootstrap()));
+        ClusterMetadata.awaitApplied(brokers);
         first.kill();
         deleteDirectory(data);
         Files.move(backup, data);
@@ -83,7 +85,7 @@ class ClusterRecoveryIT {
         await("the broker to stop").atMost(TIMEOUT).until(() -> !first.isAlive());
         assertThat(first.log()).contains("older copy").doesNotContain("This broker has been removed");
         produceRecord(second, "after");
-        assertThat(fencedBrokers(second)).containsExactly(0);
+        await().untilAsserted(() -> assertThat(fencedBrokers(second)).containsExactly(0));
     }
 
     @Test
@@ -104,19 +106,7 @@ class ClusterRecoveryIT {
         assertThat(new JavaClients(second.bootstrap()).readAll("both", 1)).hasSize(1);
         produceRecord(second, "both");
         start("third", Map.of(JOIN, second.bootstrap()));
-        assertThat(fencedBrokers(second)).isEmpty();
-    }
-
-    /** With three voters, the other two have a majority without the first broker. */
-    private static void awaitThreeVoters(StartedBroker broker) {
-        try (var admin = new JavaClients(broker.bootstrap()).admin()) {
-            await("three voters")
-                    .atMost(TIMEOUT)
-                    .until(() -> done(admin.describeMetadataQuorum().quorumInfo())
-                                    .voters()
-                                    .size()
-                            == 3);
-        }
+        await().untilAsserted(() -> assertThat(fencedBrokers(second)).isEmpty());
     }
 
     private static String recover(StartedBroker broker, String... options) {

@@ -24,13 +24,11 @@ import org.junit.jupiter.api.Test;
 
 /** Drains a broker, first while it is stopped, then while it runs. It gets no replicas until the drain is cancelled. Millrace only. */
 class DrainIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int UNREPLICATED_PARTITIONS = 12;
     private static final int DRAINED = 2;
 
-    /** A dead broker is fenced after two seconds instead of nine. */
-    private static final Map<String, String> SETTINGS =
-            Map.of("broker.session.timeout.ms", "2000", "broker.heartbeat.interval.ms", "300");
+    private static final Map<String, String> SETTINGS = Map.of("broker.heartbeat.interval.ms", "300");
 
     @Test
     void drainMovesReplicasAndPreventsNewOnes() {
@@ -40,6 +38,7 @@ class DrainIT {
             create(admin, "shared", 3, List.of(DRAINED, 0));
             create(admin, "everywhere", 2, List.of(0, 1, DRAINED));
 
+            cluster.awaitMetadata();
             cluster.broker(DRAINED).kill();
             Awaitility.await("broker 0 to lead all partitions")
                     .atMost(TIMEOUT)
@@ -53,12 +52,14 @@ class DrainIT {
             assertThat(replicaBrokers(admin, "shared")).containsExactlyInAnyOrder(0, 1);
 
             cluster.broker(DRAINED).startAgain();
+            cluster.awaitInSync("unreplicated");
             assertThat(millrace(cluster, "drain", "2", "--fewer-replicas")
                             .assertSucceeded()
                             .out())
                     .contains("Broker 2 has no replicas");
             done(admin.createTopics(List.of(new NewTopic("new", Optional.of(20), Optional.of((short) 1))))
                     .all());
+            cluster.awaitMetadata();
             assertThat(replicaBrokers(admin, "new")).containsExactlyInAnyOrder(0, 1);
             assertThat(replicaBrokers(admin, "everywhere")).containsExactlyInAnyOrder(0, 1);
             assertThat(millrace(cluster, "status").assertSucceeded().out()).contains("cordoned");
@@ -95,7 +96,10 @@ class DrainIT {
         List<String> all =
                 new ArrayList<>(List.of(Checkout.root().resolve("millrace").toString(), "cluster"));
         all.addAll(List.of(command));
-        all.addAll(List.of("--bootstrap", cluster.broker(0).bootstrap()));
-        return ForkedCommand.of(all).run();
+        all.addAll(List.of("--timeout", "60", "--bootstrap", cluster.broker(0).bootstrap()));
+        cluster.awaitMetadata();
+        var result = ForkedCommand.of(all).run();
+        cluster.awaitMetadata();
+        return result;
     }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Kills or pauses each of three brokers in turn, while a client with default settings produces. */
@@ -23,15 +24,21 @@ class FailoverIT {
 
     private final Queue<StoredRecord> acknowledged = new ConcurrentLinkedQueue<>();
     private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean done = new AtomicBoolean();
 
     private record StoredRecord(int partition, long offset, String value) {}
+
+    @AfterEach
+    void stopProducer() {
+        done.set(true);
+    }
 
     @Test
     void acknowledgedRecordsSurviveLossOfTheirLeader() throws Exception {
         try (StartedCluster cluster = StartedCluster.start("failover", 3, Map.of())) {
             String topic = cluster.createTopic("t", PARTITIONS, Map.of("min.insync.replicas", "2"));
-            AtomicBoolean done = new AtomicBoolean();
-            Thread producer = Thread.ofPlatform().start(() -> produce(cluster.clients(), topic, done));
+
+            Thread producer = Thread.ofPlatform().start(() -> produce(cluster.clients(), topic));
             for (StartedBroker broker : cluster.brokers()) {
                 int before = acknowledged.size();
                 awaitAcknowledged(before + 1_000);
@@ -72,7 +79,7 @@ class FailoverIT {
         }
     }
 
-    private void produce(JavaClients clients, String topic, AtomicBoolean done) {
+    private void produce(JavaClients clients, String topic) {
         try (KafkaProducer<String, String> producer = clients.producer()) {
             for (int i = 0; !done.get(); i++) {
                 String value = Integer.toString(i);
@@ -83,7 +90,7 @@ class FailoverIT {
                         failures.add(failure);
                     }
                 });
-                if (i % 50 == 0) {
+                if (i % 10 == 0) {
                     Thread.sleep(5);
                 }
             }

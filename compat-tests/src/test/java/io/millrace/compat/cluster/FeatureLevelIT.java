@@ -3,6 +3,7 @@ package io.millrace.compat.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.compat.ClusterMetadata;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedBroker;
 import java.time.Duration;
@@ -41,6 +42,7 @@ class FeatureLevelIT {
                     .atMost(Duration.ofMinutes(2))
                     .ignoreExceptions()
                     .untilAsserted(() -> raiseLevel(admin));
+            ClusterMetadata.awaitApplied(List.of(first, second));
             assertThat(level(admin)).isEqualTo(NEW);
 
             first.stop();

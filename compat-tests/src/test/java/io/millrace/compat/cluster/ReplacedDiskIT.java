@@ -4,6 +4,7 @@ import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.millrace.compat.ClusterMetadata;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedBroker;
 import java.nio.file.Files;
@@ -19,11 +20,9 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An empty disk replaces a log directory that had the latest records of a partition. */
-@Timeout(170)
 class ReplacedDiskIT {
     private static final String TOPIC = "replaced";
     private static final int PARTITIONS = 2;
@@ -50,10 +49,12 @@ class ReplacedDiskIT {
             Files.createFile(replaced.resolve("meta.properties"));
             second.startAgain();
             first.startAgain();
+            ClusterMetadata.awaitApplied(List.of(first, second));
             var clients = new JavaClients(second.bootstrap());
             await().atMost(Duration.ofMinutes(2))
                     .until(() -> partitions(clients).stream()
                             .anyMatch(partition -> partition.isr().size() == 2));
+            ClusterMetadata.awaitApplied(List.of(first, second));
             List<TopicPartitionInfo> lost = partitions(clients).stream()
                     .filter(partition -> partition.leader() == null)
                     .toList();

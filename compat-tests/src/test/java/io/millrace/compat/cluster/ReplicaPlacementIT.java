@@ -4,6 +4,7 @@ import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.millrace.compat.ClusterMetadata;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedBroker;
 import java.time.Duration;
@@ -62,6 +63,7 @@ class ReplicaPlacementIT {
                     .atMost(Duration.ofMinutes(2))
                     .until(() -> done(admin.listPartitionReassignments().reassignments())
                             .isEmpty());
+            ClusterMetadata.awaitApplied(brokers);
             assertThat(JavaClients.at(done(admin.describeTopics(List.of(topic)).allTopicNames()), topic)
                             .partitions()
                             .getFirst()
@@ -101,6 +103,7 @@ class ReplicaPlacementIT {
             done(admin.createTopics(List.of(new NewTopic(topic, Map.of(0, replicas))))
                     .all());
         }
+        ClusterMetadata.awaitApplied(brokers);
         try (var producer = clients.producer()) {
             IntStream.range(0, RECORDS).forEach(i -> {
                 var _ = producer.send(new ProducerRecord<>(topic, Integer.toString(i)));

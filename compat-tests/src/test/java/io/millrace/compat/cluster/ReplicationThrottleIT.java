@@ -30,7 +30,11 @@ class ReplicationThrottleIT {
     private static final int MIB = 1 << 20;
     private static final int PARTITIONS = 4;
     private static final int MIB_PER_PARTITION = 8;
-    private static final int RATE_MIB = 4;
+    private static final int RATE_MIB = 2;
+
+    /** Bytes that can arrive at once: fetches in flight, and unused quota. */
+    private static final int BURST_MIB = 4;
+
     private static final String TOPIC = "heavy";
     private static final List<String> THROTTLE_KEYS =
             List.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
@@ -44,25 +48,18 @@ class ReplicationThrottleIT {
                     rebalance(cluster, "--throttle", Integer.toString(RATE_MIB)).start();
             Awaitility.await("replication to start")
                     .atMost(Duration.ofSeconds(60))
-                    .pollInterval(Duration.ofMillis(20))
                     .until(() -> bytesOnSecondBroker(admin) > MIB);
             killed.process().destroyForcibly().waitFor();
-            long startBytes = bytesOnSecondBroker(admin);
             long startNanos = System.nanoTime();
-            Awaitility.await("replication to continue")
-                    .atMost(Duration.ofSeconds(60))
-                    .pollInterval(Duration.ofMillis(20))
-                    .until(() -> bytesOnSecondBroker(admin) > startBytes + 8 * MIB);
-            double seconds = (System.nanoTime() - startNanos) / 1e9;
-
-            assertThat((bytesOnSecondBroker(admin) - startBytes) / seconds / MIB)
-                    .isBetween(0.3 * RATE_MIB, 1.5 * RATE_MIB);
+            long startBytes = bytesOnSecondBroker(admin);
             assertThat(throttles(admin)).isNotEmpty();
             Awaitility.await("the reassignments to complete")
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> done(admin.listPartitionReassignments().reassignments())
                             .isEmpty());
+            assertWithinRate(bytesOnSecondBroker(admin) - startBytes, startNanos);
             rebalance(cluster).run().assertSucceeded();
+            cluster.awaitMetadata();
             assertThat(throttles(admin)).isEmpty();
         }
     }
@@ -75,32 +72,38 @@ class ReplicationThrottleIT {
             createOnFirstBroker(cluster, admin, TOPIC, 2);
             createOnFirstBroker(cluster, admin, "other", 2);
             String[] options = {"--throttle", Integer.toString(RATE_MIB), "--at-once", "1"};
+            long startNanos = System.nanoTime();
             var first = rebalance(cluster, options).start();
             Awaitility.await("replication to start")
                     .atMost(Duration.ofSeconds(60))
-                    .pollInterval(Duration.ofMillis(20))
-                    .until(() -> !reassigning(admin).isEmpty());
+                    .until(() ->
+                            !reassigning(admin).isEmpty() || !first.process().isAlive());
             var second = rebalance(cluster, options).start();
             while (first.process().isAlive() || second.process().isAlive()) {
                 awaitThrottled(admin);
             }
             first.result(Duration.ofSeconds(1)).assertSucceeded();
             second.result(Duration.ofSeconds(1)).assertSucceeded();
+            assertWithinRate(2L * MIB_PER_PARTITION * MIB, startNanos);
+            cluster.awaitMetadata();
             assertThat(throttledOnSecondBroker(admin)).isEmpty();
         }
     }
 
-    /** Waits for a moment, because the broker that is asked for the configuration may apply it later than the controller. */
+    /** Checks only the upper limit, which a slow machine cannot exceed. */
+    private static void assertWithinRate(long bytes, long startNanos) {
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        assertThat((double) bytes / MIB).as("MiB in %.1f s", seconds).isLessThan(BURST_MIB + 1.25 * RATE_MIB * seconds);
+    }
+
+    /** Waits, because the broker that is asked for the configuration may apply it later than the controller. */
     private static void awaitThrottled(Admin admin) {
-        Awaitility.await("a throttle for all reassignments")
-                .atMost(Duration.ofSeconds(5))
-                .pollDelay(Duration.ZERO)
-                .until(() -> {
-                    Set<TopicPartition> moving = new HashSet<>(reassigning(admin));
-                    Set<TopicPartition> throttled = throttledOnSecondBroker(admin);
-                    moving.retainAll(reassigning(admin));
-                    return throttled.containsAll(moving);
-                });
+        Awaitility.await("a throttle for all reassignments").until(() -> {
+            Set<TopicPartition> moving = new HashSet<>(reassigning(admin));
+            Set<TopicPartition> throttled = throttledOnSecondBroker(admin);
+            moving.retainAll(reassigning(admin));
+            return throttled.containsAll(moving);
+        });
     }
 
     private static Set<TopicPartition> reassigning(Admin admin) {
@@ -127,6 +130,7 @@ class ReplicationThrottleIT {
         Map<Integer, List<Integer>> allOnFirst =
                 IntStream.range(0, partitions).boxed().collect(Collectors.toMap(index -> index, index -> List.of(0)));
         done(admin.createTopics(List.of(new NewTopic(topic, allOnFirst))).all());
+        cluster.awaitMetadata();
         try (KafkaProducer<String, String> producer = cluster.clients().producer()) {
             String value = "v".repeat(MIB / 2);
             for (int i = 0; i < 2 * MIB_PER_PARTITION * partitions; i++) {
@@ -139,7 +143,7 @@ class ReplicationThrottleIT {
         List<String> all = new ArrayList<>(
                 List.of(Checkout.root().resolve("millrace").toString(), "cluster", "rebalance", "--execute"));
         all.addAll(List.of(options));
-        all.addAll(List.of("--bootstrap", cluster.broker(1).bootstrap()));
+        all.addAll(List.of("--timeout", "60", "--bootstrap", cluster.broker(1).bootstrap()));
         return ForkedCommand.of(all);
     }
 

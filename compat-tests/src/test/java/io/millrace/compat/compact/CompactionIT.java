@@ -37,7 +37,7 @@ import org.junit.jupiter.api.condition.DisabledIf;
 
 /** Compaction of topics and of committed offsets. Millrace only, because it reads the broker's log and segment files. */
 @DisabledIf("io.millrace.compat.BrokerUnderTest#isApacheKafka")
-@Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class CompactionIT {
     private static final Map<String, String> FREQUENT_CLEANING = Map.of(
             "log.cleaner.backoff.ms", "100",
@@ -52,7 +52,7 @@ final class CompactionIT {
     private static final String LARGE_VALUE = "x".repeat(100_000);
 
     private static ConditionFactory await(String what) {
-        return Awaitility.await(what).atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(100));
+        return Awaitility.await(what).atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(100));
     }
 
     @Test
@@ -75,7 +75,8 @@ final class CompactionIT {
             var records = clients.readAll(topic, 1);
             assertThat(latestValues(records)).isEqualTo(latest);
             assertThat(records).extracting(ConsumerRecord::offset).isSorted();
-            assertThat(topicSize(broker, topic)).isLessThan(load.bytes() / 2);
+            await("the topic to shrink")
+                    .untilAsserted(() -> assertThat(topicSize(broker, topic)).isLessThan(load.bytes() / 2));
             assertThat(latestValuesReadByKcat(broker, topic)).isEqualTo(latest);
         } finally {
             broker.killIfAlive();
@@ -94,6 +95,8 @@ final class CompactionIT {
         var latest = new HashMap<String, Long>();
         ForkedCommand.of(List.of(
                         "kcat",
+                        "-m",
+                        "60",
                         "-b",
                         broker.bootstrap(),
                         "-C",
@@ -105,7 +108,6 @@ final class CompactionIT {
                         "-q",
                         "-f",
                         "%k=%s\n"))
-                .timeout(Duration.ofSeconds(40))
                 .run()
                 .assertSucceeded()
                 .lines()

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,9 @@ final class KeyedLoad implements AutoCloseable {
                 var key = "key " + value % KEYS;
                 var record = new ProducerRecord<>(topic, key, value + " " + PADDING);
                 var _ = producer.send(record, (_, e) -> acknowledged(key, value, e));
+                if (value % 50 == 0) {
+                    LockSupport.parkNanos(10_000_000); // at most 7.5 MB/s, which leaves CPU and disk to other tests
+                }
             }
         }
     }

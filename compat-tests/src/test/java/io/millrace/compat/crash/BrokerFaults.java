@@ -3,6 +3,7 @@ package io.millrace.compat.crash;
 import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.compat.ClusterMetadata;
 import io.millrace.compat.StartedBroker;
 import io.millrace.compat.StartedCluster;
 import java.time.Duration;
@@ -14,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.awaitility.Awaitility;
 
 /** Injects one fault at a time into brokers with their own hosts and disks. Each call ends the fault, and returns when all brokers run. */
@@ -119,14 +121,23 @@ final class BrokerFaults {
         try (var admin = cluster.clients().admin()) {
             Awaitility.await("broker " + brokerId + " to be removed")
                     .atMost(TIMEOUT)
-                    .ignoreExceptionsInstanceOf(ApiException.class)
-                    .until(() -> done(admin.unregisterBroker(brokerId).all()) == null);
+                    .ignoreExceptions()
+                    .until(() -> unregister(admin, brokerId));
         }
         cluster.broker(brokerId)
                 .joinAs(
                         brokerId,
                         cluster.broker((brokerId + 1) % cluster.size()).bootstrap());
         cluster.broker(brokerId).startAgain();
+        ClusterMetadata.awaitThreeVoters(cluster.clients());
+    }
+
+    private static boolean unregister(Admin admin, int brokerId) {
+        try {
+            return done(admin.unregisterBroker(brokerId).all()) == null;
+        } catch (BrokerIdNotRegisteredException e) {
+            return true; // an attempt that timed out has taken effect
+        }
     }
 
     private void stallDisk(int brokerId) {

@@ -27,6 +27,9 @@ final class ClientLoad implements AutoCloseable {
     private static final int VALUE_SIZE_MAX = 2_000;
     private static final int IN_FLIGHT_MAX = 400;
 
+    /** Keeps requests in flight, but leaves CPU to other tests. */
+    private static final long PAUSE_NANOS = 500_000;
+
     private final JavaClients clients;
     private final String topic;
     private final int partitions;
@@ -59,7 +62,7 @@ final class ClientLoad implements AutoCloseable {
     }
 
     void start(Random random) {
-        start(random, 0);
+        start(random, PAUSE_NANOS);
     }
 
     /** @param pauseNanos pause between two records of a producer. It limits the disk space of long campaigns */
@@ -170,7 +173,7 @@ final class ClientLoad implements AutoCloseable {
         stopped = true;
         for (var thread : threads) {
             try {
-                thread.join(60_000);
+                thread.join(300_000);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

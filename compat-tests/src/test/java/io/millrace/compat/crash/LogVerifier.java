@@ -63,7 +63,7 @@ final class LogVerifier {
     }
 
     private void read(Map<TopicPartition, Long> offsets, Map<TopicPartition, CRC32> crcs, Map<String, Long> numbers) {
-        try (var consumer = clients.consumer(Map.of("auto.offset.reset", "none"))) {
+        try (var consumer = clients.consumer(Map.of("auto.offset.reset", "none", "fetch.max.wait.ms", 20))) {
             var ends = consumer.endOffsets(partitions);
             for (var partition : partitions) {
                 assertThat(ends.get(partition))

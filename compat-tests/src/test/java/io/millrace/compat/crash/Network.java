@@ -44,7 +44,7 @@ public final class Network implements AutoCloseable {
                 "permission to create network namespaces (root)",
                 "sh",
                 "-c",
-                "ip netns add mr-probe && ip netns del mr-probe");
+                "ip netns add mr-probe$$ && ip netns del mr-probe$$");
     }
 
     /** Creates a network with new names, because the kernel removes the old ones with a delay. */

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -32,8 +33,13 @@ class StalledDiskIT {
                 var admin = cluster.clients().admin()) {
             var topic = cluster.createTopic("stalled", PARTITIONS, Map.of("min.insync.replicas", "2"));
             produceToAllPartitions(producer, topic);
-            int controller = JavaClients.done(admin.describeMetadataQuorum().quorumInfo())
-                    .leaderId();
+            int controller = Awaitility.await("an active controller")
+                    .ignoreExceptions()
+                    .until(
+                            () -> JavaClients.done(
+                                            admin.describeMetadataQuorum().quorumInfo())
+                                    .leaderId(),
+                            id -> id >= 0);
             var stall = new BrokerDisk(cluster.broker(controller)).beginStall();
             try {
                 produceToAllPartitions(producer, topic);

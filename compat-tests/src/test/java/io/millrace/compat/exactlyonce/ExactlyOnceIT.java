@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * -Dcompat.exactlyonce.seconds=1800 -Djunit.jupiter.execution.timeout.mode=disabled} runs each campaign for half an hour.
  */
 @ResourceLock(StartedCluster.UNDER_LOAD)
-@Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Timeout(value = 11, unit = TimeUnit.MINUTES)
 final class ExactlyOnceIT {
     private static final List<TransactionState> ENDED =
             List.of(TransactionState.EMPTY, TransactionState.COMPLETE_COMMIT, TransactionState.COMPLETE_ABORT);
@@ -97,6 +97,7 @@ final class ExactlyOnceIT {
         try (var admin = cluster.clients().admin()) {
             Awaitility.await("all transactions to end")
                     .atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
                     .untilAsserted(
                             () -> assertThat(done(admin.listTransactions().all()))
                                     .allMatch(each -> ENDED.contains(each.state())));

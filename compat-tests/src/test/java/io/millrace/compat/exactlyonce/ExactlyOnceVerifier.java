@@ -93,14 +93,15 @@ final class ExactlyOnceVerifier implements AutoCloseable {
         return sent;
     }
 
-    /** Produces inputs and reads results for this time. Limits the inputs whose results are pending. */
+    /** Produces inputs and reads results for this time, and at least once. Limits the inputs whose results are pending. */
     void processFor(long ms) {
-        for (long end = System.nanoTime() + ms * 1_000_000; System.nanoTime() < end; ) {
+        long end = System.nanoTime() + ms * 1_000_000;
+        do {
             while (sent - read < PENDING_MAX) {
                 produceInput();
             }
             readResults();
-        }
+        } while (System.nanoTime() < end);
     }
 
     /** Only reads results for this time. While a broker is down, producing could block the test. */

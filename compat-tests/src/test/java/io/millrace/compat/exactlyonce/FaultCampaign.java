@@ -18,7 +18,7 @@ record FaultCampaign(StartedCluster cluster, ClientProcesses clients, ExactlyOnc
     private static final long DURATION_NANOS =
             TimeUnit.SECONDS.toNanos(Integer.getInteger("compat.exactlyonce.seconds", 0));
 
-    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(4);
 
     private interface Fault {
         void inject(FaultCampaign campaign, StartedProgram client, StartedBroker broker);

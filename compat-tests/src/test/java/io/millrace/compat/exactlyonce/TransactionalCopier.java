@@ -33,6 +33,7 @@ final class TransactionalCopier {
     private final String protocol;
     private final Random random = new Random();
     private volatile boolean stopped;
+    private boolean hasAbortedRecords;
 
     private TransactionalCopier(List<String> arguments) {
         clients = new JavaClients(arguments.get(0));
@@ -122,7 +123,7 @@ final class TransactionalCopier {
             ConsumerRecords<String, String> records,
             KafkaConsumer<String, String> consumer,
             KafkaProducer<String, String> producer) {
-        boolean abort = random.nextInt(8) == 0;
+        boolean abort = !hasAbortedRecords || random.nextInt(8) == 0;
         try {
             producer.beginTransaction();
             for (var record : records) {
@@ -136,6 +137,10 @@ final class TransactionalCopier {
             if (!abort) {
                 producer.commitTransaction();
                 return true;
+            }
+            if (!hasAbortedRecords) {
+                producer.flush(); // an abort drops the records that are not sent yet
+                hasAbortedRecords = true;
             }
         } catch (KafkaException e) {
             log("aborting the transaction: " + e);

@@ -14,11 +14,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** One of two disks of a broker fails. The broker continues with its other disk, and another broker leads the partitions of the failed disk. */
-@Timeout(170)
 class ClusterDiskFailureIT {
     private static final int PARTITIONS = 6;
     private static final int RECORDS = 60;
@@ -36,17 +35,21 @@ class ClusterDiskFailureIT {
                 var clients = new JavaClients(first.bootstrap());
                 assertThat(clients.readAll(topic, PARTITIONS)).hasSize(RECORDS);
                 try (var admin = clients.admin()) {
-                    List<TopicPartitionInfo> partitions = JavaClients.at(
-                                    done(admin.describeTopics(List.of(topic)).allTopicNames()), topic)
-                            .partitions();
-                    assertThat(partitions)
-                            .allSatisfy(
-                                    partition -> assertThat(partition.leader()).isNotNull());
-                    assertThat(partitions)
-                            .as("partitions on the working disk")
-                            .anyMatch(partition -> partition.isr().size() == 2)
-                            .as("partitions on the failed disk")
-                            .anyMatch(partition -> partition.isr().size() == 1);
+                    Awaitility.await().untilAsserted(() -> {
+                        List<TopicPartitionInfo> partitions = JavaClients.at(
+                                        done(admin.describeTopics(List.of(topic))
+                                                .allTopicNames()),
+                                        topic)
+                                .partitions();
+                        assertThat(partitions)
+                                .allSatisfy(partition ->
+                                        assertThat(partition.leader()).isNotNull());
+                        assertThat(partitions)
+                                .as("partitions on the working disk")
+                                .anyMatch(partition -> partition.isr().size() == 2)
+                                .as("partitions on the failed disk")
+                                .anyMatch(partition -> partition.isr().size() == 1);
+                    });
                 }
                 assertThat(second.isAlive()).isTrue();
             } finally {

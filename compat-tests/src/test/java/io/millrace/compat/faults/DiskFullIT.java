@@ -24,13 +24,11 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A volume that becomes full under load, up to its reserve or completely. The broker resumes when there is space again. */
-@Timeout(120)
 class DiskFullIT {
     private static final int PARTITIONS = 4;
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     @Test
     void atReserveRejectsOnlyAppendsAndResumesWhenThereIsSpace() throws IOException {
@@ -95,8 +93,7 @@ class DiskFullIT {
         var clients = new JavaClients(broker.bootstrap());
         var topic = clients.createTopic("kept", PARTITIONS);
         Path otherFile = volume.path().resolve("other");
-        try (var writer = new RecordWriter(clients, topic, PARTITIONS, 120_000)) {
-            writer.pauseAfter(1_000);
+        try (var writer = new RecordWriter(clients, topic, PARTITIONS, 120_000, 1_000)) {
             await("acknowledgements", () -> writer.acknowledged() > 200);
             fillVolume(otherFile);
             writer.pauseAfter(3_000); // more than fits into the space of a journal that is deleted now
@@ -136,8 +133,7 @@ class DiskFullIT {
     }
 
     private static void writeFiller(JavaClients clients, String topic) {
-        try (var writer = new RecordWriter(clients, topic, 1, 120_000)) {
-            writer.pauseAfter(4_001);
+        try (var writer = new RecordWriter(clients, topic, 1, 120_000, 4_001)) {
             await("filler", () -> writer.acknowledged() > 4_000);
         }
     }
@@ -146,11 +142,9 @@ class DiskFullIT {
     private static void assertOtherRequestsSucceed(JavaClients clients, String topic, String group) {
         try (var consumer = clients.consumer(new HashMap<>(Map.of(ConsumerConfig.GROUP_ID_CONFIG, group)))) {
             consumer.subscribe(List.of(topic));
-            boolean received = false;
-            for (int i = 0; i < 100 && !received; i++) {
-                received = !consumer.poll(Duration.ofMillis(200)).isEmpty();
-            }
-            assertThat(received).as("records are read").isTrue();
+            await(
+                    "records to be read",
+                    () -> !consumer.poll(Duration.ofMillis(200)).isEmpty());
             consumer.commitSync();
         }
         clients.createTopic("while-full", 1);

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.LogDirDescription;
@@ -27,15 +27,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A log directory on a disk whose reads or writes fail in the kernel. */
-@Timeout(120)
 class FailingDiskIT {
     private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(5);
 
     private static final int PARTITIONS = 6;
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     @Test
     void failedDiskTakesOnlyItsLogDirectoryOffline() throws Exception {
@@ -50,11 +48,12 @@ class FailingDiskIT {
             try {
                 var clients = new JavaClients(broker.bootstrap());
                 var topic = clients.createTopic("both", PARTITIONS);
-                try (var writer = new RecordWriter(clients, topic, PARTITIONS, 8_000);
+                try (var writer = new RecordWriter(clients, topic, PARTITIONS, 8_000, 100 * PARTITIONS);
                         var admin = clients.admin()) {
                     await("records in all partitions", () -> writer.acknowledged() > 50 * PARTITIONS);
                     Set<Integer> lost = partitionsIn(admin, badData, topic);
                     assertThat(lost).isNotEmpty().hasSizeLessThan(PARTITIONS);
+                    writer.pauseAfter(Integer.MAX_VALUE);
                     await("the disk to fail", () -> describe(admin, badData).error() instanceof KafkaStorageException);
                     assertOtherPartitionsWork(clients, admin, topic, lost, writer);
                     writer.finish();
@@ -80,14 +79,14 @@ class FailingDiskIT {
             try {
                 var clients = new JavaClients(broker.bootstrap());
                 var topic = clients.createTopic("read", 2);
-                try (var writer = new RecordWriter(clients, topic, 2, 20_000);
+                try (var writer = new RecordWriter(clients, topic, 2, 120_000, 3_001);
                         var admin = clients.admin()) {
                     await("records", () -> writer.acknowledged() > 3_000);
                     writer.finish();
                     int lost = partitionsIn(admin, badData.toString(), topic)
                             .iterator()
                             .next();
-                    awaitCheckpoint(badData.resolve("checkpoint"));
+                    awaitLastCheckpoint(badData.resolve("checkpoint"));
                     bad.loseSecondHalfOf(badData.resolve("topics/" + topic + "-" + lost + "/00000000000000000000.log"));
 
                     List<String> read =
@@ -104,16 +103,14 @@ class FailingDiskIT {
         }
     }
 
-    /**
-     * Waits for a checkpoint, so that the broker writes nothing in the next seconds. Writes would enlarge the disk again,
-     * and then lost blocks read as zeros. Without changes there is no checkpoint, and no write either.
-     */
-    private static void awaitCheckpoint(Path checkpoint) throws IOException {
-        FileTime previous = modified(checkpoint);
-        long deadline = System.nanoTime() + CHECKPOINT_INTERVAL.plusSeconds(1).toNanos();
-        while (modified(checkpoint).equals(previous) && System.nanoTime() < deadline) {
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-        }
+    /** Waits until the checkpoints have ended. A write to the truncated disk could take the log directory offline before the first read. */
+    private static void awaitLastCheckpoint(Path checkpoint) {
+        Instant start = Instant.now();
+        Awaitility.await("the last checkpoint").until(() -> {
+            Instant quietSince = Instant.now().minus(CHECKPOINT_INTERVAL.plusSeconds(2));
+            return start.isBefore(quietSince)
+                    && modified(checkpoint).toInstant().isBefore(quietSince);
+        });
     }
 
     private static FileTime modified(Path file) throws IOException {
@@ -208,11 +205,13 @@ class FailingDiskIT {
                 await("partition " + partition + " to accept records", () -> writer.acknowledged(index) > before);
             }
         }
-        JavaClients.at(done(admin.describeTopics(List.of(topic)).allTopicNames()), topic)
-                .partitions()
-                .forEach(each -> assertThat(each.leader() == null)
-                        .as("partition %d has no leader", each.partition())
-                        .isEqualTo(lost.contains(each.partition())));
+        Awaitility.await()
+                .untilAsserted(() -> JavaClients.at(
+                                done(admin.describeTopics(List.of(topic)).allTopicNames()), topic)
+                        .partitions()
+                        .forEach(each -> assertThat(each.leader() == null)
+                                .as("partition %d has no leader", each.partition())
+                                .isEqualTo(lost.contains(each.partition()))));
         var newTopic = clients.createTopic("created-afterwards", 4);
         try (var producer = clients.producer()) {
             for (int partition = 0; partition < 4; partition++) {

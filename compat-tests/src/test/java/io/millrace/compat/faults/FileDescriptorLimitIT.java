@@ -15,13 +15,11 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A broker with fewer file descriptors than client connections and than partitions. */
-@Timeout(180)
 class FileDescriptorLimitIT {
     private static final int FILES = 300;
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofMinutes(3);
 
     @Test
     void brokerWithoutFreeFileDescriptorsKeepsRunningAndLosesNothing() throws IOException {

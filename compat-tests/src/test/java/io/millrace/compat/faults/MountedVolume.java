@@ -61,11 +61,7 @@ final class MountedVolume implements AutoCloseable {
 
     /** Otherwise ext4 puts the first blocks of small files into an area of their own, which can lie behind their other blocks. */
     private void allocateUpwards() {
-        String device = ForkedCommand.of("findmnt", "-n", "-o", "SOURCE", path.toString())
-                .run()
-                .assertSucceeded()
-                .out()
-                .strip();
+        String device = device();
         Path setting = Path.of("/sys/fs/ext4", device.substring(device.lastIndexOf('/') + 1), "mb_stream_req");
         try {
             Files.writeString(setting, "0");
@@ -74,9 +70,20 @@ final class MountedVolume implements AutoCloseable {
         }
     }
 
+    private String device() {
+        return ForkedCommand.of("findmnt", "-n", "-o", "SOURCE", path.toString())
+                .run()
+                .assertSucceeded()
+                .out()
+                .strip();
+    }
+
     /** Enlarges the disk below the file system. Writes that have failed before are still lost. */
     void growDisk(int megabytes) {
         run("mount", "-o", "remount,size=" + megabytes + "m", mounted.getFirst().toString());
+        // The kernel reports a failed writeback to the next fsync of the file, even in another process.
+        var _ = ForkedCommand.of("find", path.toString(), "-exec", "sync", "{}", "+")
+                .run();
     }
 
     /**
@@ -84,10 +91,7 @@ final class MountedVolume implements AutoCloseable {
      * list of extents, because the first blocks of a file that started with small writes are apart from the others.
      */
     void loseSecondHalfOf(Path file) {
-        run(
-                "sync",
-                "-f",
-                file.toString()); // later writes would enlarge the disk again, and lost blocks would read as zeros
+        run("sync", "-f", file.toString());
         String extents = ForkedCommand.of("filefrag", "-b4096", "-v", file.toString())
                 .run()
                 .out();
@@ -102,11 +106,14 @@ final class MountedVolume implements AutoCloseable {
             highest = Math.max(highest, begin);
         }
         assertThat(block).as("first half below the second: %s", extents).isGreaterThan(highest);
+        String device = device();
         run(
                 "truncate",
                 "-s",
                 Long.toString(block * 4096),
                 mounted.getFirst().resolve("image").toString());
+        // Otherwise a later write enlarges the disk again, and lost blocks read as zeros.
+        run("losetup", "--set-capacity", device);
         run("dd", "if=" + file, "iflag=nocache", "count=0", "status=none"); // drops the file from the page cache
     }
 

@@ -54,10 +54,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Compares responses for a partition in an offline log directory with those of Apache Kafka. */
-@Timeout(170)
 class OfflineLogDirIT {
     private static final int PARTITIONS = 6;
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -161,7 +159,8 @@ class OfflineLogDirIT {
                     + described.topics().size() + " total " + described.totalBytes() + " usable "
                     + described.usableBytes());
             lines.add("delete topic " + deleteTopic());
-            lines.add("metadata then " + name(metadata().errorCode()));
+            Awaitility.await("the deletion")
+                    .until(() -> metadata().errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
             return lines;
         }
 
@@ -312,7 +311,7 @@ class OfflineLogDirIT {
         private String deleteTopic() throws IOException {
             var request = new DeleteTopicsRequestData()
                     .setTopics(List.of(new DeleteTopicState().setName(topic)))
-                    .setTimeoutMs(10_000);
+                    .setTimeoutMs(30_000);
             return name(send(ApiKeys.DELETE_TOPICS, request, DeleteTopicsResponseData.class)
                     .responses()
                     .iterator()

@@ -28,11 +28,17 @@ final class RecordWriter implements AutoCloseable {
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicInteger failures = new AtomicInteger();
     private final Semaphore permits = new Semaphore(IN_FLIGHT_MAX);
-    private final Semaphore remaining = new Semaphore(Integer.MAX_VALUE);
+    private final Semaphore remaining;
     private final Thread thread;
     private volatile boolean stopped;
 
     RecordWriter(JavaClients clients, String topic, int partitions, int deliveryTimeoutMs) {
+        this(clients, topic, partitions, deliveryTimeoutMs, Integer.MAX_VALUE);
+    }
+
+    /** @param records number of records after which it waits for {@link #pauseAfter} */
+    RecordWriter(JavaClients clients, String topic, int partitions, int deliveryTimeoutMs, int records) {
+        remaining = new Semaphore(records);
         this.clients = clients;
         this.topic = topic;
         this.partitions = partitions;

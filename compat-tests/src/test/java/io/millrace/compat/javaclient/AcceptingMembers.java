@@ -22,7 +22,6 @@ import org.awaitility.Awaitility;
 /** Members of a share group that accept records while brokers fail, and what they have seen. */
 final class AcceptingMembers implements AutoCloseable {
     private final ShareConsumers share;
-    private final int recordCount;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CompletableFuture<Void> members;
     private final AtomicBoolean finished = new AtomicBoolean();
@@ -32,25 +31,40 @@ final class AcceptingMembers implements AutoCloseable {
 
     private final Set<String> repeated = ConcurrentHashMap.newKeySet();
 
-    /** @param recordCount number of records in the topic */
-    AcceptingMembers(ShareConsumers share, int memberCount, int recordCount) {
+    /** The number of records produced so far. */
+    private int recordCount;
+
+    AcceptingMembers(ShareConsumers share, int memberCount) {
         this.share = share;
-        this.recordCount = recordCount;
         this.members = CompletableFuture.allOf(IntStream.range(0, memberCount)
                 .mapToObj(_ -> CompletableFuture.runAsync(this::acceptRecords, threads))
                 .toArray(CompletableFuture[]::new));
     }
 
-    int acceptedCount() {
-        return accepted.size();
+    /**
+     * Produces more records, and injects the fault when the members have accepted a quarter of that number. Later records do not exist yet, so the
+     * members cannot finish before the last fault.
+     */
+    void produceWithFault(int count, Runnable fault) {
+        int from = recordCount;
+        recordCount += count;
+        int before = accepted.size();
+        var produced = CompletableFuture.runAsync(() -> share.produce(from, from + count, 10), threads);
+        awaitAccepted(before + count / 4);
+        fault.run();
+        produced.join();
     }
 
-    /** Waits until that many records, or all, are accepted. */
-    void awaitAccepted(int count) {
+    /** Produces more records, and waits until the members have accepted a quarter of that number. */
+    void produce(int count) {
+        produceWithFault(count, () -> {});
+    }
+
+    private void awaitAccepted(int count) {
         Awaitility.await("accepted records")
                 .atMost(Duration.ofMinutes(2))
                 .pollInterval(Duration.ofMillis(5))
-                .until(() -> accepted.size() >= Math.min(count, recordCount) || members.isDone());
+                .until(() -> accepted.size() >= count || members.isDone());
     }
 
     /** Waits until all records are delivered, and checks that none came back after it was accepted. */

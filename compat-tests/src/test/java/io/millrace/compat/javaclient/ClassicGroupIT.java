@@ -48,7 +48,6 @@ final class ClassicGroupIT {
     private static Map<String, Object> member(String group) {
         var config = new HashMap<String, Object>();
         config.put("group.id", group);
-        config.put("session.timeout.ms", 4_000);
         config.put("heartbeat.interval.ms", 300);
         return config;
     }
@@ -86,15 +85,18 @@ final class ClassicGroupIT {
             members.awaitAssignment(3, 3);
             members.leave(0);
             members.awaitAssignment(PARTITIONS);
-            assertThat(members.recordsSeen()).hasSize(60);
+            members.awaitRecords(60);
         }
     }
 
     @Test
     void reassignsPartitionsOfDeadMemberAfterSessionTimeout() {
         var topic = topic();
-        try (var members = new GroupMembers(clients(), member(BrokerUnderTest.unique("dead")), topic)) {
-            members.join();
+        var group = BrokerUnderTest.unique("dead");
+        var shortSession = member(group);
+        shortSession.put("session.timeout.ms", 4_000);
+        try (var members = new GroupMembers(clients(), member(group), topic)) {
+            members.join(shortSession);
             members.join();
             members.awaitAssignment(3, 3);
             members.stopWithoutLeaving(0);
@@ -142,8 +144,7 @@ final class ClassicGroupIT {
             pollUntilAssigned(first);
             second.subscribe(List.of(topic));
             pollUntilAssigned(second);
-            assertThatThrownBy(() -> pollFor(first, Duration.ofSeconds(10)))
-                    .isInstanceOf(FencedInstanceIdException.class);
+            assertThatThrownBy(() -> pollFor(first, JavaClients.LIMIT)).isInstanceOf(FencedInstanceIdException.class);
         }
     }
 
@@ -157,6 +158,7 @@ final class ClassicGroupIT {
             slow.subscribe(List.of(topic));
             pollUntilAssigned(slow);
             config.put("max.poll.interval.ms", 60_000);
+            config.remove("session.timeout.ms");
             try (var other = clients().consumer(config)) {
                 other.subscribe(List.of(topic));
                 pollUntilAssigned(other);
@@ -266,7 +268,7 @@ final class ClassicGroupIT {
         try (var consumer = clients().consumer(config)) {
             assertThatThrownBy(() -> {
                         consumer.subscribe(List.of(topic));
-                        pollFor(consumer, Duration.ofSeconds(10));
+                        pollFor(consumer, JavaClients.LIMIT);
                     })
                     .isInstanceOf(failure);
         }

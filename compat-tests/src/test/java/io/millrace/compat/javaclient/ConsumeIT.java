@@ -11,6 +11,7 @@ import io.millrace.compat.JavaClients;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
@@ -180,15 +181,15 @@ final class ConsumeIT {
     @Test
     void longPollReturnsWhenRecordArrives() throws Exception {
         var topic = clients().createTopic("long-poll", 1);
-        var config = Map.<String, Object>of("fetch.max.wait.ms", 10_000);
-        try (var consumer = clients().consumer(config);
-                var producer = clients().producer()) {
+        // The fetch would wait much longer than the test.
+        var consumer = clients().consumer(Map.of("fetch.max.wait.ms", 600_000, "request.timeout.ms", 700_000));
+        try (var producer = clients().producer()) {
             consumer.assign(List.of(new TopicPartition(topic, 0)));
             assertThat(consumer.poll(Duration.ofMillis(500))).isEmpty();
-            long sent = System.nanoTime();
             producer.send(new ProducerRecord<>(topic, 0, "k", "v")).get(30, SECONDS);
             poll(consumer, 1);
-            assertThat(Duration.ofNanos(System.nanoTime() - sent)).isLessThan(Duration.ofSeconds(5));
+        } finally {
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
         }
     }
 

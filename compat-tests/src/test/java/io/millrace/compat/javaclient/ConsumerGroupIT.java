@@ -43,10 +43,8 @@ final class ConsumerGroupIT {
 
     @RegisterExtension
     static final BrokerUnderTest BROKER = BrokerUnderTest.with(Map.of(
-            "group.min.session.timeout.ms", "1000",
             "group.initial.rebalance.delay.ms", "100",
             "group.consumer.min.session.timeout.ms", "1000",
-            "group.consumer.session.timeout.ms", "4000",
             "group.consumer.min.heartbeat.interval.ms", "100",
             "group.consumer.heartbeat.interval.ms", "300",
             "group.consumer.assignment.interval.ms", "200"));
@@ -60,7 +58,7 @@ final class ConsumerGroupIT {
     }
 
     private static Map<String, Object> classicMember(String group) {
-        return new HashMap<>(Map.of("group.id", group, "session.timeout.ms", 4_000, "heartbeat.interval.ms", 300));
+        return new HashMap<>(Map.of("group.id", group, "heartbeat.interval.ms", 300));
     }
 
     private static String topic() {
@@ -81,7 +79,12 @@ final class ConsumerGroupIT {
     @ValueSource(strings = {"uniform", "range"})
     void reassignsPartitionsWhenMembersJoinLeaveAndDie(String assignor) {
         var topic = topic();
-        var config = member(BrokerUnderTest.unique(assignor));
+        var group = new ConfigResource(ConfigResource.Type.GROUP, BrokerUnderTest.unique(assignor));
+        try (var admin = clients().admin()) {
+            done(admin.incrementalAlterConfigs(Map.of(group, List.of(set("consumer.session.timeout.ms", "4000"))))
+                    .all());
+        }
+        var config = member(group.name());
         config.put("group.remote.assignor", assignor);
         try (var members = new GroupMembers(clients(), config, topic)) {
             members.join();
@@ -94,7 +97,7 @@ final class ConsumerGroupIT {
             members.awaitAssignment(3, 3);
             members.stopWithoutLeaving(0);
             members.awaitAssignment(PARTITIONS);
-            assertThat(members.recordsSeen()).hasSize(60);
+            members.awaitRecords(60);
         }
     }
 
@@ -198,7 +201,7 @@ final class ConsumerGroupIT {
             members.leave(0);
             members.awaitAssignment(PARTITIONS);
             assertThat(type(admin, group)).isEqualTo(GroupType.CLASSIC);
-            assertThat(members.recordsSeen()).hasSize(60);
+            members.awaitRecords(60);
         }
     }
 
@@ -236,6 +239,7 @@ final class ConsumerGroupIT {
             assertThatThrownBy(() ->
                             done(admin.deleteConsumerGroups(List.of(group)).all()))
                     .isInstanceOf(GroupNotEmptyException.class);
+            members.leave(0); // a static member stays in the group, and a running one would join again
             var removal = new RemoveMembersFromConsumerGroupOptions(List.of(new MemberToRemove("one")));
             done(admin.removeMembersFromConsumerGroup(group, removal).all());
             assertThat(at(done(admin.describeConsumerGroups(List.of(group)).all()), group)

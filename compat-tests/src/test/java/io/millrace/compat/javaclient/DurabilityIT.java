@@ -102,7 +102,7 @@ final class DurabilityIT {
     @MethodSource("shutdowns")
     void activeGroupMemberContinues(Consumer<StartedBroker> shutdown) throws Exception {
         var topic = clients().createTopic("active", 2);
-        var config = Map.<String, Object>of("group.id", BrokerUnderTest.unique("active"), "session.timeout.ms", 10_000);
+        var config = Map.<String, Object>of("group.id", BrokerUnderTest.unique("active"));
         try (var producer = clients().producer();
                 var consumer = clients().consumer(config)) {
             consumer.subscribe(List.of(topic));

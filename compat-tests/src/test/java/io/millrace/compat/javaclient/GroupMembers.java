@@ -78,10 +78,6 @@ final class GroupMembers implements AutoCloseable {
         return members.get(index).rebalances;
     }
 
-    Set<String> recordsSeen() {
-        return seen;
-    }
-
     /** Polls all members until they own these numbers of partitions, in any order, without overlap. */
     void awaitAssignment(int... sizes) {
         var expected = Arrays.stream(sizes).sorted().toArray();
@@ -125,6 +121,6 @@ final class GroupMembers implements AutoCloseable {
 
     @Override
     public void close() {
-        members.forEach(m -> m.consumer.close(CloseOptions.timeout(Duration.ofSeconds(5))));
+        members.forEach(m -> m.consumer.close(CloseOptions.timeout(JavaClients.LIMIT)));
     }
 }

@@ -12,19 +12,19 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** A hanging transaction: its coordinator has lost its state, and will never write the marker. */
 final class HangingTransactionIT {
-    private static final String TIMEOUT_MS = "1500";
 
     @Test
     void brokerAbortsHangingTransactionSoThatConsumersContinue() {
-        try (var broker = StartedBroker.start("hanging", Map.of("transaction.max.timeout.ms", TIMEOUT_MS))) {
+        try (var broker = StartedBroker.start("hanging", Map.of())) {
             var clients = new JavaClients(broker.bootstrap());
             var topic = clients.createTopic("t", 1);
             try (var admin = clients.admin()) {
-                var hanging = clients.producer(Map.of("transactional.id", "tx", "transaction.timeout.ms", TIMEOUT_MS));
+                var hanging = clients.producer(Map.of("transactional.id", "tx", "transaction.timeout.ms", 900_000));
                 hanging.initTransactions();
                 hanging.beginTransaction();
                 var _ = hanging.send(new ProducerRecord<>(topic, "hanging"));
@@ -33,6 +33,10 @@ final class HangingTransactionIT {
                         .all());
                 hanging.close(Duration.ZERO);
             }
+            // With a short timeout from the start, the coordinator could abort the transaction first.
+            broker.stop();
+            broker.set("transaction.max.timeout.ms", "500");
+            broker.startAgain();
             try (var producer = clients.producer();
                     var consumer = clients.consumer(Map.of("isolation.level", "read_committed"))) {
                 var _ = producer.send(new ProducerRecord<>(topic, "after it"));
@@ -42,7 +46,7 @@ final class HangingTransactionIT {
                         .extracting(ConsumerRecord::value)
                         .containsExactly("after it");
             }
-            assertThat(broker.log()).contains("aborted a hung transaction");
+            Awaitility.await().untilAsserted(() -> assertThat(broker.log()).contains("aborted a hung transaction"));
         }
     }
 }

@@ -71,7 +71,7 @@ record ShareConsumers(JavaClients clients, String topic, String group) {
 
     /** Produces several batches. */
     void produce(int from, int to, int batchSize) {
-        try (var producer = clients.producer(Map.of("linger.ms", 1000, "batch.size", 1_000_000))) {
+        try (var producer = clients.producer(Map.of("linger.ms", 60_000, "batch.size", 1_000_000))) {
             List<Future<?>> sent = new ArrayList<>();
             for (int i = from; i < to; i++) {
                 sent.add(producer.send(new ProducerRecord<>(topic, "r" + i)));
@@ -100,8 +100,6 @@ record ShareConsumers(JavaClients clients, String topic, String group) {
     }
 
     static void commit(KafkaShareConsumer<String, String> consumer) {
-        assertThat(consumer.commitSync(Duration.ofSeconds(20)).values())
-                .isNotEmpty()
-                .allMatch(Optional::isEmpty);
+        assertThat(consumer.commitSync(JavaClients.LIMIT).values()).isNotEmpty().allMatch(Optional::isEmpty);
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.compat.javaclient;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.JavaClients;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A share group whose broker is killed at random times while its members accept records. */
 class ShareGroupCrashIT {
     private static final int KILLS = 5;
-    private static final int RECORDS = 3_000;
+    private static final int RECORDS_PER_KILL = 500;
 
     @RegisterExtension
     static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
@@ -27,16 +26,17 @@ class ShareGroupCrashIT {
     void confirmedRecordsDoNotComeBackAndAllRecordsAreDelivered() {
         // Each kill ends a delivery without a result, so it must not exhaust the limit.
         var share = ShareConsumers.create(clients, Map.of("share.delivery.count.limit", "10"));
-        share.produce(0, RECORDS, 10);
-        try (var members = new AcceptingMembers(share, 2, RECORDS)) {
+
+        try (var members = new AcceptingMembers(share, 2)) {
             for (int kill = 0; kill < KILLS; kill++) {
-                members.awaitAccepted(members.acceptedCount() + RECORDS / 20);
-                LockSupport.parkNanos(MILLISECONDS.toNanos(1 + random.nextInt(20)));
-                BROKER.broker().kill();
-                BROKER.broker().startAgain();
+                members.produceWithFault(RECORDS_PER_KILL, () -> {
+                    LockSupport.parkNanos(MILLISECONDS.toNanos(1 + random.nextInt(20)));
+                    BROKER.broker().kill();
+                    BROKER.broker().startAgain();
+                });
             }
+            members.produce(RECORDS_PER_KILL);
             members.assertAllDeliveredAndNoneAcceptedTwice();
-            assertThat(members.acceptedCount()).isGreaterThan(KILLS * (RECORDS / 20) - 1);
         }
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** A share group on three brokers, of which the leader of its partition is killed while members accept records. */
 class ShareGroupFailoverIT {
-    private static final int RECORDS = 2_000;
+    private static final int RECORDS_PER_STEP = 600;
 
     @Test
     void acceptedRecordsDoNotComeBackFromTheNextLeader() {
@@ -21,14 +21,14 @@ class ShareGroupFailoverIT {
                     cluster.clients(),
                     cluster.createTopic("jobs", 1, Map.of("min.insync.replicas", "2")),
                     Map.of("share.delivery.count.limit", "10"));
-            share.produce(0, RECORDS, 10);
-            try (var members = new AcceptingMembers(share, 2, RECORDS)) {
-                members.awaitAccepted(RECORDS / 4);
+            cluster.awaitMetadata();
+            try (var members = new AcceptingMembers(share, 2)) {
+                members.produce(RECORDS_PER_STEP);
+                cluster.awaitAllInSync();
                 int leader = leader(cluster.clients(), share.topic());
-                cluster.broker(leader).kill();
-                int before = members.acceptedCount();
-                assertThat(before).isLessThan(RECORDS);
-                members.awaitAccepted(before + RECORDS / 4);
+                members.produceWithFault(RECORDS_PER_STEP, cluster.broker(leader)::kill);
+                members.produce(RECORDS_PER_STEP);
+                cluster.awaitMetadata();
                 assertThat(leader(cluster.clients(), share.topic())).isNotEqualTo(leader);
                 cluster.broker(leader).startAgain();
                 members.assertAllDeliveredAndNoneAcceptedTwice();

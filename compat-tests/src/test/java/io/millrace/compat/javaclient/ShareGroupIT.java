@@ -35,8 +35,8 @@ class ShareGroupIT {
     private static final int LOCK_MS = 2_000;
 
     @RegisterExtension
-    static final BrokerUnderTest BROKER =
-            BrokerUnderTest.with(Map.of("group.share.min.record.lock.duration.ms", "1000"));
+    static final BrokerUnderTest BROKER = BrokerUnderTest.with(
+            Map.of("group.share.min.record.lock.duration.ms", "1000", "share.coordinator.write.timeout.ms", "60000"));
 
     private final JavaClients clients = new JavaClients(BROKER.bootstrap());
 
@@ -56,14 +56,16 @@ class ShareGroupIT {
                         });
             }
             commit(consumer);
-            share.produce(6, 7);
-            List<ConsumerRecord<String, String>> again = poll(consumer, 3);
-            assertThat(again).extracting(ConsumerRecord::value).containsExactlyInAnyOrder("r1", "r4", "r6");
+
+            List<ConsumerRecord<String, String>> again = poll(consumer, 2);
+            assertThat(again).extracting(ConsumerRecord::value).containsExactlyInAnyOrder("r1", "r4");
             assertThat(again)
-                    .allSatisfy(record ->
-                            assertThat(record.deliveryCount()).hasValue((short) (record.offset() == 6 ? 1 : 2)));
+                    .allSatisfy(record -> assertThat(record.deliveryCount()).hasValue((short) 2));
             again.forEach(consumer::acknowledge);
             commit(consumer);
+
+            share.produce(6, 7);
+            assertThat(poll(consumer, 1).getFirst().value()).isEqualTo("r6");
         }
     }
 
@@ -92,7 +94,10 @@ class ShareGroupIT {
                 var other = share.explicit()) {
             ConsumerRecord<String, String> record = poll(slow, 1).getFirst();
             assertThat(slow.acquisitionLockTimeoutMs()).hasValue(LOCK_MS);
+            // Only the first lock is to time out.
+            setConfig(ConfigResource.Type.GROUP, share.group(), "share.record.lock.duration.ms", "60000");
             ConsumerRecord<String, String> again = poll(other, 1).getFirst();
+            assertThat(other.acquisitionLockTimeoutMs()).hasValue(60_000);
             assertThat(again.value()).isEqualTo("r0");
             assertThat(again.deliveryCount()).hasValue((short) 2);
             slow.acknowledge(record);
@@ -106,14 +111,15 @@ class ShareGroupIT {
 
     @Test
     void renewedRecordStaysWithItsMember() {
-        var share = ShareConsumers.create(clients, Map.of("share.record.lock.duration.ms", Integer.toString(LOCK_MS)));
+        int lockMs = 10_000; // each renewal has to arrive within this time
+        var share = ShareConsumers.create(clients, Map.of("share.record.lock.duration.ms", Integer.toString(lockMs)));
         share.produce(0, 1);
         try (var slow = share.explicit();
                 var other = share.explicit()) {
             ConsumerRecord<String, String> record = poll(slow, 1).getFirst();
-            long end = System.nanoTime() + Duration.ofMillis(2 * LOCK_MS).toNanos();
+            long end = System.nanoTime() + Duration.ofMillis(lockMs + 1_000).toNanos();
             while (System.nanoTime() < end) {
-                assertThat(other.poll(Duration.ofMillis(LOCK_MS / 8))).isEmpty();
+                assertThat(other.poll(Duration.ofMillis(250))).isEmpty();
                 slow.acknowledge(record, AcknowledgeType.RENEW);
                 record = poll(slow, 1).getFirst();
                 assertThat(record.deliveryCount()).hasValue((short) 1);
@@ -142,29 +148,17 @@ class ShareGroupIT {
     @Test
     void membersShareOnePartition() {
         var share = ShareConsumers.create(clients, Map.of());
-        try (var first = share.implicit();
-                var second = share.implicit()) {
-            List<String> values = new ArrayList<>();
-            long deadline = System.nanoTime() + JavaClients.LIMIT.toNanos();
-            int fromSecond = 0;
+        try (var first = share.explicit();
+                var second = share.explicit()) {
             int sent = 0;
-            while (System.nanoTime() < deadline) {
-                // A member may get its assignment late, so records keep coming until each has had some.
-                boolean needsMore = sent < 100 || fromSecond == 0 || fromSecond == values.size();
-                if (!needsMore && values.size() >= sent) {
-                    break;
-                }
-                if (needsMore) {
-                    share.produce(sent, sent + 10);
-                    sent += 10;
-                }
-                first.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
-                var records = second.poll(Duration.ofMillis(100));
-                records.forEach(record -> values.add(record.value()));
-                fromSecond += records.count();
+            for (var member : List.of(first, second)) {
+                share.produce(sent, sent + 10);
+                var records = poll(member, 10);
+                assertThat(records.getFirst().offset()).isEqualTo(sent);
+                records.forEach(member::acknowledge);
+                commit(member);
+                sent += 10;
             }
-            assertThat(values).hasSize(sent).doesNotHaveDuplicates();
-            assertThat(fromSecond).isBetween(1, sent - 1);
             try (var admin = clients.admin()) {
                 var described =
                         done(admin.describeShareGroups(List.of(share.group())).all());

@@ -8,12 +8,13 @@ import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
+import io.millrace.compat.KafkaTool;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.StreamsGroupMemberAssignment.TaskIds;
 import org.apache.kafka.common.GroupState;
@@ -47,11 +48,15 @@ class StreamsGroupIT {
             wordCount.write(words, 40);
             wordCount.awaitCounts();
             try (var _ = wordCount.start("second")) {
-                StreamsGroupDescription group = awaitStable(wordCount.application(), 2);
-                assertThat(group.members()).allSatisfy(member -> {
-                    assertThat(count(member.assignment().activeTasks())).isEqualTo(StreamsWordCount.PARTITIONS);
-                    assertThat(count(member.assignment().standbyTasks())).isEqualTo(StreamsWordCount.PARTITIONS / 2);
-                });
+                Awaitility.await()
+                        .untilAsserted(() -> assertThat(
+                                        awaitStable(wordCount.application(), 2).members())
+                                .allSatisfy(member -> {
+                                    assertThat(count(member.assignment().activeTasks()))
+                                            .isEqualTo(StreamsWordCount.PARTITIONS);
+                                    assertThat(count(member.assignment().standbyTasks()))
+                                            .isEqualTo(StreamsWordCount.PARTITIONS / 2);
+                                }));
                 wordCount.write(words, 40);
                 wordCount.awaitCounts();
                 first.close(Duration.ofSeconds(30));
@@ -73,7 +78,9 @@ class StreamsGroupIT {
             wordCount.write(List.of("word"), StreamsWordCount.PARTITIONS);
             wordCount.awaitCounts();
             awaitStable(group, 1);
-            assertThat(streamsGroups("--describe", "--group", group)).containsPattern(wordCount.input() + "\\s+3\\s+0");
+            Awaitility.await()
+                    .untilAsserted(() -> assertThat(streamsGroups("--describe", "--group", group))
+                            .containsPattern(wordCount.input() + "\\s+3\\s+0"));
             assertThat(streamsGroups("--describe", "--group", group, "--members"))
                     .containsPattern("ACTIVE: 0:\\[0,1,2,3]; 1:\\[0,1,2,3]");
             assertThat(run(Checkout.root().resolve("millrace").toString(), "group", "describe", group))
@@ -88,26 +95,17 @@ class StreamsGroupIT {
     }
 
     private static String streamsGroups(String... options) {
-        return run(Stream.concat(
-                        Stream.of(
-                                Checkout.java(),
-                                "-Xmx256m",
-                                "-XX:TieredStopAtLevel=1",
-                                "--enable-native-access=ALL-UNNAMED",
-                                "-Dlog4j2.level=ERROR",
-                                "-cp",
-                                Checkout.classpath("kafka-tools"),
-                                "org.apache.kafka.tools.streams.StreamsGroupCommand"),
-                        Stream.of(options))
-                .toArray(String[]::new));
+        var arguments = new ArrayList<>(List.of("--bootstrap-server", BROKER.bootstrap()));
+        arguments.addAll(List.of(options));
+        return KafkaTool.command("org.apache.kafka.tools.streams.StreamsGroupCommand", arguments)
+                .run()
+                .assertSucceeded()
+                .out();
     }
 
     private static String run(String... command) {
-        String[] all = Stream.concat(
-                        Stream.of(command),
-                        Stream.of(
-                                command[0].endsWith("java") ? "--bootstrap-server" : "--bootstrap", BROKER.bootstrap()))
-                .toArray(String[]::new);
+        var all = new ArrayList<>(List.of(command));
+        all.addAll(List.of("--timeout", "60", "--bootstrap", BROKER.bootstrap()));
         return ForkedCommand.of(all).run().assertSucceeded().out();
     }
 

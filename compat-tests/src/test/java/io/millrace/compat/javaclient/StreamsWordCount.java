@@ -31,7 +31,7 @@ import org.awaitility.Awaitility;
 final class StreamsWordCount {
     static final int PARTITIONS = 4;
 
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofMinutes(3);
 
     private final JavaClients clients;
     private final String guarantee;
@@ -118,7 +118,7 @@ final class StreamsWordCount {
     void awaitCounts() {
         Awaitility.await("counts of " + application)
                 .atMost(LIMIT)
-                .pollInterval(Duration.ofMillis(200))
+                .pollInterval(Duration.ofMillis(500))
                 .untilAsserted(this::assertCounts);
     }
 

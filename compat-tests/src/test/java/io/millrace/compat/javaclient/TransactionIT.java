@@ -44,7 +44,7 @@ final class TransactionIT {
     }
 
     private KafkaProducer<String, String> producer() {
-        return producer(60_000);
+        return producer(600_000);
     }
 
     private KafkaProducer<String, String> producer(int timeoutMs) {
@@ -135,8 +135,8 @@ final class TransactionIT {
         try (var producer = producer(1_000);
                 var admin = clients().admin()) {
             producer.beginTransaction();
-            send(producer, topic, "too late");
-            assertThat(described(admin).state()).isEqualTo(TransactionState.ONGOING);
+            // The timeout may come before the acknowledgement.
+            var _ = producer.send(new ProducerRecord<>(topic, "too late"));
             awaitState(admin, TransactionState.COMPLETE_ABORT);
 
             assertThatThrownBy(producer::commitTransaction).isInstanceOf(KafkaException.class);

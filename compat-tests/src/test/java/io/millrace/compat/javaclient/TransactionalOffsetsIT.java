@@ -52,8 +52,7 @@ final class TransactionalOffsetsIT {
 
     private long committed(KafkaConsumer<String, String> consumer) {
         var partition = new TopicPartition(input, 0);
-        OffsetAndMetadata offset =
-                consumer.committed(Set.of(partition), Duration.ofMillis(1500)).get(partition);
+        OffsetAndMetadata offset = consumer.committed(Set.of(partition)).get(partition);
         return offset == null ? -1 : offset.offset();
     }
 
@@ -114,7 +113,8 @@ final class TransactionalOffsetsIT {
 
             assertThat(done(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()))
                     .isEqualTo(offset(1));
-            assertThatThrownBy(() -> committed(consumer)).isInstanceOf(TimeoutException.class);
+            assertThatThrownBy(() -> consumer.committed(offset(2).keySet(), Duration.ofMillis(1500)))
+                    .isInstanceOf(TimeoutException.class);
 
             producer.commitTransaction();
             assertThat(committed(consumer)).isEqualTo(2);

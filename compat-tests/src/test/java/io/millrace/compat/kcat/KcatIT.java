@@ -6,7 +6,6 @@ import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.Prerequisite;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -33,9 +32,9 @@ final class KcatIT {
     }
 
     private static ForkedCommand kcat(String... options) {
-        var command = new ArrayList<>(List.of("kcat", "-b", BROKER.bootstrap()));
+        var command = new ArrayList<>(List.of("kcat", "-m", "60", "-b", BROKER.bootstrap()));
         command.addAll(List.of(options));
-        return ForkedCommand.of(command).timeout(Duration.ofSeconds(40));
+        return ForkedCommand.of(command);
     }
 
     private static void produce(String topic, String input, String... options) {
@@ -142,22 +141,23 @@ final class KcatIT {
         produce(topic, lines(400));
         var one = member(group, topic);
         var two = member(group, topic);
-        try {
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(40))
-                    .until(() -> consumedLines(one) + consumedLines(two) >= 400);
+        try (var admin = clients().admin()) {
+            Awaitility.await("committed offsets")
+                    .until(
+                            () -> JavaClients.done(admin.listConsumerGroupOffsets(group)
+                                                    .partitionsToOffsetAndMetadata())
+                                            .values()
+                                            .stream()
+                                            .mapToLong(o -> o.offset())
+                                            .sum()
+                                    == 400);
         } finally {
             one.process().destroy();
             two.process().destroy();
         }
-        one.result(Duration.ofSeconds(20));
-        two.result(Duration.ofSeconds(20));
-        try (var admin = clients().admin()) {
-            var committed =
-                    JavaClients.done(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
-            long sum = committed.values().stream().mapToLong(o -> o.offset()).sum();
-            assertThat(sum).isEqualTo(400);
-        }
+        var consumed = one.result(JavaClients.LIMIT).out()
+                + two.result(JavaClients.LIMIT).out();
+        assertThat(consumed.lines()).hasSameElementsAs(lines(400).lines().toList());
         produce(topic, "after", "-p", "2");
         assertThat(consumeGroup(group, topic)).containsExactly("after");
     }
@@ -165,10 +165,6 @@ final class KcatIT {
     private static ForkedCommand.Running member(String group, String topic) {
         return kcat("-G", group, "-q", "-u", "-X", "auto.offset.reset=earliest", "-X", "session.timeout.ms=6000", topic)
                 .start();
-    }
-
-    private static long consumedLines(ForkedCommand.Running member) {
-        return member.outSoFar().lines().count();
     }
 
     private static List<String> consumeGroup(String group, String topic) {

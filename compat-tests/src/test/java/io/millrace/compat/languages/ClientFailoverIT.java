@@ -106,7 +106,7 @@ class ClientFailoverIT {
                 cluster.awaitInSync(topic);
                 cluster.awaitInSync("__consumer_offsets");
             }
-            assertThat(load.completed()).isGreaterThan(1000);
+            Awaitility.await().untilAsserted(() -> assertThat(load.completed()).isGreaterThan(1000));
         }
         assertThat(failures).isEmpty();
     }

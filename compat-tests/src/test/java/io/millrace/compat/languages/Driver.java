@@ -20,7 +20,7 @@ import org.awaitility.core.ConditionFactory;
 /** Runs operations with a client library in its own language. The command takes the bootstrap address as its last argument. */
 record Driver(List<String> command, Path directory, String bootstrap) {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     /** An operation of a driver: its name under "op", and its arguments. */
     record Operation(Map<String, Object> fields) {}
@@ -140,7 +140,7 @@ record Driver(List<String> command, Path directory, String bootstrap) {
         /** Stops the member with SIGTERM, so that it leaves the group. */
         void leave() {
             running.process().destroy();
-            running.result(Duration.ofSeconds(30)).assertSucceeded();
+            running.result(LIMIT).assertSucceeded();
         }
 
         /** Kills the member with SIGKILL, so that its session times out. */

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class LanguageSuite {
     static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
-    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(20);
 
     /** Allows short sessions, so that the group soon removes a dead member. */
     @RegisterExtension
@@ -58,20 +58,34 @@ abstract class LanguageSuite {
     @ParameterizedTest
     @FieldSource("CODECS")
     void producesAndConsumesWithEveryCodecAndAcksValue(String codec) {
-        for (int acks : new int[] {0, 1, -1}) {
-            var topic = java().createTopic(codec, 1);
-            var records = records(60);
-            var offsets = driver().runOne(
-                            "produce", "topic", topic, "compression", codec, "acks", acks, "records", records)
-                    .path("offsets");
-            if (acks != 0) {
-                assertThat(offsets.valueStream().map(JsonNode::asInt))
-                        .isEqualTo(IntStream.range(0, 60).boxed().toList());
-            }
-            awaitRecords(topic, 60);
-            assertSame(records, readByJava(topic));
-            assertSame(records, readByDriver(topic));
+        var records = records(60);
+        var acks = List.of(0, 1, -1);
+        var topics = acks.stream().map(_ -> java().createTopic(codec, 1)).toList();
+
+        var produced = driver().run(IntStream.range(0, acks.size())
+                .mapToObj(i -> op(
+                        "produce",
+                        "topic",
+                        topics.get(i),
+                        "compression",
+                        codec,
+                        "acks",
+                        acks.get(i),
+                        "records",
+                        records))
+                .toArray(Driver.Operation[]::new));
+
+        assertThat(produced).noneMatch(result -> result.has("error"));
+        for (var acknowledged : produced.subList(1, acks.size())) {
+            assertThat(acknowledged.path("offsets").valueStream().map(JsonNode::asInt))
+                    .isEqualTo(IntStream.range(0, 60).boxed().toList());
         }
+        awaitRecords(topics.getFirst(), 60);
+        topics.forEach(topic -> assertSame(records, readByJava(topic)));
+        driver().run(topics.stream()
+                        .map(topic -> op("consume", "topic", topic, "start", "earliest"))
+                        .toArray(Driver.Operation[]::new))
+                .forEach(result -> assertSame(records, consumedLines(result)));
     }
 
     private static List<Map<String, Object>> records(int count) {
@@ -106,8 +120,7 @@ abstract class LanguageSuite {
                 .toList();
     }
 
-    private List<String> readByDriver(String topic) {
-        var result = driver().runOne("consume", "topic", topic, "start", "earliest");
+    private static List<String> consumedLines(JsonNode result) {
         var lines = new ArrayList<String>();
         for (var r : result.path("records")) {
             assertThat(r.path("offset").asInt()).isEqualTo(lines.size());
@@ -173,7 +186,7 @@ abstract class LanguageSuite {
                 second.leave();
             }
             first.awaitAssigned(4);
-            try (var third = driver().member(group, topic, SESSION_TIMEOUT)) {
+            try (var third = driver().member(group, topic, Duration.ofSeconds(3))) {
                 third.awaitAssigned(2);
                 first.awaitAssigned(2);
                 third.kill();
@@ -210,18 +223,16 @@ abstract class LanguageSuite {
         var topic = java().createTopic("kill", 4);
         var group = BrokerUnderTest.unique("kill");
         produce(topic, "before", 40);
-        try (var member = driver().member(group, topic, Duration.ofSeconds(10))) {
+        try (var member = driver().member(group, topic, SESSION_TIMEOUT)) {
             awaitRead(List.of(member), values("before", 40));
-            broker.broker().kill();
-            broker.broker().startAgain();
+            killAndRestartBroker();
             assertThat(committed(group, topic)).containsExactly(10, 10, 10, 10);
             produce(topic, "after", 40);
             awaitRead(List.of(member), values("after", 40));
             assertThat(member.read()).doesNotHaveDuplicates();
             member.leave();
         }
-        broker.broker().kill();
-        broker.broker().startAgain();
+        killAndRestartBroker();
         assertThat(committed(group, topic)).containsExactly(20, 20, 20, 20);
         produce(topic, "later", 4);
         try (var member = driver().member(group, topic, SESSION_TIMEOUT)) {
@@ -231,6 +242,15 @@ abstract class LanguageSuite {
         }
         assertThat(driver().runOne("groups").path("groups").valueStream().map(JsonNode::asText))
                 .contains(group);
+    }
+
+    /** Also waits until the group coordinators have loaded their state, because some admin clients do not retry. */
+    private void killAndRestartBroker() {
+        broker.broker().kill();
+        broker.broker().startAgain();
+        try (var admin = java().admin()) {
+            JavaClients.done(admin.listGroups().all());
+        }
     }
 
     private List<Integer> committed(String group, String topic) {

@@ -29,7 +29,7 @@ final class Node {
         return Checkout.moduleTarget().resolve("node");
     }
 
-    /** Always copies the sources. Installs packages only if the lock file has changed. */
+    /** Copies only changed sources, because other tests may be running them. Installs packages only if the lock file has changed. */
     private static synchronized void install() {
         var sources = Checkout.module().resolve("src/test/node");
         try (var files = Files.list(sources)) {
@@ -37,7 +37,10 @@ final class Node {
             var stamp = home().resolve("installed-lock");
             var lock = Files.readString(sources.resolve("package-lock.json"));
             for (var file : files.filter(Files::isRegularFile).toList()) {
-                Files.copy(file, home().resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+                var copy = home().resolve(file.getFileName());
+                if (!Files.exists(copy) || Files.mismatch(file, copy) >= 0) {
+                    Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+                }
             }
             if (!Files.exists(stamp) || !Files.readString(stamp).equals(lock)) {
                 ForkedCommand.of("npm", "ci", "--no-audit", "--no-fund")

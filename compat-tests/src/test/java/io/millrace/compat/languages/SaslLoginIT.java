@@ -41,22 +41,34 @@ final class SaslLoginIT {
     private static final String USER = "ann";
     private static final String PASSWORD = "pass, word=1";
 
-    private final StartedBroker broker = StartedBroker.start(
-            "sasl",
-            Map.of(
-                    "listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT",
-                    "sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512,PLAIN",
-                    "listener.name.plaintext.plain.sasl.jaas.config",
-                            "org.apache.kafka.common.security.plain.PlainLoginModule required user_dora=\"hers\";",
-                    "connections.max.reauth.ms", "1500",
-                    "super.users", "User:" + USER + ";User:dora",
-                    "group.initial.rebalance.delay.ms", "0"));
+    private final StartedBroker broker = start(0);
+
+    /** Only for the Java clients. Some others do not reauthenticate, and fail if they take longer than a session. */
+    private final StartedBroker withShortSessions = start(1_500);
+
+    private static StartedBroker start(int sessionMs) {
+        return StartedBroker.start(
+                "sasl",
+                Map.of(
+                        "listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT",
+                        "sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512,PLAIN",
+                        "listener.name.plaintext.plain.sasl.jaas.config",
+                                "org.apache.kafka.common.security.plain.PlainLoginModule required user_dora=\"hers\";",
+                        "connections.max.reauth.ms", Integer.toString(sessionMs),
+                        "super.users", "User:" + USER + ";User:dora",
+                        "group.initial.rebalance.delay.ms", "0"));
+    }
 
     /** Creates the user with the administrator's credentials, which the broker writes to client.properties at its first start. */
     @BeforeAll
-    void createUser() throws IOException {
+    void createUsers() throws IOException {
+        createUser(broker);
+        createUser(withShortSessions);
+    }
+
+    private static void createUser(StartedBroker broker) throws IOException {
         var config = new Properties();
-        try (Reader text = Files.newBufferedReader(adminConfig())) {
+        try (Reader text = Files.newBufferedReader(adminConfig(broker))) {
             config.load(text);
         }
         try (var admin = Admin.create(config)) {
@@ -68,14 +80,16 @@ final class SaslLoginIT {
         }
     }
 
-    private Path adminConfig() {
+    private static Path adminConfig(StartedBroker broker) {
         return broker.home().resolve("data/client.properties");
     }
 
     @AfterAll
     void stop() {
-        assertThat(broker.log()).doesNotContain(PASSWORD);
-        broker.close();
+        try (broker;
+                withShortSessions) {
+            assertThat(broker.log() + withShortSessions.log()).doesNotContain(PASSWORD);
+        }
     }
 
     static Map<String, Object> saslConfig(String mechanism, String user, String password) {
@@ -94,7 +108,7 @@ final class SaslLoginIT {
     @ParameterizedTest
     @ValueSource(strings = {"SCRAM-SHA-256", "SCRAM-SHA-512", "PLAIN"})
     void javaClientsAuthenticateAndReauthenticate(String mechanism) {
-        var clients = new JavaClients(broker.bootstrap());
+        var clients = new JavaClients(withShortSessions.bootstrap());
         var topic = BrokerUnderTest.unique("java");
         var config = saslConfig(mechanism, USER, PASSWORD);
         int sent = 0;
@@ -164,7 +178,7 @@ final class SaslLoginIT {
     }
 
     private ForkedCommand kcat(String mechanism, String... options) {
-        var command = new ArrayList<>(List.of("kcat", "-b", broker.bootstrap()));
+        var command = new ArrayList<>(List.of("kcat", "-m", "60", "-b", broker.bootstrap()));
         for (var property : List.of(
                 "security.protocol=SASL_PLAINTEXT",
                 "sasl.mechanism=" + mechanism,
@@ -184,7 +198,7 @@ final class SaslLoginIT {
                         import sys, kafka
                         address, mechanism, user, password = sys.argv[1:]
                         login = dict(bootstrap_servers=address, security_protocol='SASL_PLAINTEXT', sasl_mechanism=mechanism,
-                                     sasl_plain_username=user, sasl_plain_password=password)
+                                     sasl_plain_username=user, sasl_plain_password=password, api_version_auto_timeout_ms=30000)
                         producer = kafka.KafkaProducer(**login)
                         assert producer.send('python', b'hello').get(30).offset >= 0
                         consumer = kafka.KafkaConsumer('python', auto_offset_reset='earliest', consumer_timeout_ms=20000, **login)
@@ -202,7 +216,7 @@ final class SaslLoginIT {
                         import kafkajs from 'kafkajs'
                         const [address, mechanism, username, password] = process.argv.slice(1)
                         const client = new kafkajs.Kafka({
-                          brokers: [address], logLevel: 0, sasl: { mechanism: mechanism.toLowerCase(), username, password }
+                          brokers: [address], logLevel: 0, connectionTimeout: 30000, sasl: { mechanism: mechanism.toLowerCase(), username, password }
                         })
                         const producer = client.producer()
                         await producer.connect()
@@ -222,7 +236,7 @@ final class SaslLoginIT {
                 "create",
                 "carl",
                 "--client-config",
-                adminConfig().toString());
+                adminConfig(broker).toString());
         ForkedCommand.of(millrace).input("secret\n").run().assertSucceeded();
         var config = saslConfig("SCRAM-SHA-512", "carl", "secret");
         config.put("bootstrap.servers", broker.bootstrap());

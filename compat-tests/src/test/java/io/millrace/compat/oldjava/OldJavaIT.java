@@ -21,6 +21,8 @@ final class OldJavaIT {
         var classpath = Checkout.moduleTarget().resolve("test-classes") + ":" + Checkout.classpath(client);
         var result = ForkedCommand.of(
                         Checkout.java(),
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
                         "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
                         "--enable-native-access=ALL-UNNAMED",
                         "-cp",

@@ -6,14 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.compat.BrokerUnderTest;
-import io.millrace.compat.Checkout;
-import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
+import io.millrace.compat.KafkaTool;
+import io.millrace.compat.RawConnection;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +29,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -89,8 +89,8 @@ final class ClientQuotasIT {
 
     @Test
     void producerAndConsumerKeepToTheirByteRates() throws Exception {
-        int rate = 100 * KB;
-        int records = 15;
+        int rate = 50 * KB;
+        int excessSeconds = 3;
         try (Admin admin = Admin.create(LOGIN);
                 KafkaProducer<String, String> producer = producer(CLIENT)) {
             assertThat(throttledBySending(producer, rate)).isFalse();
@@ -98,19 +98,18 @@ final class ClientQuotasIT {
             set(admin, user(USER), "consumer_byte_rate", (double) rate);
 
             long began = System.nanoTime();
-            for (int i = 0; i < records; i++) {
-                send(producer, rate);
-            }
-            // All but the last request had to be paid for before the last one was handled.
-            assertThat(secondsSince(began)).isGreaterThan(records - 1 - 10 - 0.5);
+            // One record exceeds the quota, however slow the client is. The next one has to wait.
+            send(producer, (10 + excessSeconds) * rate);
+            send(producer, rate);
+            assertThat(secondsSince(began)).isGreaterThan(excessSeconds - 0.5);
             assertThat(metric(producer.metrics(), "produce-throttle-time-max")).isPositive();
         }
         try (var consumer = new JavaClients(BROKER.bootstrap())
                 .consumer(with(Map.of("group.id", topic, "client.id", CLIENT, "fetch.max.bytes", rate)))) {
             consumer.subscribe(List.of(topic));
             long began = System.nanoTime();
-            JavaClients.poll(consumer, records + 1);
-            assertThat(secondsSince(began)).isGreaterThan(records - 10 - 0.5); // one record was there before
+            JavaClients.poll(consumer, 3);
+            assertThat(secondsSince(began)).isGreaterThan(excessSeconds - 0.5);
             assertThat(metric(consumer.metrics(), "fetch-throttle-time-max")).isPositive();
         }
     }
@@ -175,31 +174,26 @@ final class ClientQuotasIT {
 
     @Test
     void closesConnectionsOfAnAddressThatConnectsTooOften() throws IOException {
-        List<Socket> sockets = new ArrayList<>();
         try (Admin admin = Admin.create(LOGIN)) {
             set(admin, entity(ClientQuotaEntity.IP, "127.0.0.1"), "connection_creation_rate", 1.0);
-            await().atMost(JavaClients.LIMIT).until(() -> {
-                sockets.add(new Socket(
-                        InetAddress.getLoopbackAddress(), BROKER.broker().port()));
-                return isClosed(sockets.getLast());
-            });
-            assertThat(isClosed(sockets.getFirst())).isFalse();
+            double closed = metric(admin.metrics(), "connection-close-total");
+            assertThat(answersNewConnection()).isTrue();
+
+            await("a refused connection").pollInterval(Duration.ofMillis(1)).until(() -> !answersNewConnection());
+
             set(admin, entity(ClientQuotaEntity.IP, "127.0.0.1"), "connection_creation_rate", null);
+            assertThat(metric(admin.metrics(), "connection-close-total"))
+                    .as("closed connections of an earlier client")
+                    .isEqualTo(closed);
             awaitThrottled(CLIENT, false);
-        } finally {
-            for (Socket socket : sockets) {
-                socket.close();
-            }
         }
     }
 
-    /** Waits a little for the end, as the broker closes such connections with a delay. */
-    private static boolean isClosed(Socket socket) throws IOException {
-        socket.setSoTimeout(100);
-        InputStream in = socket.getInputStream();
-        try {
-            return in.read() < 0;
-        } catch (SocketTimeoutException open) {
+    private static boolean answersNewConnection() throws IOException {
+        try (var connection = new RawConnection(BROKER.broker().port())) {
+            connection.send(ApiKeys.API_VERSIONS, (short) 0, new ApiVersionsRequestData());
+            return true;
+        } catch (EOFException | SocketException closed) {
             return false;
         }
     }
@@ -221,21 +215,16 @@ final class ClientQuotasIT {
 
     private static String configs(List<String> entity, String... options) {
         List<String> command = new ArrayList<>(List.of(
-                Checkout.java(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Dlog4j2.level=ERROR",
-                "-cp",
-                Checkout.classpath("kafka-tools"),
-                "kafka.admin.ConfigCommand",
                 "--bootstrap-server",
                 BROKER.bootstrap(),
                 "--command-config",
                 loginFile().toString()));
         command.addAll(entity);
         command.addAll(List.of(options));
-        return ForkedCommand.of(command).run().assertSucceeded().out();
+        return KafkaTool.command("kafka.admin.ConfigCommand", command)
+                .run()
+                .assertSucceeded()
+                .out();
     }
 
     /** A producer obeys the throttle time that it was told, so each attempt needs a new one. */

@@ -88,7 +88,8 @@ final class ListenerContainerIT {
                 .setKafkaAwareTransactionManager(new KafkaTransactionManager<>(producerFactory));
         runUntilCommitted(container, topic);
         producerFactory.destroy();
-        var results = clients.readCommitted(output, PARTITIONS);
+        var results = Awaitility.await("the last markers")
+                .until(() -> clients.readCommitted(output, PARTITIONS), read -> read.size() >= COUNT);
         assertThat(results).extracting(ConsumerRecord::value).containsExactlyInAnyOrderElementsOf(values(i -> true));
         for (int p = 0; p < PARTITIONS; p++) {
             int partition = p;
@@ -146,7 +147,7 @@ final class ListenerContainerIT {
         container.start();
         try (var admin = clients.admin()) {
             Awaitility.await("the group to commit all records")
-                    .atMost(Duration.ofMinutes(1))
+                    .atMost(Duration.ofMinutes(4))
                     .ignoreExceptions()
                     .untilAsserted(() -> {
                         var offsets = done(admin.listConsumerGroupOffsets(topic).partitionsToOffsetAndMetadata());

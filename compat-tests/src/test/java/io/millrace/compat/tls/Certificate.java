@@ -38,6 +38,7 @@ record Certificate(Path pem, Path certificate, Path key) {
         ForkedCommand.of(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
                                 .toString(),
+                        "-J-XX:TieredStopAtLevel=1",
                         "-genkeypair",
                         "-keyalg",
                         "EC",

@@ -77,6 +77,8 @@ final class LoginOverTlsIT {
         var password = login.substring(login.indexOf("password=\"") + 10, login.lastIndexOf('"'));
         return ForkedCommand.of(
                 "kcat",
+                "-m",
+                "60",
                 "-b",
                 broker.bootstrap(),
                 "-X",

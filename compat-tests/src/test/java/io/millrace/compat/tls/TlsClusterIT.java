@@ -101,6 +101,12 @@ final class TlsClusterIT {
             done(admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) SIZE)))
                     .all());
             awaitInSync(admin);
+            Awaitility.await("all brokers to be voters")
+                    .ignoreExceptions()
+                    .until(() -> done(admin.describeMetadataQuorum().quorumInfo())
+                                    .voters()
+                                    .size()
+                            == SIZE);
             var wrongKey = Files.writeString(folder.resolve("wrong.key"), "A".repeat(43));
             var rejected = StartedBroker.launch(hosts.getLast(), "rejected", joinSettings(wrongKey));
             for (int i = 0; i < SIZE; i++) {
@@ -110,9 +116,12 @@ final class TlsClusterIT {
                 brokers.get(i).startAgain();
                 awaitInSync(admin);
             }
+            Awaitility.await("the rejection").until(() -> rejected.log().contains("another key"));
             rejected.stop();
-            assertThat(rejected.log()).contains("another key").doesNotContain("is ready on");
-            assertThat(done(admin.describeCluster().nodes())).hasSize(SIZE);
+            assertThat(rejected.log()).doesNotContain("is ready on");
+            Awaitility.await()
+                    .untilAsserted(() ->
+                            assertThat(done(admin.describeCluster().nodes())).hasSize(SIZE));
         }
         try (var consumer = new JavaClients("").consumer(clientConfig())) {
             consumer.assign(List.of(new TopicPartition(TOPIC, 0)));

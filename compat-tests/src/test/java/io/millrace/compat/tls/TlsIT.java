@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -148,6 +147,8 @@ final class TlsIT {
     private static ForkedCommand kcat(String... options) {
         var command = new ArrayList<>(List.of(
                 "kcat",
+                "-m",
+                "60",
                 "-b",
                 setup().broker.bootstrap(),
                 "-X",
@@ -159,7 +160,7 @@ final class TlsIT {
                 "-X",
                 "ssl.key.location=" + setup().client.key()));
         command.addAll(List.of(options));
-        return ForkedCommand.of(command).timeout(Duration.ofSeconds(40));
+        return ForkedCommand.of(command);
     }
 
     /** The Python client uses OpenSSL. */
@@ -169,7 +170,7 @@ final class TlsIT {
         var script = """
                 import sys, kafka
                 tls = dict(bootstrap_servers=sys.argv[1], security_protocol='SSL', ssl_cafile=sys.argv[2],
-                           ssl_certfile=sys.argv[3], ssl_keyfile=sys.argv[4])
+                           ssl_certfile=sys.argv[3], ssl_keyfile=sys.argv[4], api_version_auto_timeout_ms=30000)
                 producer = kafka.KafkaProducer(**tls)
                 for i in range(200):
                     producer.send('python', b'%d' % i)

@@ -6,9 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.compat.BrokerUnderTest;
-import io.millrace.compat.Checkout;
-import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
+import io.millrace.compat.KafkaTool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,14 +97,7 @@ final class DelegationTokenIT {
 
     @Test
     void kafkaDelegationTokensCreatesTokens() throws IOException {
-        ForkedCommand.of(
-                        Checkout.java(),
-                        "-Xmx256m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dlog4j2.level=ERROR",
-                        "-cp",
-                        Checkout.classpath("kafka-tools"),
+        KafkaTool.command(
                         "org.apache.kafka.tools.DelegationTokenCommand",
                         "--bootstrap-server",
                         BROKER.bootstrap(),

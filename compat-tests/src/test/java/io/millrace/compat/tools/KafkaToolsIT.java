@@ -8,6 +8,7 @@ import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
+import io.millrace.compat.KafkaTool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,20 +51,10 @@ final class KafkaToolsIT {
     }
 
     private static ForkedCommand tool(String mainClass, String... options) {
-        var command = new ArrayList<>(List.of(
-                Checkout.java(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "-Dlog4j2.level=ERROR",
-                "-cp",
-                Checkout.classpath("kafka-tools"),
-                mainClass,
-                "--bootstrap-server",
-                BROKER.bootstrap()));
+        var command = new ArrayList<>(List.of("--bootstrap-server", BROKER.bootstrap()));
+
         command.addAll(List.of(options));
-        return ForkedCommand.of(command);
+        return KafkaTool.command(mainClass, command);
     }
 
     private static String run(String mainClass, String... options) {
@@ -361,14 +352,7 @@ final class KafkaToolsIT {
         var topic = topicWithRecords("tool-dirs", 1, 3);
         assertThat(run(LOG_DIRS, "--describe", "--topic-list", topic)).contains("\"" + topic + "-0\"");
         assertThat(run(API_VERSIONS)).contains("Produce(0): 0 to 13").contains("JoinGroup(11): 0 to 9");
-        var cluster = ForkedCommand.of(
-                        Checkout.java(),
-                        "-cp",
-                        Checkout.classpath("kafka-tools"),
-                        CLUSTER,
-                        "cluster-id",
-                        "--bootstrap-server",
-                        BROKER.bootstrap())
+        var cluster = KafkaTool.command(CLUSTER, "cluster-id", "--bootstrap-server", BROKER.bootstrap())
                 .run()
                 .assertSucceeded();
         assertThat(cluster.out()).containsPattern("Cluster ID: \\S{22}");

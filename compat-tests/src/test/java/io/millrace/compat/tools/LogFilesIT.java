@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
+import io.millrace.compat.KafkaTool;
 import io.millrace.compat.StartedBroker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +49,8 @@ final class LogFilesIT {
             var topic = clients.createTopic("files", 2);
             writeTransactions(clients, topic);
             consume(clients, topic);
+            Awaitility.await("the last marker")
+                    .until(() -> clients.readCommitted(topic, 1).size() == 3);
             kafka.stop();
             var data = kafka.home().resolve("data");
 
@@ -269,15 +273,8 @@ final class LogFilesIT {
     }
 
     private static String kafka(Path log, String option) {
-        return ForkedCommand.of(
-                        Checkout.java(),
-                        "-cp",
-                        Checkout.classpath("kafka-tools"),
-                        "org.apache.kafka.tools.DumpLogSegments",
-                        "--deep-iteration",
-                        option,
-                        "--files",
-                        segments(log))
+        return KafkaTool.command(
+                        "org.apache.kafka.tools.DumpLogSegments", "--deep-iteration", option, "--files", segments(log))
                 .run()
                 .assertSucceeded()
                 .out();

@@ -8,6 +8,7 @@ import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
+import io.millrace.compat.KafkaTool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,7 @@ final class TransactionToolsIT {
     private final String topic = clients.createTopic("tool-transactions", 1);
 
     private KafkaProducer<String, String> openTransaction() throws Exception {
-        var producer = clients.producer(Map.of("transactional.id", id));
+        var producer = clients.producer(Map.of("transactional.id", id, "transaction.timeout.ms", 900_000));
         producer.initTransactions();
         producer.beginTransaction();
         producer.send(new ProducerRecord<>(topic, 0, "k", "v")).get(30, SECONDS);
@@ -35,17 +36,12 @@ final class TransactionToolsIT {
     }
 
     private static ForkedCommand.Result kafka(String... command) {
-        var all = new ArrayList<>(List.of(
-                Checkout.java(),
-                "-XX:TieredStopAtLevel=1",
-                "-Dlog4j2.level=ERROR",
-                "-cp",
-                Checkout.classpath("kafka-tools"),
-                "org.apache.kafka.tools.TransactionsCommand",
-                "--bootstrap-server",
-                BROKER.bootstrap()));
+        var all = new ArrayList<>(List.of("--bootstrap-server", BROKER.bootstrap()));
+
         all.addAll(List.of(command));
-        return ForkedCommand.of(all).run().assertSucceeded();
+        return KafkaTool.command("org.apache.kafka.tools.TransactionsCommand", all)
+                .run()
+                .assertSucceeded();
     }
 
     private static String millrace(String... command) {

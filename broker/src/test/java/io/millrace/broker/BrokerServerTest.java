@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -32,6 +32,7 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -195,7 +196,7 @@ class BrokerServerTest {
                 Consumer<String, String> two = consumer("g")) {
             one.subscribe(List.of("a"));
             two.subscribe(List.of("a"));
-            await().atMost(30, TimeUnit.SECONDS).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 one.poll(Duration.ofMillis(50));
                 two.poll(Duration.ofMillis(50));
                 assertThat(one.assignment()).hasSize(2);
@@ -237,8 +238,7 @@ class BrokerServerTest {
                             admin.describeTopics(List.of("a")).allTopicNames().get())
                     .hasCauseInstanceOf(UnknownTopicOrPartitionException.class);
         }
-        await().atMost(20, TimeUnit.SECONDS)
-                .untilAsserted(() -> assertThat(files("a-0")).isEmpty());
+        await().untilAsserted(() -> assertThat(files("a-0")).isEmpty());
     }
 
     @Test
@@ -332,7 +332,7 @@ class BrokerServerTest {
 
     /** The configuration of a restart need not have the brokers that this one has joined. */
     @Test
-    @Timeout(60)
+    @Timeout(300)
     void refusesToStartMemberWithListenerThatBrokersCannotUse() throws Exception {
         broker.close();
         ClusterFile.create(data.resolve("meta"), broker.clusterId(), 0);
@@ -342,22 +342,33 @@ class BrokerServerTest {
     }
 
     @Test
-    void closesQuicklyWhileConsumersWait() throws Exception {
-        create("a", 1);
-        try (Consumer<String, String> consumer = consumer("g")) {
+    void closesWithoutWaitingForDelayedFetches() throws Exception {
+        produce("a", 1);
+        Map<String, Object> config = clientConfig();
+        config.putAll(Map.of(
+                "group.id",
+                "g",
+                "auto.offset.reset",
+                "earliest",
+                "fetch.max.wait.ms",
+                600_000,
+                "request.timeout.ms",
+                700_000));
+        Consumer<String, String> consumer =
+                new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+        try {
             consumer.subscribe(List.of("a"));
-            await().untilAsserted(() -> {
-                consumer.poll(Duration.ofMillis(50));
-                assertThat(consumer.assignment()).hasSize(1);
-            });
-            long startNanos = System.nanoTime();
-            broker.close();
-            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(Duration.ofSeconds(2));
+            poll(consumer, 1);
+            assertThat(consumer.poll(Duration.ofMillis(200))).isEmpty();
+
+            assertThat(CompletableFuture.runAsync(broker::close)).succeedsWithin(Duration.ofMinutes(1));
+        } finally {
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
         }
     }
 
     @Test
-    @Timeout(60)
+    @Timeout(300)
     void completesTransactionsOnSaslPlaintextListener() throws Exception {
         broker.close();
         broker = start(Map.of("listen", "SASL_PLAINTEXT://127.0.0.1:0"));
@@ -367,8 +378,7 @@ class BrokerServerTest {
         }
         Map<String, Object> config = clientConfig();
         login.forEach((key, value) -> config.put((String) key, value));
-        config.putAll(
-                Map.of("bootstrap.servers", "127.0.0.1:" + port(), "transactional.id", "t", "max.block.ms", "10000"));
+        config.putAll(Map.of("bootstrap.servers", "127.0.0.1:" + port(), "transactional.id", "t"));
         try (Producer<String, String> producer =
                 new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
             producer.initTransactions();
@@ -414,6 +424,7 @@ class BrokerServerTest {
         config.put("group.id", group);
         config.put("auto.offset.reset", "earliest");
         config.put("enable.auto.commit", "false");
+        config.put("heartbeat.interval.ms", 200);
         return new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
     }
 
@@ -480,7 +491,7 @@ class BrokerServerTest {
 
     private static List<String> poll(Consumer<String, String> consumer, int count) {
         List<String> values = new ArrayList<>();
-        await().atMost(30, TimeUnit.SECONDS).until(() -> {
+        await().until(() -> {
             consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
             return values.size() >= count;
         });

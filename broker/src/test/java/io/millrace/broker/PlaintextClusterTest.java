@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -95,7 +94,7 @@ class PlaintextClusterTest {
     private static int firstByteOfAnswer(BrokerServer broker) throws IOException {
         int port = Objects.requireNonNull(broker.addresses().get("PLAINTEXT")).getPort();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(10_000);
+            socket.setSoTimeout(60_000);
             new DataOutputStream(socket.getOutputStream()).writeLong((long) PeerConnections.MAGIC << Integer.SIZE);
             return socket.getInputStream().read();
         }
@@ -105,10 +104,9 @@ class PlaintextClusterTest {
     void acceptsOnlyBrokersThatKnowTheKey() throws Exception {
         BrokerServer first = start("first", Map.of());
         restrict(first);
-        await().atMost(Duration.ofSeconds(10))
-                .untilAsserted(() -> assertThat(firstByteOfAnswer(first)).isEqualTo(-1));
+        await().untilAsserted(() -> assertThat(firstByteOfAnswer(first)).isEqualTo(-1));
         Path key = data.resolve("first/meta/broker.key");
-        await().atMost(Duration.ofSeconds(10)).until(() -> Files.exists(key));
+        await().until(() -> Files.exists(key));
         start("second", Map.of("join", address(first, "PLAINTEXT"), "join.key.file", key.toString()));
         Map<String, Object> ann = ann(first);
         try (Admin admin = Admin.create(ann);

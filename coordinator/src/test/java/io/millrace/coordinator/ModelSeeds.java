@@ -1,7 +1,6 @@
 package io.millrace.coordinator;
 
 import java.util.List;
-import java.util.Random;
 import java.util.function.IntSupplier;
 import java.util.stream.LongStream;
 
@@ -24,9 +23,9 @@ public final class ModelSeeds {
         return LongStream.range(first, first + count).boxed().toList();
     }
 
-    /** A new seed in every run, unless the property sets one. Failure messages start with {@code -Dmodel.seed=%d}. */
-    public static long random() {
-        return Long.getLong(PROPERTY, new Random().nextLong());
+    /** The seed of a test that needs only one. Failure messages start with {@code -Dmodel.seed=%d}. */
+    public static long single() {
+        return Long.getLong(PROPERTY, 1);
     }
 
     /** Runs a model test. A failure names the seed and the step. */

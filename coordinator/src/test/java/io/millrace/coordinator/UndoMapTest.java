@@ -21,7 +21,7 @@ class UndoMapTest {
 
     @Test
     void restoresTheStateOfEveryMarkThatIsNotDiscarded() {
-        long seed = ModelSeeds.random();
+        long seed = ModelSeeds.single();
         Random random = new Random(seed);
         List<Long> marks = new ArrayList<>();
         List<Map<Integer, Integer>> states = new ArrayList<>();

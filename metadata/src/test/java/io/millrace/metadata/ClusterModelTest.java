@@ -8,7 +8,6 @@ import io.millrace.metadata.command.CommandProcessor;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.Random;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +16,7 @@ class ClusterModelTest {
     private static final int HISTORIES = 100;
     private static final int STEPS = 300;
 
-    private final long firstSeed = Long.getLong("seed", new Random().nextInt(1 << 30));
+    private final long firstSeed = Long.getLong("seed", 1);
     private final int histories = System.getProperty("seed") == null ? HISTORIES : 1;
 
     @Test

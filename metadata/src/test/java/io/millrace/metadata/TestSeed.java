@@ -1,12 +1,10 @@
 package io.millrace.metadata;
 
-import java.util.Random;
-
-/** The seed of a randomized test: a new one in every run. {@code -Dseed=N} repeats the run that a failure names. */
+/** The seed of a randomized test: the same in every build, so that a new failure comes from a change of the code. {@code -Dseed=N} sets another. */
 public final class TestSeed {
     private TestSeed() {}
 
     public static long next() {
-        return Long.getLong("seed", new Random().nextLong());
+        return Long.getLong("seed", 1);
     }
 }

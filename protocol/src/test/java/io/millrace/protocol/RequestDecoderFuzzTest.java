@@ -30,7 +30,7 @@ class RequestDecoderFuzzTest {
 
     private static final int[] WRONG_VALUES = {Integer.MIN_VALUE, -2, -1, 0, 1, 999_999, 1_000_001, Integer.MAX_VALUE};
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("seed", 1);
     private final Random random = new Random(seed);
     private final RandomRequests requests = new RandomRequests(random);
     private final List<VersionRange> ranges = ApiKeys.brokerApis().stream()

@@ -341,9 +341,14 @@ public final class NetworkServer implements AutoCloseable {
      */
     @Override
     public void close() {
+        close(SHUTDOWN_MS_MAX);
+    }
+
+    /** @param responsesMsMax time to wait for the responses in progress */
+    void close(long responsesMsMax) {
         listeners.forEach(listener -> listener.close().awaitUninterruptibly());
         forEachConnection(Connection::drain);
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SHUTDOWN_MS_MAX);
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(responsesMsMax);
         for (Channel channel : connections.keySet()) {
             channel.closeFuture().awaitUninterruptibly(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         }

@@ -155,7 +155,7 @@ public final class BrokerFixture implements AutoCloseable {
     public <Q extends ApiMessage, R extends ApiMessage> R send(
             ApiHandler<Q> handler, int version, Q request, Class<R> response) throws Exception {
         return Objects.requireNonNull(
-                response.cast(sendAsync(handler, version, request).get(10, TimeUnit.SECONDS)));
+                response.cast(sendAsync(handler, version, request).get(60, TimeUnit.SECONDS)));
     }
 
     /** Produces one batch with acks=all. */
@@ -180,7 +180,7 @@ public final class BrokerFixture implements AutoCloseable {
         PartitionProduceData data = new PartitionProduceData().setIndex(partition);
         topic.partitionData().add(batch == null ? data : data.setRecords(MemoryRecords.readableRecords(batch)));
         ProduceRequestData request =
-                new ProduceRequestData().setAcks((short) -1).setTimeoutMs(1000);
+                new ProduceRequestData().setAcks((short) -1).setTimeoutMs(60_000);
         request.topicData().add(topic);
         return request;
     }

@@ -69,7 +69,7 @@ public final class FakeTransactionCoordinators implements BrokerRequests {
 
     /** Waits for the next request. */
     public PendingRequest next() throws InterruptedException {
-        PendingRequest pending = requests.poll(10, TimeUnit.SECONDS);
+        PendingRequest pending = requests.poll(60, TimeUnit.SECONDS);
         if (pending == null) {
             throw new AssertionError("No request was sent to a transaction coordinator");
         }

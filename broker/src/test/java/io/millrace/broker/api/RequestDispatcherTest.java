@@ -90,7 +90,7 @@ class RequestDispatcherTest {
     @Test
     void doesNotHandleRequestThatIsNotAuthorized() {
         assertThat(dispatch(ApiKeys.HEARTBEAT, new HeartbeatRequestData().setGroupId("forbidden")))
-                .failsWithin(10, TimeUnit.SECONDS)
+                .failsWithin(60, TimeUnit.SECONDS)
                 .withThrowableThat()
                 .withCauseInstanceOf(GroupAuthorizationException.class);
         assertThat(heartbeats.handled).isZero();

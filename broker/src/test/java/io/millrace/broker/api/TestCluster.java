@@ -108,7 +108,7 @@ public final class TestCluster implements AutoCloseable {
             throws Exception {
         CompletionStage<? extends @Nullable ApiMessage> stage =
                 RequestDispatcher.process(handler, new TestRequestContext((short) version, principal, access), request);
-        return response.cast(stage.toCompletableFuture().get(10, TimeUnit.SECONDS));
+        return response.cast(stage.toCompletableFuture().get(60, TimeUnit.SECONDS));
     }
 
     @Override

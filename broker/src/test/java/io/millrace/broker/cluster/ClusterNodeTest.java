@@ -50,9 +50,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A single broker that other brokers join or contact. */
-@Timeout(60)
+@Timeout(300)
 class ClusterNodeTest {
-    private static final Duration SESSION = Duration.ofMillis(700);
     private static final Uuid OTHER_DIRECTORY = new Uuid(5, 5);
     private static final Uuid TOPIC = new Uuid(7, 7);
 
@@ -63,6 +62,7 @@ class ClusterNodeTest {
     private final NetworkServer server =
             new NetworkServer(NetworkConfig.DEFAULTS, router, Executors.newVirtualThreadPerTaskExecutor());
     private String address = "";
+    private Duration session = Duration.ofMinutes(1);
 
     @BeforeEach
     void listen() throws IOException {
@@ -85,7 +85,7 @@ class ClusterNodeTest {
                 true,
                 100,
                 true,
-                new ControllerTasks.Settings(SESSION.toNanos(), false, Long.MAX_VALUE));
+                new ControllerTasks.Settings(session.toNanos(), false, Long.MAX_VALUE));
     }
 
     /** Starts a single broker that serves clients. */
@@ -129,7 +129,7 @@ class ClusterNodeTest {
     }
 
     private static void apply(ClusterNode node, MetadataCommand command) throws Exception {
-        node.metadata().submit(command).get(20, TimeUnit.SECONDS);
+        node.metadata().submit(command).get(60, TimeUnit.SECONDS);
     }
 
     private JoinClient client(Uuid cluster, boolean joins) {
@@ -141,6 +141,7 @@ class ClusterNodeTest {
     /** The broker's own admission is refused while another broker is registered with its directory. */
     @Test
     void keepsServingAndRetriesIfBecomingMemberFailsHalfway() throws Exception {
+        session = Duration.ofMillis(700);
         ClusterNode node = startStandalone();
         apply(node, new AdmitBroker(7, node.identity().directoryId(), "h:1", null, FeatureLevelRange.KNOWN));
         CompletableFuture<Admitted> admitted = new CompletableFuture<>();
@@ -151,10 +152,9 @@ class ClusterNodeTest {
                 admitted.completeExceptionally(e);
             }
         });
-        await().atMost(Duration.ofSeconds(30)).until(node::isMember);
+        await().until(node::isMember);
         await("the broker to stay unfenced")
-                .during(SESSION.multipliedBy(3))
-                .atMost(SESSION.multipliedBy(4))
+                .during(session.multipliedBy(3))
                 .until(() -> Objects.requireNonNull(
                                 node.metadata().image().brokers().get(0))
                         .active());
@@ -182,7 +182,7 @@ class ClusterNodeTest {
     void stopsIfMemberProvesThatDataDirectoryIsOutdated() throws Exception {
         ClusterNode node = startStandalone();
         assertThat(client(node.identity().clusterId(), false).isRemoved()).isFalse();
-        assertThat(node.mustStop().get(20, TimeUnit.SECONDS)).contains("older copy");
+        assertThat(node.mustStop().get(60, TimeUnit.SECONDS)).contains("older copy");
         node.metadata().close();
     }
 

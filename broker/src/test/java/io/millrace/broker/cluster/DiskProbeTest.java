@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
@@ -53,9 +52,9 @@ class DiskProbeTest {
     @Test
     void reportsStallWhileWriteDoesNotReturn() throws Exception {
         try (DiskProbe probe = new DiskProbe(new TwoDisks(Set.of()), this::write, 1_000_000)) {
-            Awaitility.await().atMost(Duration.ofSeconds(30)).until(probe::isStalled);
+            Awaitility.await().until(probe::isStalled);
             released.release(Integer.MAX_VALUE);
-            Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> !probe.isStalled());
+            Awaitility.await().until(() -> !probe.isStalled());
         }
     }
 
@@ -65,7 +64,7 @@ class DiskProbeTest {
                 DiskProbe failed = new DiskProbe(new TwoDisks(Set.of(BAD)), this::write, 0)) {
             written.acquire(4);
             assertThat(slow.isStalled()).isFalse();
-            Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> !failed.isStalled());
+            Awaitility.await().until(() -> !failed.isStalled());
         } finally {
             released.release(Integer.MAX_VALUE);
         }

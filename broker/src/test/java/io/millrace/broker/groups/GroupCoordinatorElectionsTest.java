@@ -120,7 +120,7 @@ class GroupCoordinatorElectionsTest {
         OffsetCommitRequestData request =
                 new OffsetCommitRequestData().setGroupId("g").setTopics(List.of(topic));
         return Errors.forCode(groups.commitOffsets(CLIENT, request)
-                .get(10, TimeUnit.SECONDS)
+                .get(60, TimeUnit.SECONDS)
                 .topics()
                 .getFirst()
                 .partitions()
@@ -133,7 +133,7 @@ class GroupCoordinatorElectionsTest {
                 .setGroupId("g")
                 .setTopics(List.of(new OffsetFetchRequestTopics().setName("t").setPartitionIndexes(List.of(0))));
         return groups.fetchOffsets(CLIENT, request, false)
-                .get(10, TimeUnit.SECONDS)
+                .get(60, TimeUnit.SECONDS)
                 .topics()
                 .getFirst()
                 .partitions()
@@ -164,7 +164,7 @@ class GroupCoordinatorElectionsTest {
                     .setTopicPartitions(List.of());
         }
         ConsumerGroupHeartbeatResponseData response =
-                groups.consumerGroupHeartbeat(CLIENT, request).get(10, TimeUnit.SECONDS);
+                groups.consumerGroupHeartbeat(CLIENT, request).get(60, TimeUnit.SECONDS);
         if (response.errorCode() == Errors.NONE.code()) {
             memberEpoch.set(response.memberEpoch());
         }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,19 +89,19 @@ class ConnectionThrottleTest {
     @Test
     void closesConnectionsOfAnAddressAboveItsQuota() throws IOException {
         set(ClientQuotaEntity.IP, address.getAddress().getHostAddress(), QuotaKey.CONNECTION_CREATION_RATE);
-        List<TestClient> clients = new ArrayList<>();
-        try {
-            for (int i = 0; i < 50; i++) {
-                clients.add(new TestClient(address));
-            }
-            assertThat(clients.getLast().isClosedByServer()).isTrue();
-            clients.getFirst().send(ApiKeys.HEARTBEAT, VERSION, 1, new HeartbeatRequestData());
-            assertThat(clients.getFirst().receive(ApiKeys.HEARTBEAT, VERSION, new HeartbeatResponseData()))
+        try (TestClient first = new TestClient(address)) {
+            await().pollInterval(Duration.ofMillis(1)).until(this::closesNewConnection);
+
+            first.send(ApiKeys.HEARTBEAT, VERSION, 1, new HeartbeatRequestData());
+            assertThat(first.receive(ApiKeys.HEARTBEAT, VERSION, new HeartbeatResponseData()))
                     .isEqualTo(1);
-        } finally {
-            for (TestClient client : clients) {
-                client.close();
-            }
+        }
+    }
+
+    private boolean closesNewConnection() throws IOException {
+        try (TestClient client = new TestClient(address)) {
+            client.send(ApiKeys.HEARTBEAT, VERSION, 1, new HeartbeatRequestData());
+            return client.isClosedByServer();
         }
     }
 

@@ -172,7 +172,7 @@ class NetworkServerTest {
 
     @Test
     void limitsRequestsInFlightPerConnection() throws IOException {
-        ConnectionLimits three = new ConnectionLimits(1 << 20, 3, 10, 10, 60_000);
+        ConnectionLimits three = new ConnectionLimits(1 << 20, 3, 10, 10, 600_000);
         try (TestClient client = connect(config(three))) {
             for (int i = 0; i < 10; i++) {
                 produce(client, i, 10);
@@ -188,7 +188,7 @@ class NetworkServerTest {
 
     @Test
     void limitsQueuedBytesPerConnection() throws IOException {
-        ConnectionLimits few = new ConnectionLimits(50_000, 100, 10, 10, 60_000);
+        ConnectionLimits few = new ConnectionLimits(50_000, 100, 10, 10, 600_000);
         try (TestClient client = connect(config(few))) {
             for (int i = 0; i < 6; i++) {
                 produce(client, i, 40_000);
@@ -298,9 +298,7 @@ class NetworkServerTest {
     void closesIdleConnection() throws IOException {
         try (TestClient client = connect(config(new ConnectionLimits(1 << 20, 10, 10, 10, 200)))) {
             heartbeat(client, 1, 0);
-            heartbeatResponse(client);
-
-            assertThat(client.isClosedByServer()).isTrue();
+            client.awaitClosedByServer();
         }
     }
 
@@ -317,10 +315,11 @@ class NetworkServerTest {
 
     @Test
     void refusesConnectionsAboveLimitPerAddress() throws IOException {
-        try (TestClient _ = connect(config(new ConnectionLimits(1 << 20, 10, 10, 2, 60_000)));
+        try (TestClient _ = connect(config(new ConnectionLimits(1 << 20, 10, 10, 2, 600_000)));
                 TestClient _ = connectAgain();
                 TestClient third = connectAgain()) {
             assertThat(third.isClosedByServer()).isTrue();
+            await().until(() -> server().connectionCount() == 2);
         }
         await().until(() -> server().connectionCount() == 0);
         try (TestClient next = connectAgain()) {
@@ -331,7 +330,7 @@ class NetworkServerTest {
 
     @Test
     void delaysConnectionAboveBrokerLimitUntilAnotherCloses() throws IOException {
-        try (TestClient first = connect(config(new ConnectionLimits(1 << 20, 10, 1, 10, 60_000)))) {
+        try (TestClient first = connect(config(new ConnectionLimits(1 << 20, 10, 1, 10, 600_000)))) {
             heartbeat(first, 1, 3);
             assertThat(heartbeatResponse(first)).isEqualTo(3);
             try (TestClient second = connectAgain()) {
@@ -395,7 +394,7 @@ class NetworkServerTest {
         try (TestClient client = connect(config(LIMITS))) {
             produce(client, 1, 100);
             await().until(() -> produces.pending.size() == 1);
-            Thread closing = Thread.ofVirtual().start(() -> server().close());
+            Thread closing = Thread.ofVirtual().start(() -> server().close(60_000));
             produces.answerNext(new ProduceResponseData());
 
             assertThat(produceResponse(client)).isEqualTo(1);

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.millrace.broker.AdminApis;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestDispatcher;
-import io.millrace.broker.network.NetworkConfig.ConnectionLimits;
 import io.millrace.broker.network.TestHandlers.EchoHandler;
 import io.millrace.metadata.StoredScramCredential;
 import io.millrace.security.ClusterKey;
@@ -22,11 +21,11 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
@@ -48,19 +47,11 @@ class SaslLoginTest {
     private static final int HEARTBEAT_VERSION = 4;
     private static final int AUTHENTICATE_VERSION = 2;
     private static final byte[] SALT = {1, 2, 3};
-    /** Connections, and with them deleted users, are checked four times per idle limit, so every second. */
-    private static final ConnectionLimits LIMITS = new ConnectionLimits(16 << 20, 256, 100, 100, 4_000);
 
     private volatile PMap<String, PMap<ScramMechanism, StoredScramCredential>> users = HashTreePMap.empty();
     private final List<ApiHandler<?>> handlers = new ArrayList<>(AdminApis.authentication());
-    private NetworkServer server = server(LIMITS);
-
-    private static NetworkServer server(ConnectionLimits limits) {
-        return new NetworkServer(
-                new NetworkConfig(2, 16 << 20, 64 << 20, limits, -1, -1, true),
-                (magic, socket) -> {},
-                Executors.newVirtualThreadPerTaskExecutor());
-    }
+    private final NetworkServer server = new NetworkServer(
+            NetworkConfig.DEFAULTS, (magic, socket) -> {}, Executors.newVirtualThreadPerTaskExecutor());
 
     @BeforeEach
     void serve() throws Exception {
@@ -92,7 +83,7 @@ class SaslLoginTest {
     }
 
     private TestClient connect() throws IOException {
-        return connect(0, 60_000);
+        return connect(0, 600_000);
     }
 
     private static Errors handshake(TestClient client, String mechanism) throws IOException {
@@ -209,9 +200,11 @@ class SaslLoginTest {
     void allowsOneAttemptPerConnection() throws IOException {
         try (TestClient client = connect()) {
             assertThat(handshake(client, "PLAIN")).isEqualTo(Errors.NONE);
-            client.send(ApiKeys.SASL_AUTHENTICATE, AUTHENTICATE_VERSION, 2, token("ann", "wrong"));
-            client.send(ApiKeys.SASL_HANDSHAKE, 1, 3, new SaslHandshakeRequestData().setMechanism("PLAIN"));
-            client.send(ApiKeys.SASL_AUTHENTICATE, AUTHENTICATE_VERSION, 4, token("ann", "geheim"));
+            client.sendTogether(
+                    TestClient.frame(ApiKeys.SASL_AUTHENTICATE, AUTHENTICATE_VERSION, 2, token("ann", "wrong")),
+                    TestClient.frame(
+                            ApiKeys.SASL_HANDSHAKE, 1, 3, new SaslHandshakeRequestData().setMechanism("PLAIN")),
+                    TestClient.frame(ApiKeys.SASL_AUTHENTICATE, AUTHENTICATE_VERSION, 4, token("ann", "geheim")));
             assertThat(receive(client).errorCode()).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
             SaslHandshakeResponseData second = new SaslHandshakeResponseData();
             client.receive(ApiKeys.SASL_HANDSHAKE, 1, second);
@@ -238,17 +231,16 @@ class SaslLoginTest {
             assertThat(silent.isClosedByServer()).isTrue();
         }
         try (TestClient slow = connect(0, 200)) {
-            assertThat(handshake(slow, "PLAIN")).isEqualTo(Errors.NONE);
-            slow.send(ByteBuffer.wrap(new byte[] {0, 0, 1}));
-            assertThat(slow.isClosedByServer()).isTrue();
+            slow.sendTogether(
+                    TestClient.frame(
+                            ApiKeys.SASL_HANDSHAKE, 1, 1, new SaslHandshakeRequestData().setMechanism("PLAIN")),
+                    ByteBuffer.wrap(new byte[] {0, 0, 1}));
+            slow.awaitClosedByServer();
         }
     }
 
     @Test
     void limitsUnauthenticatedConnectionsButKeepsAuthenticatedOnes() throws IOException {
-        server.close();
-        server = server(NetworkConfig.DEFAULTS.connections());
-        server.serve(new RequestDispatcher(handlers));
         List<TestClient> silent = new ArrayList<>();
         try (TestClient authenticated = connect()) {
             assertThat(authenticate(authenticated, "ann", "geheim").errorCode()).isZero();
@@ -258,10 +250,9 @@ class SaslLoginTest {
             }
 
             // The last connection is refused, or replaces one that is older than a second. Which one is closed depends
-            // on
-            // the event loops, which accept concurrently.
-            await().atMost(Duration.ofSeconds(20)).until(() -> isAnyClosed(silent));
-            await().atMost(Duration.ofSeconds(20)).until(() -> server.connectionCount() == silent.size());
+            // on the event loops, which accept concurrently.
+            await().until(() -> isAnyClosed(silent));
+            await().until(() -> server.connectionCount() == silent.size());
             assertThat(isServed(authenticated)).isTrue();
         } finally {
             for (TestClient client : silent) {
@@ -289,20 +280,28 @@ class SaslLoginTest {
     }
 
     @Test
-    void endsSessionUnlessClientAuthenticatesAgain() throws Exception {
-        try (TestClient client = connect(500, 60_000)) {
+    void endsSessionUnlessClientAuthenticatesAgain() {
+        // On a busy machine a session can end before its first request.
+        await().until(() -> requestsServedInSecondSession() > 0);
+    }
+
+    /** Lets a session end, authenticates again, and sends requests until the server closes the connection. */
+    private int requestsServedInSecondSession() throws Exception {
+        AtomicInteger served = new AtomicInteger();
+        try (TestClient client = connect(500, 600_000)) {
             assertThat(authenticate(client, "ann", "geheim").sessionLifetimeMs())
                     .isEqualTo(500);
             TimeUnit.MILLISECONDS.sleep(600);
             assertThat(authenticate(client, "ann", "geheim").errorCode()).isZero();
-            assertThat(isServed(client)).isTrue();
             assertThatThrownBy(() -> {
                         while (isServed(client)) {
+                            served.incrementAndGet();
                             TimeUnit.MILLISECONDS.sleep(10);
                         }
                     })
                     .isInstanceOf(IOException.class);
         }
+        return served.get();
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -15,7 +16,7 @@ import org.apache.kafka.common.requests.ResponseHeader;
 
 /** A blocking client that sends and receives single frames. */
 public final class TestClient implements AutoCloseable {
-    private static final int TIMEOUT_MS = 20_000;
+    private static final int TIMEOUT_MS = 60_000;
 
     private final Socket socket;
     private final DataInputStream in;
@@ -61,6 +62,14 @@ public final class TestClient implements AutoCloseable {
         return out.buffer().flip();
     }
 
+    /** Sends the parts with one write, so that the server cannot close the connection in between. */
+    void sendTogether(ByteBuffer... parts) throws IOException {
+        ByteBuffer all = ByteBuffer.allocate(
+                Stream.of(parts).mapToInt(ByteBuffer::remaining).sum());
+        Stream.of(parts).forEach(all::put);
+        send(all.flip());
+    }
+
     /** Receives a response and returns it without its size field. */
     ByteBuffer receive() throws IOException {
         byte[] frame = new byte[in.readInt()];
@@ -85,6 +94,13 @@ public final class TestClient implements AutoCloseable {
             return in.read() < 0;
         } catch (SocketException _) {
             return true;
+        }
+    }
+
+    /** Skips all responses until the server closes the connection. */
+    void awaitClosedByServer() throws IOException {
+        while (!isClosedByServer()) {
+            in.skipNBytes(in.available());
         }
     }
 

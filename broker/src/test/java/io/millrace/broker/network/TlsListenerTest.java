@@ -107,14 +107,14 @@ class TlsListenerTest {
 
     @Test
     void servesBrokerWithClusterKeyButWithoutCertificate() throws Exception {
-        assertThat(heartbeat(member, 7).get(20, TimeUnit.SECONDS).throttleTimeMs())
+        assertThat(heartbeat(member, 7).get(60, TimeUnit.SECONDS).throttleTimeMs())
                 .isEqualTo(7);
     }
 
     @Test
     void refusesBrokerOfAnotherClusterAndNamesTheReason() {
         assertThat(heartbeat(otherCluster, 7))
-                .failsWithin(20, TimeUnit.SECONDS)
+                .failsWithin(60, TimeUnit.SECONDS)
                 .withThrowableOfType(Exception.class)
                 .withMessageContaining(BrokerTls.OTHER_KEY);
     }
@@ -124,7 +124,7 @@ class TlsListenerTest {
         try (Socket socket = new TlsPeerSockets(member).createSocket()) {
             socket.connect(address, 20_000);
             new DataOutputStream(socket.getOutputStream()).writeLong(JOIN_MAGIC);
-            Socket received = accepted.poll(20, TimeUnit.SECONDS);
+            Socket received = accepted.poll(60, TimeUnit.SECONDS);
             assertThat(received).isNotNull();
             assertThat(new DataInputStream(received.getInputStream()).readLong())
                     .isEqualTo(JOIN_MAGIC);

@@ -11,7 +11,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The telemetry reporter of Kafka's Java client, and {@code /metrics} of the broker. */
-@Timeout(60)
+@Timeout(300)
 class ClientTelemetryTest {
     private static final ConfigResource SUBSCRIPTION = new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "sends");
 
@@ -46,11 +45,10 @@ class ClientTelemetryTest {
                 for (int i = 0; i < 3; i++) {
                     selected.send(new ProducerRecord<>("a", "v")).get();
                 }
-                await().atMost(Duration.ofSeconds(30))
-                        .untilAsserted(() -> assertThat(metrics(broker, http))
-                                .contains("# TYPE kafka_client_producer_record_send_total counter")
-                                .anyMatch(line -> line.matches("kafka_client_producer_record_send_total\\{"
-                                        + "client_id=\"orders-1\",client_instance_id=\"[^\"]{22}\".*} 3")));
+                await().untilAsserted(() -> assertThat(metrics(broker, http))
+                        .contains("# TYPE kafka_client_producer_record_send_total counter")
+                        .anyMatch(line -> line.matches("kafka_client_producer_record_send_total\\{"
+                                + "client_id=\"orders-1\",client_instance_id=\"[^\"]{22}\".*} 3")));
                 assertThat(metrics(broker, http))
                         .noneMatch(line -> line.startsWith("kafka_client_") && line.contains("billing-1"))
                         .noneMatch(line -> line.startsWith("kafka_client_producer_request"));

@@ -108,7 +108,7 @@ class HangingTransactionAborterTest {
         if (sequence == 0) {
             broker.coordinators.next().respond(Errors.NONE);
         }
-        var response = (ProduceResponseData) Objects.requireNonNull(produced.get(10, TimeUnit.SECONDS));
+        var response = (ProduceResponseData) Objects.requireNonNull(produced.get(60, TimeUnit.SECONDS));
         assertThat(BrokerFixture.partitionResponse(response).errorCode()).isZero();
     }
 

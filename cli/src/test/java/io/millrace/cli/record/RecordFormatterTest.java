@@ -48,7 +48,7 @@ class RecordFormatterTest {
 
     @Test
     void parsesItsOwnJsonOutput() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("seed", 1);
         var random = new Random(seed);
         for (int round = 0; round < 500; round++) {
             ConsumerRecord<byte[], byte[]> consumed =

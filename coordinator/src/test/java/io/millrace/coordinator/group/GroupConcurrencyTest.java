@@ -56,7 +56,7 @@ class GroupConcurrencyTest {
             ShareGroupConfig.DEFAULTS,
             StreamsGroupConfig.DEFAULTS);
 
-    private final long seed = ModelSeeds.random();
+    private final long seed = ModelSeeds.single();
 
     /** A log in memory that completes appends on its own threads and rejects some of them at random. */
     private final class MemoryLog implements ShardLog {
@@ -103,7 +103,7 @@ class GroupConcurrencyTest {
     }
 
     @Test
-    @Timeout(60)
+    @Timeout(300)
     void answersAllRequestsAndKeepsAcknowledgedOffsets() throws Exception {
         MemoryLog log = new MemoryLog();
         try (CoordinatorThreads threads = new CoordinatorThreads(2);

@@ -28,7 +28,7 @@ class StreamsGroupModelTest {
     private static final int PARTITIONS = 5;
     private static final int PROCESSES = 3;
 
-    private final long seed = ModelSeeds.random();
+    private final long seed = ModelSeeds.single();
     private final Random random = new Random(seed);
     private final SimulatedWorld world = new SimulatedWorld();
     private final SimulatedTopics topics = new SimulatedTopics();

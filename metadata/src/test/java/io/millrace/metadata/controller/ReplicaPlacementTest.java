@@ -113,7 +113,7 @@ class ReplicaPlacementTest {
 
     @Test
     void spreadsReplicasOverRacks() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("seed", 1);
         Random random = new Random(seed);
         for (int round = 0; round < 200; round++) {
             List<BrokerRegistration> brokers = randomBrokers(random);
@@ -140,7 +140,7 @@ class ReplicaPlacementTest {
 
     @Test
     void balancesThousandsOfTopicsWithoutOverloadingANewBroker() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("seed", 1);
         Random random = new Random(seed);
         List<BrokerRegistration> brokers = new ArrayList<>();
         for (int id = 0; id < 6; id++) {

@@ -259,7 +259,7 @@ class LocalMetadataLogTest {
             isBroken.set(false);
             assertFails(log.submit(topic(2)), KafkaStorageException.class);
             assertThat(log.image()).isEqualTo(before);
-            assertThat(log.failure()).succeedsWithin(Duration.ofSeconds(10));
+            assertThat(log.failure()).succeedsWithin(Duration.ofSeconds(60));
         }
         try (LocalMetadataLog log = LocalMetadataLog.open(directory)) {
             assertThat(log.image().version()).isBetween(before.version(), before.version() + 1);

@@ -53,7 +53,7 @@ class ListenerVotesTest {
             group.start(1);
             List<QuorumMember> withListener = List.of(group.member(0, Role.VOTER), group.member(1, Role.LISTENER));
             List<QuorumMember> withVoter = List.of(group.member(0, Role.VOTER), group.member(1, Role.VOTER));
-            first.membership().change(withListener).get(30, TimeUnit.SECONDS);
+            group.change(withListener);
 
             group.slowDown(
                     Duration.ofMillis(100), TestQuorum.FAST); // the entry is still on its way when the network fails
@@ -68,7 +68,7 @@ class ListenerVotesTest {
             group.heal();
 
             assertThat(group.leader()).isBetween(0, 1);
-            assertThat(promotion.handle((done, failure) -> true).get(30, TimeUnit.SECONDS))
+            assertThat(promotion.handle((done, failure) -> true).get(60, TimeUnit.SECONDS))
                     .isTrue();
             TestQuorum.apply(group.log(1), new AllocateProducerIds(0, 1));
             assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(1);

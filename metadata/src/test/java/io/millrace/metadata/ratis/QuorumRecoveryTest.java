@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
+@Timeout(300)
 class QuorumRecoveryTest {
     @TempDir
     private Path directory;
@@ -60,7 +60,7 @@ class QuorumRecoveryTest {
         assertThat(recovery.before().nextProducerId()).isEqualTo(1000);
         recovery.recover();
         RatisMetadataLog alone = restart(1);
-        assertThat(alone.latest().get(20, TimeUnit.SECONDS)).isEqualTo(recovery.after());
+        assertThat(alone.latest().get(60, TimeUnit.SECONDS)).isEqualTo(recovery.after());
         group.join(2);
         apply(group.log(2), new AllocateProducerIds(1, 1));
         assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(1001);
@@ -75,7 +75,7 @@ class QuorumRecoveryTest {
         QuorumRecovery recovery = QuorumRecovery.plan(group.metaDirectory(1));
         assertThat(recovery.before().nextProducerId()).isEqualTo(1000);
         recovery.recover();
-        assertThat(group.start(1).latest().get(20, TimeUnit.SECONDS)).isEqualTo(recovery.after());
+        assertThat(group.start(1).latest().get(60, TimeUnit.SECONDS)).isEqualTo(recovery.after());
     }
 
     @Test
@@ -91,7 +91,7 @@ class QuorumRecoveryTest {
         assertThatThrownBy(() -> group.start(1))
                 .hasMessageContainingAll(metaDirectory.toString(), "Run it again with --execute");
         QuorumRecovery.plan(metaDirectory).recover();
-        assertThat(restart(1).latest().get(20, TimeUnit.SECONDS)).isEqualTo(interrupted.after());
+        assertThat(restart(1).latest().get(60, TimeUnit.SECONDS)).isEqualTo(interrupted.after());
     }
 
     private RatisMetadataLog restart(int broker) throws IOException {

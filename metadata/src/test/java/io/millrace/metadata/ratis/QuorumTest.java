@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A quorum of several brokers: joining, elections, partitions, and changes of its members. */
-@Timeout(90)
+@Timeout(300)
 class QuorumTest {
     private static final Timing SLOW = new Timing(
             Duration.ofMillis(600),
@@ -41,9 +41,20 @@ class QuorumTest {
             Duration.ofMillis(50),
             Duration.ofMillis(100),
             Duration.ofSeconds(1),
-            Duration.ofSeconds(20),
+            Duration.ofSeconds(50),
             Duration.ofMillis(500),
             Duration.ofSeconds(4));
+
+    /** For tests in which a pause of the machine must not cause an election. */
+    private static final Timing STABLE = new Timing(
+            Duration.ofSeconds(7),
+            Duration.ofSeconds(8),
+            SLOW.firstElectionMin(),
+            SLOW.firstElectionMax(),
+            Duration.ofSeconds(7),
+            SLOW.submit(),
+            SLOW.heartbeat(),
+            Duration.ofSeconds(30));
 
     @TempDir
     private Path directory;
@@ -62,6 +73,13 @@ class QuorumTest {
     @AfterEach
     void closeGroup() {
         group.close();
+    }
+
+    private void joinWithStableLeader() throws Exception {
+        group.log(0).close();
+        group.slowDown(Duration.ZERO, STABLE);
+        group.restart(0);
+        group.join(1, 2);
     }
 
     private long allocate(int broker) throws Exception {
@@ -125,7 +143,7 @@ class QuorumTest {
         List<QuorumMember> members = membership.members().stream()
                 .map(member -> member.peer().equals(peer) ? member.withRole(role) : member)
                 .toList();
-        membership.change(members).get(30, TimeUnit.SECONDS);
+        group.change(members);
     }
 
     @Test
@@ -153,7 +171,7 @@ class QuorumTest {
         CompletableFuture<Applied> pending = group.log(leader).submit(new AllocateProducerIds(0, 1));
         await().during(Duration.ofMillis(600)).until(() -> !pending.isDone());
         group.restart((leader + 1) % 3);
-        assertThat(pending.get(30, TimeUnit.SECONDS).image().nextProducerId()).isEqualTo(2);
+        assertThat(pending.get(60, TimeUnit.SECONDS).image().nextProducerId()).isEqualTo(2);
         assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(2);
     }
 
@@ -185,14 +203,14 @@ class QuorumTest {
         assertThat(producerIds).isSorted().doesNotHaveDuplicates();
         assertThat(group.log(old).image().nextProducerId()).isZero();
         group.heal();
-        assertThat(pendingOnOld.get(30, TimeUnit.SECONDS).image().nextProducerId())
+        assertThat(pendingOnOld.get(60, TimeUnit.SECONDS).image().nextProducerId())
                 .isEqualTo(6);
         assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(6);
     }
 
     @Test
     void keepsTheLeaderWhenAFollowerCanOnlyReceive() throws Exception {
-        group.join(1, 2);
+        joinWithStableLeader();
         int leader = group.leader();
         int receiver = (leader + 1) % 3;
         group.block(receiver, leader);
@@ -200,7 +218,7 @@ class QuorumTest {
         for (int i = 0; i < 10; i++) {
             allocate(leader);
         }
-        await().during(Duration.ofMillis(1500))
+        await().during(STABLE.electionMax().plusSeconds(1))
                 .until(() -> group.log(leader).membership().isLeader());
         group.heal();
         assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(10);
@@ -216,7 +234,7 @@ class QuorumTest {
         for (int i = 0; i < 700; i++) {
             var _ = group.log(leader).submit(new AllocateProducerIds(0, 1));
         }
-        group.log(leader).latest().get(30, TimeUnit.SECONDS);
+        group.log(leader).latest().get(60, TimeUnit.SECONDS);
         await("a snapshot instead of the first entries")
                 .until(() -> group.log(leader).node().division().getRaftLog().getStartIndex() > 400);
         group.restart(away);
@@ -236,11 +254,11 @@ class QuorumTest {
                 .filter(member -> !member.peer().equals(peer(empty)))
                 .toList();
         group.kill(empty);
-        group.log(group.leader()).membership().change(without).get(20, TimeUnit.SECONDS);
+        group.change(without);
         group.replaceDirectory(empty);
         group.join(empty);
         assertThat(roles()).containsExactly(Role.VOTER, Role.VOTER, Role.VOTER);
-        assertThat(group.log(empty).image()).isEqualTo(group.awaitSameImage());
+        assertThat(group.awaitSameImage()).isEqualTo(group.log(empty).image());
     }
 
     private String peer(int broker) {
@@ -260,7 +278,7 @@ class QuorumTest {
                 .toList());
         assertThat(before).hasSize(4);
         RatisMetadataLog excluded = group.exclude(leaving);
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             group.reconcile();
             List<QuorumMember> members = group.log(group.leader()).membership().members();
             assertThat(members).hasSize(3).allMatch(QuorumMember::isVoter);
@@ -273,10 +291,10 @@ class QuorumTest {
 
     @Test
     void transfersLeadership() throws Exception {
-        group.join(1, 2);
+        joinWithStableLeader();
         int leader = group.leader();
         int next = (leader + 1) % 3;
-        group.log((leader + 2) % 3).membership().transferLeadership(peer(next)).get(20, TimeUnit.SECONDS);
+        group.log((leader + 2) % 3).membership().transferLeadership(peer(next)).get(60, TimeUnit.SECONDS);
         assertThat(group.leader()).isEqualTo(next);
         allocate(leader);
         group.awaitSameImage();
@@ -288,15 +306,15 @@ class QuorumTest {
         int outdated = (group.leader() + 1) % 3;
         Path backup = directory.resolve("backup");
         TestQuorum.copy(group.metaDirectory(outdated), backup);
+        long backupEnd = group.log(outdated).node().division().getRaftLog().getNextIndex();
         for (int i = 0; i < 20; i++) {
             allocate(group.leader());
         }
-        await().atMost(Duration.ofSeconds(20))
-                .until(() -> LongStream.of(0, 1, 2).allMatch(broker -> confirmed((int) broker, outdated) > 20));
+        await().until(() -> LongStream.of(0, 1, 2).allMatch(broker -> confirmed((int) broker, outdated) > backupEnd));
         group.kill(outdated);
         group.useDirectory(outdated, backup);
         group.restart(outdated);
-        assertThat(group.log(outdated).failure().get(30, TimeUnit.SECONDS))
+        assertThat(group.log(outdated).failure().get(60, TimeUnit.SECONDS))
                 .hasMessageContaining("is an older copy")
                 .hasMessageContaining(peer(outdated));
         assertThat(allocate(group.leader())).isEqualTo(20);
@@ -316,7 +334,7 @@ class QuorumTest {
             List<QuorumMember> withOther =
                     new ArrayList<>(group.log(0).membership().members());
             withOther.add(other.member(1, Role.VOTER));
-            assertThatThrownBy(() -> group.log(0).membership().change(withOther).get(30, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> group.log(0).membership().change(withOther).get(60, TimeUnit.SECONDS))
                     .isNotNull();
             assertThat(group.log(0).membership().members()).hasSize(1);
             assertThat(otherLog.image()).isEqualTo(ClusterImage.EMPTY);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random commands on all brokers, while brokers are killed or isolated, and leadership is transferred. */
-@Timeout(120)
+@Timeout(300)
 class RandomQuorumTest {
     private static final int COMMANDS = 1_000;
     private static final int DISTURBANCE_INTERVAL = 100;

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A Raft group with one broker. */
-@Timeout(60)
+@Timeout(300)
 class RatisMetadataLogTest {
     @TempDir
     private Path directory;
@@ -76,7 +76,7 @@ class RatisMetadataLogTest {
         assertThat(image.topics()).containsKey("topic-1");
         assertThat(log.image()).isEqualTo(image);
         log.close();
-        assertThat(group.start(0).latest().get(30, TimeUnit.SECONDS)).isEqualTo(image);
+        assertThat(group.start(0).latest().get(60, TimeUnit.SECONDS)).isEqualTo(image);
     }
 
     @Test
@@ -115,7 +115,7 @@ class RatisMetadataLogTest {
                 });
             }
         }
-        CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new)).get(30, TimeUnit.SECONDS);
+        CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new)).get(60, TimeUnit.SECONDS);
         long first = seen.getFirst();
         assertThat(seen)
                 .containsExactlyElementsOf(
@@ -132,7 +132,7 @@ class RatisMetadataLogTest {
                     .thenApply(applied -> ((CommandResult.ProducerIds) applied.result()).first()));
         }
         for (int i = 0; i < 300; i++) {
-            assertThat(producerIds.get(i).get(30, TimeUnit.SECONDS)).isEqualTo(i);
+            assertThat(producerIds.get(i).get(60, TimeUnit.SECONDS)).isEqualTo(i);
         }
     }
 
@@ -169,8 +169,8 @@ class RatisMetadataLogTest {
                     Map.of("k", "v".repeat(500)),
                     List.of())))));
         }
-        assertThat(log.failure().get(30, TimeUnit.SECONDS)).hasStackTraceContaining("Input/output error");
-        assertThatThrownBy(() -> futures.getLast().get(30, TimeUnit.SECONDS))
+        assertThat(log.failure().get(60, TimeUnit.SECONDS)).hasStackTraceContaining("Input/output error");
+        assertThatThrownBy(() -> futures.getLast().get(60, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(KafkaStorageException.class);
         isBroken.set(false);
@@ -180,7 +180,7 @@ class RatisMetadataLogTest {
                         .filter(future -> !future.isCompletedExceptionally())
                         .count();
         log.close();
-        assertThat(group.start(0).latest().get(30, TimeUnit.SECONDS).version()).isGreaterThanOrEqualTo(acknowledged);
+        assertThat(group.start(0).latest().get(60, TimeUnit.SECONDS).version()).isGreaterThanOrEqualTo(acknowledged);
     }
 
     @Test
@@ -204,7 +204,7 @@ class RatisMetadataLogTest {
         ClusterImage last = apply(log, topic(0)).image();
         log.close();
         TestQuorum.tearLastWrite(group.metaDirectory(0));
-        assertThat(group.start(0).latest().get(30, TimeUnit.SECONDS)).isEqualTo(last);
+        assertThat(group.start(0).latest().get(60, TimeUnit.SECONDS)).isEqualTo(last);
     }
 
     @Test

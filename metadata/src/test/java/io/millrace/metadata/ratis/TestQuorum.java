@@ -31,13 +31,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import javax.net.ServerSocketFactory;
 import javax.net.SocketFactory;
 import org.apache.kafka.common.Uuid;
-import org.awaitility.Awaitility;
+import org.apache.ratis.util.FileUtils;
 
 /** A metadata quorum of several brokers in this JVM, over loopback. Can kill brokers and partition their network. */
 final class TestQuorum implements AutoCloseable {
@@ -47,16 +49,18 @@ final class TestQuorum implements AutoCloseable {
             Duration.ofMillis(50),
             Duration.ofMillis(150),
             Duration.ofSeconds(1),
-            Duration.ofSeconds(20),
+            Duration.ofSeconds(50),
             Duration.ofMillis(500),
             Duration.ofSeconds(4));
     static final Limits SMALL = new Limits(100, 20, 16 << 10, 10_000, 64 << 20);
     private static final Uuid CLUSTER = new Uuid(7, 7);
 
-    static {
-        // threads of a closed Ratis server may end with exceptions, which would fail any test that waits at that time
-        Awaitility.doNotCatchUncaughtExceptionsByDefault();
-    }
+    /** Below the ephemeral ports, because any other socket could get one of those while a broker is down. */
+    private static final int FIRST_PORT = 30_000;
+
+    private static final int PORTS = 2_700;
+    private static final AtomicInteger NEXT_PORT =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
 
     private final Path directory;
     private final Uuid cluster;
@@ -126,10 +130,18 @@ final class TestQuorum implements AutoCloseable {
     }
 
     private static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        return await("a free port")
+                .pollDelay(Duration.ZERO)
+                .until(() -> FIRST_PORT + NEXT_PORT.getAndIncrement() % PORTS, TestQuorum::isFree);
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            return true;
+        } catch (IOException inUse) {
+            return false;
         }
     }
 
@@ -186,18 +198,28 @@ final class TestQuorum implements AutoCloseable {
                         membership
                                 .step(members, next.get())
                                 .exceptionally(failure -> null)
-                                .get(30, TimeUnit.SECONDS);
+                                .get(60, TimeUnit.SECONDS);
                     }
-                    return next.isEmpty();
+                    return next.isEmpty() && !membership.isChanging();
                 });
+    }
+
+    /** Replaces the members. Repeats the change if an election interrupts it. */
+    void change(List<QuorumMember> to) {
+        await("the members " + to).pollDelay(Duration.ZERO).until(() -> {
+            QuorumMembership membership = log(leader()).membership();
+            List<QuorumMember> members = membership.members();
+            if (Set.copyOf(members).equals(Set.copyOf(to))) {
+                return !membership.isChanging();
+            }
+            membership.step(members, to).exceptionally(failure -> null).get(60, TimeUnit.SECONDS);
+            return false;
+        });
     }
 
     /** Waits for a leader. */
     int leader() {
-        return await("a leader")
-                .atMost(Duration.ofSeconds(20))
-                .until(this::findLeader, Optional::isPresent)
-                .orElseThrow();
+        return await("a leader").until(this::findLeader, Optional::isPresent).orElseThrow();
     }
 
     private Optional<Integer> findLeader() {
@@ -208,7 +230,7 @@ final class TestQuorum implements AutoCloseable {
     }
 
     static Applied apply(RatisMetadataLog log, MetadataCommand command) throws Exception {
-        return log.submit(command).get(30, TimeUnit.SECONDS);
+        return log.submit(command).get(60, TimeUnit.SECONDS);
     }
 
     String peer(int broker) throws IOException {
@@ -263,37 +285,47 @@ final class TestQuorum implements AutoCloseable {
 
     /** Restarts a killed broker, as soon as its port is free. */
     void restart(int broker) throws IOException {
-        await("a free port").until(() -> {
-            try (ServerSocket socket = new ServerSocket()) {
-                socket.setReuseAddress(true);
-                socket.bind(settings(broker).peers().listen());
-                return true;
-            } catch (IOException e) {
-                return false;
-            }
-        });
+        await("a free port")
+                .until(() -> isFree(settings(broker).peers().listen().getPort()));
         blocked.remove(peer(broker));
         start(broker);
     }
 
-    /** Copies a directory that is in use, as a crash would leave it. Files may change or disappear meanwhile. */
+    /** Copies a directory that is in use, as a crash would leave it. Starts again if a file is created, renamed or deleted meanwhile. */
     static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
+        while (!tryCopy(from, to)) {
+            FileUtils.deleteFully(to);
+        }
+    }
+
+    private static boolean tryCopy(Path from, Path to) throws IOException {
+        try {
+            List<Path> files = list(from);
+            for (Path file : files) {
                 copyOne(file, to.resolve(from.relativize(file).toString()));
             }
+            return files.equals(list(from));
+        } catch (NoSuchFileException e) {
+            if (Files.notExists(from)) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.sorted().toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
     }
 
     private static void copyOne(Path file, Path to) throws IOException {
-        try {
-            if (Files.isDirectory(file)) {
-                Files.createDirectories(to);
-            } else if (!file.endsWith("in_use.lock")) {
-                Files.copy(file, to);
-            }
-        } catch (NoSuchFileException e) {
-            // deleted since it was listed
+        if (Files.isDirectory(file)) {
+            Files.createDirectories(to);
+        } else if (!file.endsWith("in_use.lock")) {
+            Files.copy(file, to);
         }
     }
 
@@ -311,7 +343,7 @@ final class TestQuorum implements AutoCloseable {
 
     /** Returns the image that all running brokers have, with everything that was committed before the call. */
     ClusterImage awaitSameImage() throws Exception {
-        long committed = log(leader()).latest().get(30, TimeUnit.SECONDS).version();
+        long committed = log(leader()).latest().get(60, TimeUnit.SECONDS).version();
         // a command that is still under way, such as a new broker's right to vote, may follow
         return await("all images alike")
                 .atMost(Duration.ofSeconds(60))

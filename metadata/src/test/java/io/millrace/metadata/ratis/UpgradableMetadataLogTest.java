@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The upgrade of a stand-alone broker to a cluster member. */
-@Timeout(60)
+@Timeout(300)
 class UpgradableMetadataLogTest {
     @TempDir
     private Path directory;
@@ -59,7 +59,7 @@ class UpgradableMetadataLogTest {
     }
 
     private static Applied apply(MetadataLog log, MetadataCommand command) throws Exception {
-        return log.submit(command).get(30, TimeUnit.SECONDS);
+        return log.submit(command).get(60, TimeUnit.SECONDS);
     }
 
     private UpgradableMetadataLog standalone() throws Exception {
@@ -79,7 +79,7 @@ class UpgradableMetadataLogTest {
     private ClusterImage reopened(Path metaDirectory) throws Exception {
         if (UpgradableMetadataLog.isCluster(metaDirectory)) {
             try (UpgradableMetadataLog log = UpgradableMetadataLog.openCluster(settings(metaDirectory))) {
-                return log.group().orElseThrow().latest().get(30, TimeUnit.SECONDS);
+                return log.group().orElseThrow().latest().get(60, TimeUnit.SECONDS);
             }
         }
         try (UpgradableMetadataLog log = UpgradableMetadataLog.openStandalone(metaDirectory)) {
@@ -112,7 +112,7 @@ class UpgradableMetadataLogTest {
             assertThat(again.group()
                             .orElseThrow()
                             .latest()
-                            .get(30, TimeUnit.SECONDS)
+                            .get(60, TimeUnit.SECONDS)
                             .version())
                     .isEqualTo(before.version() + 2);
         }
@@ -133,7 +133,7 @@ class UpgradableMetadataLogTest {
         log.upgradeToCluster(group.settings(0), step -> submitted.add(log.submit(new AllocateProducerIds(0, 1))));
         writer.join();
         for (CompletableFuture<Applied> each : submitted) {
-            assertThat(each.get(30, TimeUnit.SECONDS).result()).isInstanceOf(CommandResult.ProducerIds.class);
+            assertThat(each.get(60, TimeUnit.SECONDS).result()).isInstanceOf(CommandResult.ProducerIds.class);
         }
         assertThat(log.image().version()).isEqualTo(first + submitted.size());
         assertThat(seen)

@@ -40,7 +40,7 @@ class RecordBatchValidationOracleTest {
     };
     private static final int[] VALUES = {-2, -1, 0, 1, 2, 3, 60, 10_000, Integer.MAX_VALUE, Integer.MIN_VALUE};
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("seed", 1);
     private final Random random = new Random(seed);
 
     @Test

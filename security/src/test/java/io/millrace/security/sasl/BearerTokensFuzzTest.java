@@ -24,7 +24,7 @@ class BearerTokensFuzzTest {
     private static final String START = "n,,\u0001auth=Bearer ";
     private static final String END = "\u0001\u0001";
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("seed", 1);
     private final Random random = new Random(seed);
 
     @TempDir

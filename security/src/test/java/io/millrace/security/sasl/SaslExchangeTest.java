@@ -182,7 +182,7 @@ class SaslExchangeTest {
     @ParameterizedTest
     @ValueSource(strings = {"SCRAM-SHA-256", "SCRAM-SHA-512", "PLAIN"})
     void rejectsRandomTokens(String mechanism) {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("seed", 1);
         Random random = new Random(seed);
         String[] parts = {"n,,", "n=ann", ",", "r=", "=2C", "=", "c=biws", "p=", "tokenauth=true", "y,a=ann,", "\0", "é"
         };

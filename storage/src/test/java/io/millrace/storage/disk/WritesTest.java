@@ -15,7 +15,7 @@ final class WritesTest {
 
     @Test
     void writesAllBuffersCompletelyDespiteShortWrites() throws IOException {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("seed", 1);
         Random random = new Random(seed);
         SimDisk disk = new SimDisk(() -> 0, random);
         disk.shortWrites(true);

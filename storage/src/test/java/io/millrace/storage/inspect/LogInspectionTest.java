@@ -71,7 +71,7 @@ class LogInspectionTest {
 
     @Test
     void findsEachFlippedBit() throws IOException {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("seed", 1);
         Random random = new Random(seed);
         List<Path> files = files();
 

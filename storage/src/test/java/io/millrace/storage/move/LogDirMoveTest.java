@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +66,9 @@ class LogDirMoveTest {
     }
 
     private static void awaitMove(TestStore store, Path expected) {
-        Awaitility.await().until(() -> directoryOf(store).equals(expected));
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(directoryOf(store)).isEqualTo(expected));
     }
 
     /** Returns the names of all logs and future logs in all log directories. */
@@ -92,7 +95,7 @@ class LogDirMoveTest {
             assertThat(TestStore.values(log, 0)).isEqualTo(values);
             values.addAll(appendMany(log, 200, 10));
             assertThat(TestStore.values(log, 0)).isEqualTo(values);
-            Awaitility.await().until(() -> names().equals(List.of("events-0")));
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> names().equals(List.of("events-0")));
         }
         try (TestStore store = store()) {
             assertThat(TestStore.values(store.log(SMALL_SEGMENTS), 0)).hasSize(210);
@@ -207,7 +210,7 @@ class LogDirMoveTest {
             move(store, other(store)).join();
             store.store().delete(TestStore.EVENTS).join();
             assertThat(store.store().stored()).isEmpty();
-            Awaitility.await().until(() -> names().isEmpty());
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> names().isEmpty());
             assertThat(store.log(SMALL_SEGMENTS).end().offset()).isZero();
         }
     }
@@ -274,7 +277,10 @@ class LogDirMoveTest {
             PartitionLog log = store.log(SMALL_SEGMENTS);
             values = appendMany(log, 0, 50);
             from = directoryOf(store).resolve("topics").resolve("events-0");
-            copyFiles(from, kept);
+        }
+        copyFiles(from, kept);
+        try (TestStore store = store()) {
+            PartitionLog log = store.log(SMALL_SEGMENTS);
             Path to = other(store);
             move(store, to).join();
             awaitMove(store, to);
@@ -283,7 +289,7 @@ class LogDirMoveTest {
         copyFiles(kept, from);
         try (TestStore store = store()) {
             assertThat(TestStore.values(store.log(SMALL_SEGMENTS), 0)).isEqualTo(values);
-            Awaitility.await().until(() -> names().equals(List.of("events-0")));
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> names().equals(List.of("events-0")));
         }
     }
 
@@ -334,11 +340,12 @@ class LogDirMoveTest {
             }
             move(store, other(store)).join();
             Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
                     .until(() -> store.store().directories().stream()
                             .allMatch(directory -> directory.copies().isEmpty()));
             assertThat(directoryOf(store)).isEqualTo(here);
             appendMany(log, 50, 1);
-            Awaitility.await().until(() -> names().equals(List.of("events-0")));
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> names().equals(List.of("events-0")));
         }
     }
 

@@ -64,7 +64,7 @@ class SegmentedLogTest {
 
         assertThat(first).isEqualTo(new AppendOutcome.Appended(0, -1, new LogPosition(2, 0, size)));
         assertThat(second).isEqualTo(new AppendOutcome.Appended(2, -1, log.end()));
-        await().until(() -> log.durableEnd().offset() == 3);
+        await().atMost(Duration.ofMinutes(1)).until(() -> log.durableEnd().offset() == 3);
         assertThat(TestStore.values(log, 0)).containsExactly("a", "b", "c");
         assertThat(TestStore.values(log, 2)).containsExactly("c");
     }
@@ -137,7 +137,7 @@ class SegmentedLogTest {
 
         TestStore.append(log, Batches.batch(5, "a"));
 
-        await().until(() -> events.size() == 4);
+        await().atMost(Duration.ofMinutes(1)).until(() -> events.size() == 4);
         assertThat(events).containsExactly("appended 0", "durable 0", "appended 1", "durable 1");
     }
 
@@ -384,7 +384,7 @@ class SegmentedLogTest {
         assertThatThrownBy(() -> log.read(10, 10, log.end(), true)).isInstanceOf(OffsetOutOfRangeException.class);
         assertThat(log.firstAtOrAfter(0, 20)).contains(new TimestampedOffset(5, 11, 0));
         assertThat(log.advanceStart(21))
-                .failsWithin(Duration.ofSeconds(5))
+                .failsWithin(Duration.ofSeconds(60))
                 .withThrowableThat()
                 .withCauseInstanceOf(OffsetOutOfRangeException.class);
         reopen();

@@ -252,7 +252,8 @@ class DiskLogStoreTest {
             store.store().delete(TestStore.EVENTS).join();
 
             assertThat(store.store().stored()).isEmpty();
-            await().until(() -> names(data.resolve("topics")).isEmpty());
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> names(data.resolve("topics")).isEmpty());
         }
     }
 
@@ -403,7 +404,7 @@ class DiskLogStoreTest {
                             .isInstanceOf(AppendOutcome.Appended.class);
                 }
             }
-            await().until(() -> {
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
                 store.store().checkpoint();
                 return store.store().openWriterCount() <= 8;
             });

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -170,7 +171,7 @@ class KafkaToolsTest {
                 TestStore.append(log, Batches.keyed(2_000 + i, "key " + i % 7, "v".repeat(300)));
             }
             log.committed(log.end().offset());
-            Awaitility.await().until(() -> {
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> {
                 store.store().checkpoint();
                 return log.sizeInBytes() < 10_000; // the compacted segments and the active one
             });

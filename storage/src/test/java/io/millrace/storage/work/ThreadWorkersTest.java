@@ -3,6 +3,7 @@ package io.millrace.storage.work;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,7 +65,7 @@ class ThreadWorkersTest {
             for (Thread caller : callers) {
                 caller.join();
             }
-            await().until(step::isIdle);
+            await().atMost(Duration.ofMinutes(1)).until(step::isIdle);
             worker.stop();
         }
         assertThat(step.done).isEqualTo(THREADS * TASKS_PER_THREAD);
@@ -93,7 +94,7 @@ class ThreadWorkersTest {
             Worker worker = workers.start("counting", step);
             step.failing = true;
             worker.wake();
-            await().until(() -> step.died);
+            await().atMost(Duration.ofMinutes(1)).until(() -> step.died);
             step.failing = false;
             step.submitted.incrementAndGet();
             worker.wake();

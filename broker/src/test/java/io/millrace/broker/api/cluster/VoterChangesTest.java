@@ -31,7 +31,7 @@ class VoterChangesTest {
             QuorumState quorum = new QuorumState(0, 1, 1, List.of(new QuorumState.Member(3, DIRECTORY, false, 1, 0)));
             VoterChanges changes = new VoterChanges(cluster.metadata, () -> CompletableFuture.completedFuture(quorum));
             assertThat(changes.setEligible(new VoterChanges.Voter(3, DIRECTORY), true)
-                            .get(20, TimeUnit.SECONDS)
+                            .get(60, TimeUnit.SECONDS)
                             .error())
                     .isEqualTo(Errors.INVALID_REQUEST);
         }

@@ -91,7 +91,7 @@ class TxnOffsetCommitHandlerTest {
     }
 
     private static Errors error(CompletableFuture<@Nullable ApiMessage> result) throws Exception {
-        var response = (TxnOffsetCommitResponseData) Objects.requireNonNull(result.get(10, TimeUnit.SECONDS));
+        var response = (TxnOffsetCommitResponseData) Objects.requireNonNull(result.get(60, TimeUnit.SECONDS));
         return Errors.forCode(
                 response.topics().getFirst().partitions().getFirst().errorCode());
     }
@@ -103,7 +103,7 @@ class TxnOffsetCommitHandlerTest {
                                 (short) 0,
                                 new TransactionMarker(commit, 1),
                                 TransactionVerificationState.NONE)
-                        .get(10, TimeUnit.SECONDS))
+                        .get(60, TimeUnit.SECONDS))
                 .isEqualTo(Errors.NONE);
     }
 
@@ -112,7 +112,7 @@ class TxnOffsetCommitHandlerTest {
                 .setGroupId("g")
                 .setTopics(List.of(new OffsetFetchRequestTopics().setName("t").setPartitionIndexes(List.of(0))));
         return groups.fetchOffsets(new GroupClient((short) 9, "", ""), request, true)
-                .get(10, TimeUnit.SECONDS)
+                .get(60, TimeUnit.SECONDS)
                 .topics()
                 .getFirst()
                 .partitions()

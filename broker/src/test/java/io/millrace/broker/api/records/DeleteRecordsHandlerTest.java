@@ -76,7 +76,7 @@ class DeleteRecordsHandlerTest {
                 .partitions()
                 .add(new DeleteRecordsPartition().setPartitionIndex(partition).setOffset(offset));
         DeleteRecordsRequestData request =
-                new DeleteRecordsRequestData().setTopics(List.of(topicRequest)).setTimeoutMs(10_000);
+                new DeleteRecordsRequestData().setTopics(List.of(topicRequest)).setTimeoutMs(60_000);
         return broker.send(new DeleteRecordsHandler(broker.replicas), 2, request, DeleteRecordsResponseData.class)
                 .topics()
                 .find(topic)

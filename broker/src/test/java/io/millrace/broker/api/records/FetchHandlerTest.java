@@ -196,7 +196,7 @@ class FetchHandlerTest {
             CountingRequestContext client = new CountingRequestContext(broker, (short) version, "test").asClient();
 
             assertThat(broker.sendAsync(handler, client, request))
-                    .failsWithin(10, TimeUnit.SECONDS)
+                    .failsWithin(60, TimeUnit.SECONDS)
                     .withThrowableThat()
                     .withCauseInstanceOf(ClusterAuthorizationException.class);
         }
@@ -206,7 +206,7 @@ class FetchHandlerTest {
     void rejectsUnknownIsolationLevel() {
         assertThat(broker.sendAsync(
                         handler, VERSION_WITH_NAMES, FetchRequests.of("t", 0, 0).setIsolationLevel((byte) 2)))
-                .failsWithin(10, TimeUnit.SECONDS)
+                .failsWithin(60, TimeUnit.SECONDS)
                 .withThrowableThat()
                 .withCauseInstanceOf(InvalidRequestException.class);
     }
@@ -269,12 +269,12 @@ class FetchHandlerTest {
         CompletableFuture<@Nullable ApiMessage> result = broker.sendAsync(
                 handler,
                 VERSION_WITH_NAMES,
-                FetchRequests.of("t", 0, 1).setMaxWaitMs(60_000).setMinBytes(100));
+                FetchRequests.of("t", 0, 1).setMaxWaitMs(600_000).setMinBytes(100));
         broker.produce("t", 0, "b");
         assertThat(result).isNotDone();
         broker.produce("t", 0, "c");
 
-        FetchResponseData response = (FetchResponseData) result.get(10, TimeUnit.SECONDS);
+        FetchResponseData response = (FetchResponseData) result.get(60, TimeUnit.SECONDS);
         assertThat(BrokerFixture.values(FetchRequests.only(response).records())).contains("b", "c");
     }
 
@@ -283,12 +283,12 @@ class FetchHandlerTest {
         broker.create("t", 2);
         broker.produce("t", 0, "a");
         FetchRequestData request = FetchRequests.add(FetchRequests.of("t", 0, 0), "t", 1, 0)
-                .setMaxWaitMs(60_000)
+                .setMaxWaitMs(600_000)
                 .setMinBytes(120);
         CompletableFuture<@Nullable ApiMessage> result = broker.sendAsync(handler, VERSION_WITH_NAMES, request);
         broker.produce("t", 1, "b");
 
-        FetchResponseData response = (FetchResponseData) result.get(10, TimeUnit.SECONDS);
+        FetchResponseData response = (FetchResponseData) result.get(60, TimeUnit.SECONDS);
         for (PartitionData partition : response.responses().getFirst().partitions()) {
             assertThat(BrokerFixture.values(partition.records())).hasSize(1);
         }
@@ -309,7 +309,7 @@ class FetchHandlerTest {
     void returnsErrorsWithoutWaiting() throws Exception {
         broker.create("t", 2);
         FetchRequestData request =
-                FetchRequests.add(FetchRequests.of("t", 0, 0), "t", 1, 99).setMaxWaitMs(60_000);
+                FetchRequests.add(FetchRequests.of("t", 0, 0), "t", 1, 99).setMaxWaitMs(600_000);
 
         assertThat(send(VERSION_WITH_NAMES, request).responses().getFirst().partitions())
                 .extracting(result -> Errors.forCode(result.errorCode()))
@@ -321,10 +321,10 @@ class FetchHandlerTest {
         Uuid id = broker.create("t", 1);
         broker.produce("t", 0, "a");
         CompletableFuture<@Nullable ApiMessage> result = broker.sendAsync(
-                handler, VERSION_WITH_NAMES, FetchRequests.of("t", 0, 1).setMaxWaitMs(60_000));
+                handler, VERSION_WITH_NAMES, FetchRequests.of("t", 0, 1).setMaxWaitMs(600_000));
         broker.cluster.apply(new DeleteTopic(id));
 
-        FetchResponseData response = (FetchResponseData) result.get(10, TimeUnit.SECONDS);
+        FetchResponseData response = (FetchResponseData) result.get(60, TimeUnit.SECONDS);
         assertThat(FetchRequests.only(response).errorCode()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
     }
 

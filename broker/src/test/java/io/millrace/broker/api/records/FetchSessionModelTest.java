@@ -29,7 +29,7 @@ class FetchSessionModelTest {
     private static final int PARTITIONS = 6;
     private static final int STEPS = Integer.getInteger("model.steps", 1500);
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("seed", 1);
     private final Random random = new Random(seed);
     private final Map<Integer, Long> requestedOffsets = new LinkedHashMap<>();
     private final Map<Integer, Long> sentHighWatermarks = new LinkedHashMap<>();

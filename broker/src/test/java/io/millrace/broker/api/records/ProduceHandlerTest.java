@@ -139,7 +139,7 @@ class ProduceHandlerTest {
         assertThat(error(VERSION_WITH_NAMES, request)).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
         CountingRequestContext admin = new CountingRequestContext(broker, (short) VERSION_WITH_NAMES, "__admin_client");
         ApiMessage response =
-                broker.sendAsync(broker.produceHandler(), admin, request).get(10, TimeUnit.SECONDS);
+                broker.sendAsync(broker.produceHandler(), admin, request).get(60, TimeUnit.SECONDS);
         assertThat(BrokerFixture.partitionResponse((ProduceResponseData) response)
                         .errorCode())
                 .isZero();
@@ -178,7 +178,7 @@ class ProduceHandlerTest {
                 VERSION_WITH_NAMES,
                 BrokerFixture.produceRequest("t", 0, BrokerFixture.batch("v")).setAcks((short) 0));
 
-        assertThat(result.get(10, TimeUnit.SECONDS)).isNull();
+        assertThat(result.get(60, TimeUnit.SECONDS)).isNull();
         assertThat(broker.produce("t", 0, "next").baseOffset()).isEqualTo(1);
     }
 
@@ -190,7 +190,7 @@ class ProduceHandlerTest {
                 BrokerFixture.produceRequest("x", 0, BrokerFixture.batch("v")).setAcks((short) 0));
 
         assertThat(result)
-                .failsWithin(10, TimeUnit.SECONDS)
+                .failsWithin(60, TimeUnit.SECONDS)
                 .withThrowableThat()
                 .withCauseInstanceOf(ConnectionClosedException.class);
     }
@@ -223,7 +223,7 @@ class ProduceHandlerTest {
             results.add(broker.sendAsync(producer, VERSION_WITH_NAMES, BrokerFixture.produceRequest("t", 0, batch)));
         }
         for (int i = 0; i < 60; i++) {
-            ProduceResponseData response = (ProduceResponseData) results.get(i).get(10, TimeUnit.SECONDS);
+            ProduceResponseData response = (ProduceResponseData) results.get(i).get(60, TimeUnit.SECONDS);
             assertThat(BrokerFixture.partitionResponse(response).baseOffset()).isEqualTo(i);
         }
     }

@@ -84,7 +84,7 @@ class TransactionReadsTest {
                 appended.complete(error);
             }
         });
-        assertThat(appended.get(10, TimeUnit.SECONDS)).isEqualTo(Errors.NONE);
+        assertThat(appended.get(60, TimeUnit.SECONDS)).isEqualTo(Errors.NONE);
     }
 
     private void end(boolean commit) throws Exception {
@@ -94,7 +94,7 @@ class TransactionReadsTest {
                                 (short) 0,
                                 new TransactionMarker(commit, 3),
                                 TransactionVerificationState.NONE)
-                        .get(10, TimeUnit.SECONDS))
+                        .get(60, TimeUnit.SECONDS))
                 .isEqualTo(Errors.NONE);
     }
 
@@ -162,14 +162,14 @@ class TransactionReadsTest {
         var pending = broker.sendAsync(
                 fetchHandler(),
                 12,
-                FetchRequests.of("t", 0, 0).setIsolationLevel(READ_COMMITTED).setMaxWaitMs(60_000));
+                FetchRequests.of("t", 0, 0).setIsolationLevel(READ_COMMITTED).setMaxWaitMs(600_000));
         send(1, "b");
         assertThat(pending).isNotDone();
 
         end(true);
 
         PartitionData result =
-                FetchRequests.only((FetchResponseData) Objects.requireNonNull(pending.get(10, TimeUnit.SECONDS)));
+                FetchRequests.only((FetchResponseData) Objects.requireNonNull(pending.get(60, TimeUnit.SECONDS)));
         assertThat(BrokerFixture.values(result.records())).contains("a", "b");
     }
 

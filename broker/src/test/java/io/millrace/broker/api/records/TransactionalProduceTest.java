@@ -81,7 +81,7 @@ class TransactionalProduceTest {
     }
 
     private static Errors error(CompletableFuture<@Nullable ApiMessage> result) throws Exception {
-        var response = (ProduceResponseData) Objects.requireNonNull(result.get(10, TimeUnit.SECONDS));
+        var response = (ProduceResponseData) Objects.requireNonNull(result.get(60, TimeUnit.SECONDS));
         return Errors.forCode(BrokerFixture.partitionResponse(response).errorCode());
     }
 
@@ -89,7 +89,7 @@ class TransactionalProduceTest {
         assertThat(broker.partition("t", 0)
                         .endTransaction(
                                 PRODUCER, (short) 0, new TransactionMarker(true, 3), TransactionVerificationState.NONE)
-                        .get(10, TimeUnit.SECONDS))
+                        .get(60, TimeUnit.SECONDS))
                 .isEqualTo(Errors.NONE);
     }
 
@@ -142,7 +142,7 @@ class TransactionalProduceTest {
         PendingRequest request = broker.coordinators.next();
         results.add(send(VERIFY_VERSION, 1, 0));
         results.add(send(VERIFY_VERSION, 2, 0));
-        CompletableFuture.runAsync(() -> {}, broker.eventLoop).get(10, TimeUnit.SECONDS);
+        CompletableFuture.runAsync(() -> {}, broker.eventLoop).get(60, TimeUnit.SECONDS);
         request.respond(Errors.NONE);
 
         PendingRequest next = broker.coordinators.next();
@@ -161,7 +161,7 @@ class TransactionalProduceTest {
                 .mapToObj(partition -> send(VERIFY_VERSION, partition, 0))
                 .toList();
         PendingRequest request = broker.coordinators.next();
-        CompletableFuture.runAsync(() -> {}, broker.eventLoop).get(10, TimeUnit.SECONDS);
+        CompletableFuture.runAsync(() -> {}, broker.eventLoop).get(60, TimeUnit.SECONDS);
         request.responseFuture().completeExceptionally(new IOException("Connection refused"));
 
         for (var result : results) {
@@ -245,13 +245,13 @@ class TransactionalProduceTest {
     private void replicate(int leader, int follower) throws Exception {
         broker.cluster.register(1, false, TestCluster.LISTENER);
         broker.cluster.create("replicated", List.of(List.of(leader, follower)), Map.of());
-        broker.partition("replicated", 0).log().get(10, TimeUnit.SECONDS);
+        broker.partition("replicated", 0).log().get(60, TimeUnit.SECONDS);
     }
 
     private @Nullable Verification pendingVerification() throws Exception {
         return broker.partition("replicated", 0)
                 .log()
-                .get(10, TimeUnit.SECONDS)
+                .get(60, TimeUnit.SECONDS)
                 .verifications()
                 .pending(PRODUCER);
     }

@@ -97,7 +97,7 @@ class CreatePartitionsHandlerTest {
     }
 
     private static CreatePartitionsRequestData request(CreatePartitionsTopic topic) {
-        CreatePartitionsRequestData request = new CreatePartitionsRequestData().setTimeoutMs(10_000);
+        CreatePartitionsRequestData request = new CreatePartitionsRequestData().setTimeoutMs(60_000);
         request.topics().mustAdd(topic);
         return request;
     }

@@ -213,7 +213,7 @@ class CreateTopicsHandlerTest {
         EffectiveConfig effective = new EffectiveConfig(0, StaticConfig.EMPTY);
         CreateTopicsHandler handler = new CreateTopicsHandler(
                 cluster.metadata, TestCluster.DEFAULTS, effective, new ConfigChangePlanner(effective));
-        return TestCluster.send(handler, version, request.setTimeoutMs(10_000), CreateTopicsResponseData.class);
+        return TestCluster.send(handler, version, request.setTimeoutMs(60_000), CreateTopicsResponseData.class);
     }
 
     private static CreateTopicsRequestData request(CreatableTopic topic) {

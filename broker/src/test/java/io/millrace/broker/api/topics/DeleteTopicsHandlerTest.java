@@ -102,6 +102,6 @@ class DeleteTopicsHandlerTest {
 
     private DeleteTopicsResponseData delete(int version, DeleteTopicsRequestData request) throws Exception {
         DeleteTopicsHandler handler = new DeleteTopicsHandler(cluster.metadata, true);
-        return TestCluster.send(handler, version, request.setTimeoutMs(10_000), DeleteTopicsResponseData.class);
+        return TestCluster.send(handler, version, request.setTimeoutMs(60_000), DeleteTopicsResponseData.class);
     }
 }

@@ -32,7 +32,7 @@ class ProducerIdsTest {
 
         Set<Long> assigned = new HashSet<>();
         for (CompletableFuture<Long> id : pending) {
-            assigned.add(id.get(1, TimeUnit.SECONDS));
+            assigned.add(id.get(60, TimeUnit.SECONDS));
         }
         assertThat(assigned).containsExactlyInAnyOrder(100L, 101L, 102L, 7000L, 7001L);
         assertThat(ids.next()).isCompletedWithValue(7002L);

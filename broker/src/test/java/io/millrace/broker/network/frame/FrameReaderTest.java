@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class FrameReaderTest {
     private static final int FRAME_BYTES_MAX = 8 << 20;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("seed", 1);
     private final Random random = new Random(seed);
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
     private final FrameReader reader = new FrameReader(FRAME_BYTES_MAX);

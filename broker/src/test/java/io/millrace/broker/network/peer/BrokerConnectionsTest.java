@@ -67,14 +67,14 @@ class BrokerConnectionsTest {
                 .toList();
 
         assertThat(responses)
-                .extracting(response -> response.get(20, TimeUnit.SECONDS).throttleTimeMs())
+                .extracting(response -> response.get(60, TimeUnit.SECONDS).throttleTimeMs())
                 .containsExactlyElementsOf(IntStream.range(0, 100).boxed().toList());
     }
 
     @Test
     void reusesIdleConnection() throws Exception {
         for (int number = 0; number < 20; number++) {
-            heartbeat(BROKER, number).get(20, TimeUnit.SECONDS);
+            heartbeat(BROKER, number).get(60, TimeUnit.SECONDS);
         }
 
         assertThat(server.connectionCount()).isEqualTo(1);
@@ -82,16 +82,16 @@ class BrokerConnectionsTest {
 
     @Test
     void failsIfAddressIsUnknown() {
-        assertThatThrownBy(() -> heartbeat(BROKER + 1, 0).get(20, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> heartbeat(BROKER + 1, 0).get(60, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasRootCauseMessage("Cannot connect to broker 4: its address is not known");
     }
 
     @Test
     void failsIfBrokerHasStopped() throws Exception {
-        heartbeat(BROKER, 0).get(20, TimeUnit.SECONDS);
+        heartbeat(BROKER, 0).get(60, TimeUnit.SECONDS);
         server.close();
 
-        assertThatThrownBy(() -> heartbeat(BROKER, 1).get(20, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
+        assertThatThrownBy(() -> heartbeat(BROKER, 1).get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
     }
 }

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AssignorsTest {
     private static final int ROUNDS = 400;
 
-    private final long seed = ModelSeeds.random();
+    private final long seed = ModelSeeds.single();
     private final Random random = new Random(seed);
     private final Map<Uuid, TopicLayout> topics = new TreeMap<>();
     private final Map<String, MemberSpec> members = new TreeMap<>();

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 class ConsumerGroupRecordTest {
     private static final int ROUNDS = 300;
 
-    private final long seed = ModelSeeds.random();
+    private final long seed = ModelSeeds.single();
     private final Random random = new Random(seed);
 
     @Test

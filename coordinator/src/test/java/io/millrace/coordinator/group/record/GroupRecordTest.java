@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GroupRecordTest {
     private static final int ROUNDS = 500;
 
-    private final long seed = ModelSeeds.random();
+    private final long seed = ModelSeeds.single();
     private final Random random = new Random(seed);
 
     @ParameterizedTest

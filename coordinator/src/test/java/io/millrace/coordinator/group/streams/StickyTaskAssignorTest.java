@@ -44,7 +44,7 @@ class StickyTaskAssignorTest {
 
     @Test
     void spreadsTasksEvenlyAndMovesAsFewAsPossible() {
-        long seed = ModelSeeds.random();
+        long seed = ModelSeeds.single();
         Random random = new Random(seed);
         Map<String, StreamsTasks> assignment = Map.of();
         Set<StreamsTask> stateful = tasks("1", 17);

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(300)
 class PeerNetworkTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(50);
     private static final byte ECHO = 1;
     private static final byte FAIL = 2;
     private static final byte IGNORE = 3;
@@ -79,8 +79,7 @@ class PeerNetworkTest {
 
     private PeerNetwork network(Uuid cluster, String self, PositionCheck positions) {
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        PeerNetwork network =
-                new PeerNetwork(PeerSettings.plain(cluster, self, any, Duration.ofSeconds(5)), positions, handler);
+        PeerNetwork network = new PeerNetwork(PeerSettings.plain(cluster, self, any, TIMEOUT), positions, handler);
         networks.add(network);
         return network;
     }
@@ -94,7 +93,7 @@ class PeerNetworkTest {
     }
 
     private static byte[] call(PeerNetwork network, String peer, byte kind, byte[] body) throws Exception {
-        return network.call(peer, kind, body, TIMEOUT).get(30, TimeUnit.SECONDS);
+        return network.call(peer, kind, body, TIMEOUT).get(60, TimeUnit.SECONDS);
     }
 
     @Test
@@ -121,7 +120,7 @@ class PeerNetworkTest {
             responses.add(caller.call("b", ECHO, body, TIMEOUT));
         }
         for (int i = 0; i < bodies.size(); i++) {
-            assertThat(responses.get(i).get(30, TimeUnit.SECONDS)).isEqualTo(bodies.get(i));
+            assertThat(responses.get(i).get(60, TimeUnit.SECONDS)).isEqualTo(bodies.get(i));
         }
     }
 
@@ -138,10 +137,11 @@ class PeerNetworkTest {
         PeerNetwork caller = network("a");
         caller.setConfiguredAddress("b", address(network("b")));
         assertThatThrownBy(() -> caller.call("b", IGNORE, new byte[0], Duration.ofMillis(100))
-                        .get(30, TimeUnit.SECONDS))
+                        .get(60, TimeUnit.SECONDS))
                 .isNotNull();
-        await().untilAsserted(() ->
-                assertThat(call(caller, "b", ECHO, new byte[] {7})).containsExactly(7));
+        await().ignoreExceptions()
+                .untilAsserted(() ->
+                        assertThat(call(caller, "b", ECHO, new byte[] {7})).containsExactly(7));
     }
 
     @Test

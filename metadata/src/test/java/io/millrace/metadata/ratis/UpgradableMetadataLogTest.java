@@ -171,6 +171,7 @@ class UpgradableMetadataLogTest {
                 killed.add(crash(step));
             }
         });
+        log.close(); // its election would change files while they are listed
         PageCache cache = new PageCache(directory);
         String name = String.valueOf(killed.getFirst().getFileName());
         Path metaDirectory = cache.path().resolve(name);

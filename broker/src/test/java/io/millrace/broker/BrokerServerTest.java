@@ -54,6 +54,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a broker in this process and connects Kafka's own clients to it. */
+@Timeout(300)
 class BrokerServerTest {
     @TempDir
     private Path data;
@@ -332,7 +333,6 @@ class BrokerServerTest {
 
     /** The configuration of a restart need not have the brokers that this one has joined. */
     @Test
-    @Timeout(300)
     void refusesToStartMemberWithListenerThatBrokersCannotUse() throws Exception {
         broker.close();
         ClusterFile.create(data.resolve("meta"), broker.clusterId(), 0);
@@ -345,22 +345,13 @@ class BrokerServerTest {
     void closesWithoutWaitingForDelayedFetches() throws Exception {
         produce("a", 1);
         Map<String, Object> config = clientConfig();
-        config.putAll(Map.of(
-                "group.id",
-                "g",
-                "auto.offset.reset",
-                "earliest",
-                "fetch.max.wait.ms",
-                600_000,
-                "request.timeout.ms",
-                700_000));
-        Consumer<String, String> consumer =
-                new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+        config.putAll(Map.of("group.id", "g", "auto.offset.reset", "earliest"));
+        config.putAll(Map.of("fetch.max.wait.ms", 600_000, "request.timeout.ms", 700_000));
+        var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
         try {
             consumer.subscribe(List.of("a"));
             poll(consumer, 1);
             assertThat(consumer.poll(Duration.ofMillis(200))).isEmpty();
-
             assertThat(CompletableFuture.runAsync(broker::close)).succeedsWithin(Duration.ofMinutes(1));
         } finally {
             consumer.close(CloseOptions.timeout(Duration.ZERO));
@@ -368,7 +359,6 @@ class BrokerServerTest {
     }
 
     @Test
-    @Timeout(300)
     void completesTransactionsOnSaslPlaintextListener() throws Exception {
         broker.close();
         broker = start(Map.of("listen", "SASL_PLAINTEXT://127.0.0.1:0"));

@@ -48,15 +48,16 @@ public final class DoctorCommand extends ResultCommand {
     @Option(
             names = {"-g", "--group"},
             paramLabel = "GROUP",
-            description = "Find out why this consumer group is stuck.")
+            description = "Find out why this consumer, share or streams group is stuck.")
     @Nullable
     String group;
 
     @Option(
             names = "--observe",
             paramLabel = "SECONDS",
-            description = "With --group: how long to wait for a commit. Default: 7.")
-    int observeSeconds = 7;
+            description = "With --group: how long to wait for a commit. Default: 7, and 35 for a streams group.")
+    @Nullable
+    Integer observeSeconds;
 
     @Option(
             names = "--data",
@@ -70,7 +71,7 @@ public final class DoctorCommand extends ResultCommand {
         if (Stream.of(broker, group, data).filter(Objects::nonNull).count() > 1) {
             throw new CliException(ExitCode.USAGE, "Use only one of --broker, --group and --data.");
         }
-        if (observeSeconds < 1) {
+        if (observeSeconds != null && observeSeconds < 1) {
             throw new CliException(ExitCode.USAGE, "--observe must be at least 1, but it is " + observeSeconds + '.');
         }
         var diagnosis = new Diagnosis(this::show);
@@ -101,7 +102,10 @@ public final class DoctorCommand extends ResultCommand {
         }
         try (Admin admin = client.admin()) {
             if (group != null) {
-                new GroupChecks(diagnosis, admin, group, this::progress).run(Duration.ofSeconds(observeSeconds));
+                ExaminedGroup examined = ExaminedGroup.read(admin, group);
+                new GroupChecks(diagnosis, admin, examined, this::progress)
+                        .run(Duration.ofSeconds(
+                                observeSeconds == null ? examined.secondsUntilCommit() : observeSeconds));
                 return;
             }
             new ReplicaChecks(diagnosis, admin, cluster, selected).run(unusable);

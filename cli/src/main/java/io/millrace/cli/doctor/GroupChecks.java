@@ -4,9 +4,8 @@ import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityRows.ClientRow;
-import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.doctor.Diagnosis.Level;
+import io.millrace.cli.doctor.ExaminedGroup.Member;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,10 +19,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
@@ -31,54 +27,42 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 
-/** Finds out why a consumer group does not advance: members, leaders, open transactions, quotas and commits. */
-record GroupChecks(Diagnosis diagnosis, Admin admin, String group, Consumer<String> progress) {
+/** Finds out why a group does not advance: members, leaders, open transactions, quotas and commits. */
+record GroupChecks(Diagnosis diagnosis, Admin admin, ExaminedGroup group, Consumer<String> progress) {
     private static final int PARTITIONS_MAX = 10;
 
     void run(Duration observation) {
-        GroupListing listed = await(admin.listGroups().valid()).stream()
-                .filter(each -> each.groupId().equals(group))
-                .findFirst()
-                .orElseThrow(() -> CliException.groupNotFound(group));
-        if (listed.type()
-                .filter(type -> type == GroupType.SHARE || type == GroupType.STREAMS)
-                .isPresent()) {
-            throw new CliException(
-                    ExitCode.USAGE,
-                    "'" + group + "' is a share or streams group. 'millrace group describe' shows its state.");
-        }
-        ConsumerGroupDescription description = await(
-                admin.describeConsumerGroups(List.of(group)).describedGroups().get(group));
-        Map<TopicPartition, MemberDescription> owners = new HashMap<>();
-        description
-                .members()
-                .forEach(member ->
-                        member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member)));
-        diagnosis.check("members", () -> members(description));
+        Map<TopicPartition, Member> owners = new HashMap<>();
+        group.members().forEach(member -> member.partitions().forEach(partition -> owners.put(partition, member)));
+        diagnosis.check("members", this::members);
         diagnosis.check("progress", () -> commits(owners, observation));
-        diagnosis.check("quotas", () -> quotas(description));
+        diagnosis.check("quotas", this::quotas);
     }
 
-    private String members(ConsumerGroupDescription description) {
-        if (description.members().isEmpty()) {
+    private String members() {
+        if (group.members().isEmpty()) {
             diagnosis.warning(
                     "The group has no members.",
                     "Start its consumers. If they run, look in their logs for a failed login or an exceeded max.poll.interval.ms.");
-        } else if (description.groupState() != GroupState.STABLE) {
+        } else if (group.state() == GroupState.NOT_READY) {
+            diagnosis.error(
+                    "The streams group cannot assign its tasks.",
+                    "Check that its source topics exist, and that joined topics have the same number of partitions. The log of the application names the topic.");
+        } else if (group.state() != GroupState.STABLE) {
             diagnosis.warning(
-                    "The group is rebalancing (" + description.groupState() + ").",
+                    "The group is rebalancing (" + group.state() + ").",
                     "If this lasts, a member keeps restarting or does not call poll() within max.poll.interval.ms.");
-        } else if (description.members().stream()
-                .allMatch(member -> member.assignment().topicPartitions().isEmpty())) {
+        } else if (group.members().stream()
+                .allMatch(member -> member.partitions().isEmpty())) {
             diagnosis.error(
                     "No member has a partition.",
                     "Check that the subscribed topics exist, and that ACLs let the members describe them.");
         }
-        return "The group is stable. Members: " + description.members().size() + '.';
+        return "The group is stable. Members: " + group.members().size() + '.';
     }
 
-    private String commits(Map<TopicPartition, MemberDescription> owners, Duration observation) {
-        Map<TopicPartition, Long> before = committed();
+    private String commits(Map<TopicPartition, Member> owners, Duration observation) {
+        Map<TopicPartition, Long> before = group.offsets(admin);
         Set<TopicPartition> all = new HashSet<>(before.keySet());
         all.addAll(owners.keySet());
         Set<TopicPartition> partitions = withLeader(all);
@@ -98,11 +82,11 @@ record GroupChecks(Diagnosis diagnosis, Admin admin, String group, Consumer<Stri
                 .sorted(Comparator.comparing(TopicPartition::toString))
                 .toList();
         if (behind.isEmpty()) {
-            return "The group has read all records.";
+            return all.isEmpty() ? "The group has no offsets and no partitions." : "The group has read all records.";
         }
 
         pause(observation);
-        Map<TopicPartition, Long> after = committed();
+        Map<TopicPartition, Long> after = group.offsets(admin);
         Map<TopicPartition, Long> stable = offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
         List<TopicPartition> stuck = behind.stream()
                 .filter(partition -> Objects.equals(before.get(partition), after.get(partition)))
@@ -130,7 +114,7 @@ record GroupChecks(Diagnosis diagnosis, Admin admin, String group, Consumer<Stri
     }
 
     /** One offset behind the committed one can be a transaction marker, which consumers never get. */
-    private void explain(TopicPartition partition, MemberDescription owner, long next, long stable, long end) {
+    private void explain(TopicPartition partition, Member owner, long next, long stable, long end) {
         String standstill = owner.clientId() + " at " + owner.host().replace("/", "") + " has " + partition
                 + ", but stays at offset " + next + " of " + end + '.';
         if (stable < end && next + 1 >= stable) {
@@ -142,6 +126,11 @@ record GroupChecks(Diagnosis diagnosis, Admin admin, String group, Consumer<Stri
             diagnosis.warning(
                     standstill,
                     "This is harmless if the last offset is a transaction marker. " + inspect(partition, next));
+        } else if (group.type() == GroupType.SHARE) {
+            diagnosis.error(
+                    "No member has acknowledged offset " + next + " of " + partition + ", which ends at " + end + '.',
+                    "A member is slow or keeps releasing the record. 'millrace group describe' counts the locked records. "
+                            + inspect(partition, next));
         } else {
             diagnosis.error(
                     standstill,
@@ -166,28 +155,23 @@ record GroupChecks(Diagnosis diagnosis, Admin admin, String group, Consumer<Stri
 
     private Set<TopicPartition> withLeader(Set<TopicPartition> partitions) {
         Set<TopicPartition> led = new HashSet<>();
+        // A task of Kafka Streams can have a number that one of its topics has no partition for.
+        Set<TopicPartition> offline = new HashSet<>();
         await(admin.describeTopics(partitions.stream()
                                 .map(TopicPartition::topic)
                                 .distinct()
                                 .toList())
                         .allTopicNames())
-                .forEach((name, topic) -> topic.partitions().stream()
-                        .filter(each -> each.leader() != null)
-                        .forEach(each -> led.add(new TopicPartition(name, each.partition()))));
+                .forEach((name, topic) -> topic.partitions()
+                        .forEach(each -> (each.leader() == null ? offline : led)
+                                .add(new TopicPartition(name, each.partition()))));
         led.retainAll(partitions);
         diagnosis.addForAny(
                 Level.ERROR,
                 "Partitions without a leader",
-                partitions.stream().filter(each -> !led.contains(each)),
+                partitions.stream().filter(offline::contains),
                 "Start the brokers that are down; 'millrace doctor' names them.");
         return led;
-    }
-
-    private Map<TopicPartition, Long> committed() {
-        return await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()).entrySet().stream()
-                .filter(entry -> entry.getValue() != null)
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, entry -> entry.getValue().offset()));
     }
 
     private Map<TopicPartition, Long> offsets(
@@ -202,8 +186,8 @@ record GroupChecks(Diagnosis diagnosis, Admin admin, String group, Consumer<Stri
                         Map.Entry::getKey, entry -> entry.getValue().offset()));
     }
 
-    private String quotas(ConsumerGroupDescription description) {
-        Set<String> members = description.members().stream()
+    private String quotas() {
+        Set<String> members = group.members().stream()
                 .map(member -> member.clientId() + member.host())
                 .collect(Collectors.toSet());
         Stream<String> throttled = BrokerChecks.read(admin, Subject.CLIENTS, "", ClientRow.class).rows().stream()

@@ -20,6 +20,8 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +47,11 @@ public final class MoveQueue {
         this.timer = timer;
     }
 
-    /** @param view of the user in whose name the moves start */
-    synchronized void start(ConsoleView view, List<ReplicaMove> moves) throws ConsoleException {
+    /**
+     * @param view of the user in whose name the moves start
+     * @param thenElect whether the plan ends with an election of all preferred leaders
+     */
+    synchronized void start(ConsoleView view, List<ReplicaMove> moves, boolean thenElect) throws ConsoleException {
         if (polling != null) {
             throw new ConsoleException("Another plan is running. Wait for it, or cancel its moves");
         }
@@ -54,10 +59,10 @@ public final class MoveQueue {
         total = moves.size();
         failure = null;
         failedAttempts = 0;
-        polling = timer.scheduleWithFixedDelay(() -> advance(view), 0, POLL_MS, TimeUnit.MILLISECONDS);
+        polling = timer.scheduleWithFixedDelay(() -> advance(view, thenElect), 0, POLL_MS, TimeUnit.MILLISECONDS);
     }
 
-    private synchronized void advance(ConsoleView view) {
+    private synchronized void advance(ConsoleView view, boolean thenElect) {
         active.removeIf(
                 id -> view.partition(id).filter(PartitionImage::isReassigning).isEmpty());
         try {
@@ -67,6 +72,9 @@ public final class MoveQueue {
                 failedAttempts = 0;
             }
             if (active.isEmpty()) {
+                if (thenElect) {
+                    electPreferredLeaders(view);
+                }
                 stop();
             }
         } catch (ConsoleException | IOException | RuntimeException e) {
@@ -75,6 +83,14 @@ public final class MoveQueue {
                 stop();
             }
         }
+    }
+
+    /** A partition whose preferred leader is not in sync keeps its leader. */
+    private static void electPreferredLeaders(ConsoleView view) throws ConsoleException, IOException {
+        var response = view.sendAsUser(
+                (short) 2, new ElectLeadersRequestData().setTopicPartitions(null), new ElectLeadersResponseData());
+        ConsoleException.requireNoError(
+                response.errorCode(), Errors.forCode(response.errorCode()).message());
     }
 
     /** Skips the partitions of deleted topics. */

@@ -55,7 +55,15 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
 
     public JsonObject rebalance(ConsoleRequest request) throws ConsoleException {
         view.access().requireOnCluster(AclOperation.ALTER);
-        return run(request, ReplicaBalancer.moves(brokers(), movable()));
+        int elections = partitions(MovesPage::canElectPreferredLeader).size();
+        return run(request, ReplicaBalancer.moves(brokers(), movable()), true).put("elections", elections);
+    }
+
+    private static boolean canElectPreferredLeader(PartitionImage partition) {
+        int preferred = partition.replicas().getFirst();
+        return partition.hasLeader()
+                && partition.leader() != preferred
+                && partition.inSync().contains(preferred);
     }
 
     public JsonObject drain(ConsoleRequest request) throws ConsoleException, IOException {
@@ -76,7 +84,7 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
         int staying = partitions(partition -> partition.targetReplicas().contains(broker.id()))
                         .size()
                 - moves.size();
-        return run(request, moves).put("staying", staying);
+        return run(request, moves, false).put("staying", staying);
     }
 
     public JsonObject uncordon(ConsoleRequest request) throws ConsoleException, IOException {
@@ -93,9 +101,9 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
         return new JsonObject();
     }
 
-    private JsonObject run(ConsoleRequest request, List<ReplicaMove> moves) throws ConsoleException {
+    private JsonObject run(ConsoleRequest request, List<ReplicaMove> moves, boolean thenElect) throws ConsoleException {
         if (request.flag("apply")) {
-            queue.start(view, moves);
+            queue.start(view, moves, thenElect);
         }
         List<JsonObject> rows = moves.stream()
                 .map(move -> new JsonObject()

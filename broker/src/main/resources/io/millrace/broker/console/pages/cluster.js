@@ -68,7 +68,7 @@ const preview = (plan, ifEmpty) => [
     Before: move => move.before.join(', '),
     After: move => move.after.join(', '),
     '#Copy': move => bytes(move.bytes),
-  }, ifEmpty),
+  }, plan.elections ? `No replica has to move. Preferred leaders take over ${plural(plan.elections, 'partition')}.` : ifEmpty),
   plan.staying ? problem({
     level: 'warning',
     title: `${plural(plan.staying, 'replica')} cannot move`,

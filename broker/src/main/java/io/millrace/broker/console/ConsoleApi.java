@@ -30,7 +30,6 @@ final class ConsoleApi implements AutoCloseable {
     private final ConsoleSources sources;
     private final Executor blocking;
     private final ConsoleLogins logins;
-    private final LagHistory history;
     private final ConsoleRoutes routes;
     /** Taken after authentication, so that clients without a login cannot use them up. */
     private final Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
@@ -38,19 +37,14 @@ final class ConsoleApi implements AutoCloseable {
     private final ScheduledExecutorService eventLoop = Executors.newSingleThreadScheduledExecutor(
             Thread.ofVirtual().name("console-requests").factory());
     private final ScheduledThreadPoolExecutor background = new ScheduledThreadPoolExecutor(
-            2, Thread.ofVirtual().name("console-background").factory());
+            1, Thread.ofVirtual().name("console-background").factory());
 
-    ConsoleApi(ConsoleSources sources, ConsoleSecurity security, Executor blocking) {
+    ConsoleApi(ConsoleSources sources, ConsoleSecurity security, LagHistory history, Executor blocking) {
         this.sources = sources;
         this.blocking = blocking;
         this.logins = new ConsoleLogins(security, sources.metadata()::image);
-        this.history = new LagHistory();
         this.routes = new ConsoleRoutes(history, new MoveQueue(background));
         background.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        history.start(
-                new ConsoleView(
-                        sources, ClientAccess.UNRESTRICTED, sources.activity().requests()),
-                background);
     }
 
     /** Returns null if there is no such request. */
@@ -68,7 +62,6 @@ final class ConsoleApi implements AutoCloseable {
             throw new IOException("The console has too many requests. Try again in a moment");
         }
         try {
-            history.markUsed();
             return change
                     ? routes.change(name, view, body(exchange, BODY_BYTES_MAX))
                     : routes.read(

@@ -3,6 +3,7 @@ package io.millrace.broker.console;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.broker.console.groups.LagSampler;
 import io.millrace.broker.console.view.ConsoleException;
 import io.millrace.broker.console.view.ConsoleSources;
 import io.millrace.broker.console.view.JsonObject;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * HTTP server of the console. It opens its port in the background, so that the broker does not wait for it, and creates the
- * rest at the first request. Requests run on virtual threads, a few at a time.
+ * pages at the first request. Requests run on virtual threads, a few at a time.
  */
 public final class ConsoleServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
@@ -43,6 +44,7 @@ public final class ConsoleServer implements AutoCloseable {
     private final RequestGuard guard;
     private final ConsoleSources sources;
     private final ConsoleSecurity security;
+    private final LagSampler lag;
     private final CompletableFuture<Optional<InetSocketAddress>> address = new CompletableFuture<>();
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("console").factory());
@@ -69,6 +71,7 @@ public final class ConsoleServer implements AutoCloseable {
         this.guard = new RequestGuard(hostName, security.tls() != null);
         this.sources = sources;
         this.security = security;
+        this.lag = new LagSampler(sources);
     }
 
     /** Limits the connections, and the seconds for sending a request. The JDK reads this when its first HTTP server starts. */
@@ -98,6 +101,7 @@ public final class ConsoleServer implements AutoCloseable {
             opened.createContext("/", this::handle);
             opened.start();
             server = opened;
+            threads.execute(lag);
             address.complete(Optional.of(opened.getAddress()));
         } catch (IOException e) {
             LOG.info(
@@ -168,7 +172,7 @@ public final class ConsoleServer implements AutoCloseable {
             throw new IOException("The broker is shutting down");
         }
         if (api == null) {
-            api = new ConsoleApi(sources, security, threads);
+            api = new ConsoleApi(sources, security, lag.history(), threads);
         }
         return api;
     }
@@ -185,6 +189,7 @@ public final class ConsoleServer implements AutoCloseable {
             }
         }
         address.complete(Optional.empty());
+        lag.close();
         threads.shutdown();
     }
 }

@@ -14,7 +14,8 @@ class LagHistoryTest {
     private final LagHistory history = new LagHistory();
 
     private static PartitionLag lag(String topic, long committed) {
-        return new PartitionLag(new TopicPartition(topic, 0), committed, new LeaderLogs.Range(0, 10), 7);
+        return new PartitionLag(
+                new TopicPartition(topic, 0), committed, new LeaderLogs.Range(0, 10), committed < 10 ? 7 : 0);
     }
 
     @Test
@@ -24,6 +25,14 @@ class LagHistoryTest {
         history.add(3_601_000, Map.of("g", List.of(lag("a", 10))));
         assertThat(history.of("g", topic -> !topic.equals("hidden")))
                 .containsExactly(List.of(5_000L, 7L, 7L), List.of(3_601_000L, 0L, 0L));
+    }
+
+    @Test
+    void hasNoPointWhileTheCoordinatorOrLeaderDoesNotAnswer() {
+        history.add(0, Map.of("g", List.of(lag("a", 4))));
+        history.add(1, Map.of());
+        history.add(2, Map.of("g", List.of()));
+        assertThat(history.of("g", _ -> true)).containsExactly(List.of(0L, 6L, 7L));
     }
 
     @Test

@@ -28,6 +28,8 @@ record InProcessCommands(String commonOptions) {
                 "off",
                 "offsets.topic.num.partitions",
                 "2",
+                "share.coordinator.state.topic.num.partitions",
+                "1",
                 "transaction.state.log.num.partitions",
                 "1"));
         all.putAll(settings);

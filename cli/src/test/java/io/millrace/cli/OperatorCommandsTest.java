@@ -15,9 +15,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -118,6 +121,36 @@ class OperatorCommandsTest {
         Files.writeString(file, "orders,0,1,000");
         assertThat(commands.run(ExitCode.USAGE, "group reset reset", "--from-file", file.toString()))
                 .contains("Line 1");
+    }
+
+    @Test
+    void listsResetsAsChangesButNotCommitsOfConsumers() {
+        try (var consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", address, "group.id", "listed"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.commitSync(Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(1)));
+        }
+        commands.run("group reset listed --from 3");
+
+        eventually(() -> assertThat(commands.run("cluster changes").lines().filter(line -> line.contains("listed")))
+                .isNotEmpty()
+                .allMatch(line -> line.contains("offsets reset: orders-0 to 3")));
+    }
+
+    @Test
+    void doctorFindsAShareGroupWithoutMembers() {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
+            eventually(() -> assertThat(
+                            admin.alterShareGroupOffsets("queue", Map.of(new TopicPartition("orders", 0), 1L))
+                                    .all())
+                    .succeedsWithin(Duration.ofSeconds(60)));
+        }
+
+        eventually(() -> assertThat(commands.run(ExitCode.FAILED, "doctor --group queue --observe 1"))
+                .contains("no members", "no consumer: orders-0"));
+        eventually(() ->
+                assertThat(commands.run("cluster changes")).containsPattern("queue +offsets reset: orders-0 to 1"));
     }
 
     @Test

@@ -23,6 +23,8 @@ public final class ClientOptions {
     private static final String DEFAULT_BOOTSTRAP = "127.0.0.1:9092";
     private static final int MAX_TIMEOUT_SECONDS = 86_400;
 
+    private String clientId = "millrace-cli";
+
     @Option(
             names = {"-b", "--bootstrap"},
             paramLabel = "HOST:PORT",
@@ -107,6 +109,11 @@ public final class ClientOptions {
         return all;
     }
 
+    /** Replaces the default client id. One that the user has set takes precedence. */
+    public void useClientId(String id) {
+        clientId = id;
+    }
+
     public int timeoutMs() {
         return Math.multiplyExact(timeoutSeconds, 1000);
     }
@@ -126,7 +133,7 @@ public final class ClientOptions {
         bootstrapServers().requireReachable();
         Map<String, Object> config = new HashMap<>();
         config.put(BOOTSTRAP, bootstrap());
-        config.put(CommonClientConfigs.CLIENT_ID_CONFIG, "millrace-cli");
+        config.put(CommonClientConfigs.CLIENT_ID_CONFIG, clientId);
         config.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, timeoutMs());
         config.put(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG, timeoutMs());
         config.put(CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG, false);

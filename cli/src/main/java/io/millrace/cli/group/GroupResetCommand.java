@@ -1,5 +1,6 @@
 package io.millrace.cli.group;
 
+import io.millrace.broker.activity.OffsetChanges;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
@@ -78,6 +79,10 @@ final class GroupResetCommand extends AdminCommand {
 
     @Option(names = "--dry-run", description = "Only show the new offsets.")
     boolean dryRun;
+
+    GroupResetCommand() {
+        client.useClientId(OffsetChanges.RESET_CLIENT_ID);
+    }
 
     @Override
     protected void run(Admin admin) {

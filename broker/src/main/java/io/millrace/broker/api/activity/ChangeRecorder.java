@@ -2,6 +2,7 @@ package io.millrace.broker.api.activity;
 
 import io.millrace.broker.activity.ActivityRows.ChangeRow;
 import io.millrace.broker.activity.ChangeHistory;
+import io.millrace.broker.activity.OffsetChanges;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.ForwardingHandler;
 import io.millrace.broker.api.RequestContext;
@@ -9,6 +10,7 @@ import io.millrace.metadata.ClusterImage;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,7 @@ final class ChangeRecorder<Q extends ApiMessage> extends ForwardingHandler<Q> {
             ApiKeys.ALTER_CLIENT_QUOTAS,
             ApiKeys.ALTER_CONFIGS,
             ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+            ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
             ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
             ApiKeys.CREATE_ACLS,
             ApiKeys.CREATE_PARTITIONS,
@@ -27,7 +30,8 @@ final class ChangeRecorder<Q extends ApiMessage> extends ForwardingHandler<Q> {
             ApiKeys.DELETE_GROUPS,
             ApiKeys.DELETE_RECORDS,
             ApiKeys.DELETE_TOPICS,
-            ApiKeys.INCREMENTAL_ALTER_CONFIGS);
+            ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+            ApiKeys.OFFSET_COMMIT);
 
     private final ChangeHistory history;
     private final Supplier<ClusterImage> image;
@@ -40,6 +44,9 @@ final class ChangeRecorder<Q extends ApiMessage> extends ForwardingHandler<Q> {
 
     @Override
     public CompletionStage<? extends @Nullable ApiMessage> handle(RequestContext context, Q request) {
+        if (request instanceof OffsetCommitRequestData commit && !OffsetChanges.isReset(commit, context.clientId())) {
+            return handler.handle(context, request);
+        }
         ClusterImage before = image.get();
         RequestedChanges.Sink sink = (kind, name, change) -> history.add(new ChangeRow(
                 context.nowMs(),

@@ -17,6 +17,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
@@ -27,6 +29,8 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -57,6 +61,10 @@ record RequestedChanges(ClusterImage before, ClusterImage after, Sink sink) {
                 data.responses().forEach(each -> add(each.errorCode(), TOPIC, each.name(), DELETED));
             case DeleteGroupsResponseData data ->
                 data.results().forEach(each -> add(each.errorCode(), "group", each.groupId(), DELETED));
+            case OffsetCommitResponseData data ->
+                new RequestedResets(before, sink).describe((OffsetCommitRequestData) request, data);
+            case AlterShareGroupOffsetsResponseData data ->
+                new RequestedResets(before, sink).describe((AlterShareGroupOffsetsRequestData) request, data);
             case DeleteRecordsResponseData data -> data.topics().forEach(this::purge);
             case AlterConfigsResponseData data ->
                 data.responses().forEach(each -> config(each.errorCode(), each.resourceType(), each.resourceName()));

@@ -1,5 +1,7 @@
 package io.millrace.broker.console.groups;
 
+import io.millrace.broker.activity.ActivityRows.ChangeRow;
+import io.millrace.broker.activity.OffsetChanges;
 import io.millrace.broker.console.view.ConsoleException;
 import io.millrace.broker.console.view.ConsoleRequest;
 import io.millrace.broker.console.view.ConsoleView;
@@ -57,6 +59,7 @@ public record OffsetReset(ConsoleView view) {
         boolean apply = request.flag("apply");
         if (apply) {
             commit(coordinator, group, targets);
+            recordChange(group, request.text("topic"), targets);
         }
         List<JsonObject> rows = new ArrayList<>();
         targets.forEach((partition, target) -> rows.add(new JsonObject()
@@ -69,6 +72,22 @@ public record OffsetReset(ConsoleView view) {
                                 0,
                                 ranges.getOrDefault(partition, new Range(0, 0)).end() - target))));
         return new JsonObject().put("applied", apply).put("partitions", rows);
+    }
+
+    /** The coordinator cannot record the change, because it does not see the user. */
+    private void recordChange(String group, String topic, Map<TopicPartition, Long> targets) {
+        Map<Integer, Long> offsets = new HashMap<>();
+        targets.forEach((partition, offset) -> offsets.put(partition.partition(), offset));
+        var user = view.access();
+        var change = new ChangeRow(
+                System.currentTimeMillis(),
+                "group",
+                group,
+                OffsetChanges.describe(topic, offsets),
+                user.principal().toString(),
+                user.clientId(),
+                user.host());
+        view.activity().local().history().add(change);
     }
 
     private long target(ConsoleRequest request, TopicPartition partition, Range range, @Nullable Long before)

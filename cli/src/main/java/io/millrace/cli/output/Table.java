@@ -33,7 +33,12 @@ public final class Table {
 
     /** Replaces control characters, with which a name from a client could send commands to the terminal. */
     public static String printable(String text) {
-        return CONTROL.matcher(text).replaceAll("?");
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isISOControl(text.charAt(i))) {
+                return CONTROL.matcher(text).replaceAll("?");
+            }
+        }
+        return text;
     }
 
     /** The whole table. Every line ends with a newline. */
@@ -70,6 +75,7 @@ public final class Table {
                 .skip(1)
                 .map(row -> row.get(column))
                 .filter(cell -> !cell.equals("-"))
+                .distinct()
                 .toList();
         return !cells.isEmpty() && cells.stream().allMatch(NUMBER.asMatchPredicate());
     }

@@ -21,6 +21,7 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the members of a group of any type, with their partitions in the topics that the user may describe. */
 record MemberRows(ConsoleView view, GroupOffsets.Group listed) {
@@ -46,13 +47,9 @@ record MemberRows(ConsoleView view, GroupOffsets.Group listed) {
     }
 
     private Stream<Row> classic() throws ConsoleException, IOException {
-        var group = describe(
-                        new DescribeGroupsRequestData().setGroups(List.of(listed.id())),
-                        new DescribeGroupsResponseData())
-                .groups()
-                .getFirst();
-        ConsoleException.requireNoError(group.errorCode(), group.errorMessage());
-        return group.members().stream()
+        var request = new DescribeGroupsRequestData().setGroups(List.of(listed.id()));
+        var group = describe(request, new DescribeGroupsResponseData()).groups().getFirst();
+        return members(group.errorCode(), group.errorMessage(), group.members())
                 .map(member -> row(
                         member.memberId(),
                         member.clientId(),
@@ -61,45 +58,38 @@ record MemberRows(ConsoleView view, GroupOffsets.Group listed) {
     }
 
     private Stream<Row> consumer() throws ConsoleException, IOException {
-        var group = describe(
-                        new ConsumerGroupDescribeRequestData().setGroupIds(List.of(listed.id())),
-                        new ConsumerGroupDescribeResponseData())
+        var request = new ConsumerGroupDescribeRequestData().setGroupIds(List.of(listed.id()));
+        var group = describe(request, new ConsumerGroupDescribeResponseData())
                 .groups()
                 .getFirst();
-        ConsoleException.requireNoError(group.errorCode(), group.errorMessage());
-        return group.members().stream()
-                .map(member -> row(
-                        member.memberId(),
-                        member.clientId(),
-                        member.clientHost(),
-                        member.assignment().topicPartitions().stream()
-                                .flatMap(topic -> partitions(topic.topicName(), topic.partitions()))));
+        return members(group.errorCode(), group.errorMessage(), group.members())
+                .map(member -> row(member.memberId(), member.clientId(), member.clientHost(), assigned(member)));
     }
 
     private Stream<Row> share() throws ConsoleException, IOException {
-        var group = describe(
-                        new ShareGroupDescribeRequestData().setGroupIds(List.of(listed.id())),
-                        new ShareGroupDescribeResponseData())
-                .groups()
-                .getFirst();
-        ConsoleException.requireNoError(group.errorCode(), group.errorMessage());
-        return group.members().stream()
-                .map(member -> row(
-                        member.memberId(),
-                        member.clientId(),
-                        member.clientHost(),
-                        member.assignment().topicPartitions().stream()
-                                .flatMap(topic -> partitions(topic.topicName(), topic.partitions()))));
+        var request = new ShareGroupDescribeRequestData().setGroupIds(List.of(listed.id()));
+        var group =
+                describe(request, new ShareGroupDescribeResponseData()).groups().getFirst();
+        return members(group.errorCode(), group.errorMessage(), group.members())
+                .map(member -> row(member.memberId(), member.clientId(), member.clientHost(), assigned(member)));
+    }
+
+    private static Stream<TopicPartition> assigned(ConsumerGroupDescribeResponseData.Member member) {
+        return member.assignment().topicPartitions().stream()
+                .flatMap(topic -> partitions(topic.topicName(), topic.partitions()));
+    }
+
+    private static Stream<TopicPartition> assigned(ShareGroupDescribeResponseData.Member member) {
+        return member.assignment().topicPartitions().stream()
+                .flatMap(topic -> partitions(topic.topicName(), topic.partitions()));
     }
 
     /** A member has the input partitions of its active tasks. */
     private Stream<Row> streams() throws ConsoleException, IOException {
-        var group = describe(
-                        new StreamsGroupDescribeRequestData().setGroupIds(List.of(listed.id())),
-                        new StreamsGroupDescribeResponseData())
+        var request = new StreamsGroupDescribeRequestData().setGroupIds(List.of(listed.id()));
+        var group = describe(request, new StreamsGroupDescribeResponseData())
                 .groups()
                 .getFirst();
-        ConsoleException.requireNoError(group.errorCode(), group.errorMessage());
         Map<String, List<String>> inputs = new HashMap<>();
         if (group.topology() != null && group.topology().subtopologies() != null) {
             for (var subtopology : group.topology().subtopologies()) {
@@ -108,7 +98,7 @@ record MemberRows(ConsoleView view, GroupOffsets.Group listed) {
                 inputs.put(subtopology.subtopologyId(), topics);
             }
         }
-        return group.members().stream()
+        return members(group.errorCode(), group.errorMessage(), group.members())
                 .map(member -> row(
                         member.memberId(),
                         member.clientId(),
@@ -116,6 +106,13 @@ record MemberRows(ConsoleView view, GroupOffsets.Group listed) {
                         member.assignment().activeTasks().stream()
                                 .flatMap(tasks -> inputs.getOrDefault(tasks.subtopologyId(), List.of()).stream()
                                         .flatMap(topic -> partitions(topic, tasks.partitions())))));
+    }
+
+    /** Kafka's classes for the four types of group have no common interface, so the callers pass their fields. */
+    private static <M> Stream<M> members(short error, @Nullable String message, List<M> members)
+            throws ConsoleException {
+        ConsoleException.requireNoError(error, message);
+        return members.stream();
     }
 
     private <T extends ApiMessage> T describe(ApiMessage request, T response) throws IOException {

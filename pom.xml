@@ -52,6 +52,7 @@
     <logback.version>1.5.38</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.22.4</jackson.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <jose4j.version>0.9.6</jose4j.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
@@ -204,6 +205,28 @@
             <artifactId>listenablefuture</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-registry-otlp</artifactId>
+        <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-registry-prometheus</artifactId>
+        <version>${micrometer.version}</version>
+        <exclusions>
+          <!-- 2 MB for scrapes in Protobuf; the text formats are enough -->
+          <exclusion>
+            <groupId>io.prometheus</groupId>
+            <artifactId>prometheus-metrics-exposition-formats</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>1.10.0</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -19,9 +19,12 @@ interface Problem {
   record?: { topic: string; partition: number; offset: number };
 }
 interface Lag { lag: number; behindMs: number }
+interface BrokerTraffic {
+  broker: number; monotonicMs: number; connections: number; receivedBytes: number; sentBytes: number; errors: number;
+  produceBuckets: string; fetchBuckets: string;
+}
 interface Traffic {
-  nowMs: number; connections: number; receivedBytes: number; sentBytes: number; bucketMicros: number[];
-  requests: { api: string; errors: number; buckets: number[] }[];
+  nowMs: number; bucketMicros: number[]; rows: BrokerTraffic[]; missingBrokers: number[];
 }
 interface Topic {
   name: string; partitions: number; replicas: number; unhealthy: number;
@@ -51,7 +54,7 @@ interface StoredRecord {
 }
 interface Acl { principal: string; host: string; operation: string; permission: string; type: string; name: string; pattern: string }
 interface Quota { entity: Record<string, string | null>; key: string; value: number }
-interface Plan extends Rows<{ partition: string; before: number[]; after: number[]; bytes: number }> { bytes: number; staying?: number }
+interface Plan extends Rows<{ partition: string; before: number[]; after: number[]; bytes: number }> { bytes: number; elections?: number; staying?: number }
 
 /** The answers to GET /api/NAME. */
 interface Reads {

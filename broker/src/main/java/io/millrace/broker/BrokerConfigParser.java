@@ -1,6 +1,6 @@
 package io.millrace.broker;
 
-import io.millrace.broker.metrics.OtlpSettings;
+import io.millrace.broker.metrics.export.OtlpSettings;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.ListenerKeys;
 import io.millrace.metadata.config.StaticConfig;

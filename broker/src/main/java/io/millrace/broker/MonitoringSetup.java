@@ -10,9 +10,9 @@ import io.millrace.broker.lag.CoordinatedGroups;
 import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.broker.metrics.BrokerHealth;
 import io.millrace.broker.metrics.BrokerMetrics;
-import io.millrace.broker.metrics.MetricsServer;
-import io.millrace.broker.metrics.OtlpExporter;
-import io.millrace.broker.metrics.OtlpSettings;
+import io.millrace.broker.metrics.export.MetricsServer;
+import io.millrace.broker.metrics.export.OtlpExporter;
+import io.millrace.broker.metrics.export.OtlpSettings;
 import io.millrace.broker.network.NetworkServer;
 import io.millrace.broker.telemetry.PushedMetrics;
 import io.millrace.broker.verification.HangingTransactionAborter;
@@ -53,7 +53,7 @@ final class MonitoringSetup {
                 broker.metadata(),
                 broker.logs(),
                 broker.replicas(),
-                network.requestStats().clients(),
+                network,
                 groups,
                 config.directories(),
                 this::state));
@@ -95,7 +95,8 @@ final class MonitoringSetup {
                         groups, new ConsumerLag(leaders), shares.requests().partitions(), pushed),
                 node::quorum);
         if (otlp.isPresent()) {
-            opened.add(new OtlpExporter(otlp.get(), metrics, node.identity().clusterId(), broker.brokerId()))
+            opened.add(new OtlpExporter(
+                            otlp.get(), metrics::collect, node.identity().clusterId() + "-" + broker.brokerId()))
                     .start();
         }
         if (config.metrics().isEmpty()) {

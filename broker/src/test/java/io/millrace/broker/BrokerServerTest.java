@@ -161,15 +161,15 @@ class BrokerServerTest {
                     .body();
             assertThat(text.lines())
                     .contains(
-                            "millrace_partitions 3",
-                            "millrace_partitions_offline 0",
-                            "millrace_log_directories_offline 0",
-                            "millrace_log_directory_online{directory=\"" + data + "\"} 1",
-                            "millrace_log_directory_full{directory=\"" + data + "\"} 0",
-                            "millrace_corrupt_batches_total 0")
-                    .anyMatch(line -> line.matches("millrace_log_size_bytes\\{topic=\"a\"} [1-9]\\d*"))
-                    .anyMatch(line -> line.matches("millrace_network_received_bytes_total [1-9]\\d*"))
-                    .anyMatch(line -> line.matches("millrace_network_sent_bytes_total [1-9]\\d*"));
+                            "millrace_partitions 3.0",
+                            "millrace_partitions_offline 0.0",
+                            "millrace_log_directories_offline 0.0",
+                            "millrace_log_directory_online{directory=\"" + data + "\"} 1.0",
+                            "millrace_log_directory_full{directory=\"" + data + "\"} 0.0",
+                            "millrace_corrupt_batches_total 0.0")
+                    .anyMatch(line -> line.matches("millrace_log_size_bytes\\{topic=\"a\"} [1-9].*"))
+                    .anyMatch(line -> line.matches("millrace_network_received_bytes_total [1-9].*"))
+                    .anyMatch(line -> line.matches("millrace_network_sent_bytes_total [1-9].*"));
         }
     }
 

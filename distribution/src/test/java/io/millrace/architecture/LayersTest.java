@@ -134,6 +134,18 @@ class LayersTest {
     }
 
     @Test
+    void onlyTheExportOfMetricsUsesMicrometer() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.millrace.broker.metrics.export")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.micrometer..", "io.prometheus..")
+                .because("a broker starts without loading it")
+                .check(CLASSES);
+    }
+
+    @Test
     void onlyCliWritesToTheConsole() {
         noClasses()
                 .that()

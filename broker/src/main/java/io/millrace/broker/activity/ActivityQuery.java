@@ -23,7 +23,8 @@ public record ActivityQuery(boolean local, Subject subject, String argument) {
         DISKS,
         CHANGES,
         LAG,
-        BROKERS
+        BROKERS,
+        TRAFFIC
     }
 
     public String resourceName() {

@@ -123,4 +123,21 @@ public final class ActivityRows {
             String ignoredKeys,
             long certificateExpiryMs,
             long corruptBatches) {}
+
+    /**
+     * The counters of a broker since its start.
+     *
+     * @param monotonicMs comparable only with other rows of the same process
+     * @param errors failed produce and fetch requests
+     * @param produceBuckets requests by latency, separated by commas; empty before the first request
+     */
+    public record TrafficRow(
+            int broker,
+            long monotonicMs,
+            long connections,
+            long receivedBytes,
+            long sentBytes,
+            long errors,
+            String produceBuckets,
+            String fetchBuckets) {}
 }

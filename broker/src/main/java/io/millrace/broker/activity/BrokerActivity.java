@@ -7,6 +7,7 @@ import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.broker.activity.ActivityRows.TopicRow;
 import io.millrace.broker.activity.ActivityRows.WriterRow;
 import io.millrace.broker.lag.CoordinatedGroups;
+import io.millrace.broker.network.NetworkServer;
 import io.millrace.broker.usage.UsageTable;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
@@ -46,6 +47,7 @@ public final class BrokerActivity implements AutoCloseable {
     private final MetadataLog metadata;
     private final LogStore logs;
     private final Replicas replicas;
+    private final NetworkServer network;
     private final UsageTable usage;
     private final CoordinatedGroups groups;
     private final Supplier<BrokerRow> state;
@@ -60,14 +62,15 @@ public final class BrokerActivity implements AutoCloseable {
             MetadataLog metadata,
             LogStore logs,
             Replicas replicas,
-            UsageTable usage,
+            NetworkServer network,
             CoordinatedGroups groups,
             List<Path> directories,
             Supplier<BrokerRow> state) {
         this.metadata = metadata;
         this.logs = logs;
         this.replicas = replicas;
-        this.usage = usage;
+        this.network = network;
+        this.usage = network.requestStats().clients();
         this.groups = groups;
         this.state = state;
         this.history = new ChangeHistory(directories.getFirst());
@@ -166,6 +169,7 @@ public final class BrokerActivity implements AutoCloseable {
             case CHANGES -> history.since(query.sinceMs()).stream();
             case LAG -> committedOffsets(selected);
             case BROKERS -> Stream.of(state.get());
+            case TRAFFIC -> Stream.of(BrokerTraffic.row(brokerId(), network));
         };
     }
 

@@ -7,6 +7,7 @@ import io.millrace.broker.activity.ActivityRows.ClientRow;
 import io.millrace.broker.activity.ActivityRows.DiskRow;
 import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.broker.activity.ActivityRows.TopicRow;
+import io.millrace.broker.activity.ActivityRows.TrafficRow;
 import io.millrace.broker.activity.ActivityRows.WriterRow;
 import io.millrace.broker.lag.Await;
 import io.millrace.broker.lag.ConsumerLag;
@@ -92,6 +93,11 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
         return collect(access, Subject.DISKS, "", DiskRow.class, List::stream);
     }
 
+    /** Returns the counters of each broker. */
+    public ActivityReport<TrafficRow> traffic(ClientAccess access) {
+        return collect(access, Subject.TRAFFIC, "", TrafficRow.class, List::stream);
+    }
+
     /** Returns the changes from a time on, the newest first. */
     public ActivityReport<ChangeRow> changes(ClientAccess access, long sinceMs) {
         Comparator<ChangeRow> order = Comparator.comparingLong(ChangeRow::timeMs);
@@ -117,6 +123,7 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
             case DISKS -> disks(access);
             case CHANGES -> changes(access, query.sinceMs());
             case LAG -> collect(access, Subject.LAG, query.argument(), LagRow.class, this::withLag);
+            case TRAFFIC -> traffic(access);
             case BROKERS -> collect(access, Subject.BROKERS, "", BrokerRow.class, List::stream);
         };
     }

@@ -14,46 +14,39 @@ record ActivityMetrics(BrokerActivity activity, List<LogStore.Directory> directo
     private static final int WRITERS_MAX = 1_000;
 
     @Override
-    public void addTo(MetricsText text) {
+    public void addTo(MetricFamilies metrics) {
         List<ClientRow> clients = activity.clients()
                 .sorted(Comparator.comparingDouble(row -> -row.bytesInPerSecond() - row.bytesOutPerSecond()))
                 .limit(CLIENTS_MAX)
                 .toList();
-        text.counter("millrace_client_network_bytes_total", "Bytes from (in) and to (out) the busiest clients.");
+        metrics.counter("millrace_client_network_bytes_total", "Bytes from (in) and to (out) the busiest clients.");
         for (ClientRow row : clients) {
-            text.sample(
-                    "",
-                    Long.toString(row.bytesIn()),
-                    labels("direction", "in", row.principal(), row.clientId(), row.address()));
-            text.sample(
-                    "",
-                    Long.toString(row.bytesOut()),
-                    labels("direction", "out", row.principal(), row.clientId(), row.address()));
+            metrics.sample(row.bytesIn(), labels("direction", "in", row.principal(), row.clientId(), row.address()));
+            metrics.sample(row.bytesOut(), labels("direction", "out", row.principal(), row.clientId(), row.address()));
         }
-        text.counter(
+        metrics.counter(
                 "millrace_topic_writer_records_total",
                 "Records that a client has written to a topic, for the latest writers.");
         activity.writers()
                 .sorted(Comparator.comparingLong(WriterRow::lastWriteMs).reversed())
                 .limit(WRITERS_MAX)
-                .forEach(row -> text.sample(
-                        "",
-                        Long.toString(row.records()),
-                        labels("topic", row.topic(), row.principal(), row.clientId(), row.address())));
-        text.gauge(
+                .forEach(row -> metrics.sample(
+                        row.records(), labels("topic", row.topic(), row.principal(), row.clientId(), row.address())));
+        metrics.gauge(
                 "millrace_log_directory_full_in_seconds",
                 "Time until the volume is full at the trend of the last hour; +Inf if it is not filling up.");
         directories.stream()
                 .filter(LogStore.Directory::online)
                 .map(activity::disk)
-                .forEach(disk -> text.sample(
-                        "",
-                        disk.fullInSeconds() == ActivityRows.NONE ? "+Inf" : Long.toString(disk.fullInSeconds()),
+                .forEach(disk -> metrics.sample(
+                        disk.fullInSeconds() == ActivityRows.NONE
+                                ? Double.POSITIVE_INFINITY
+                                : (double) disk.fullInSeconds(),
                         "directory",
                         disk.directory()));
-        text.counter(
+        metrics.counter(
                 "millrace_changes_total", "Administrative changes and broker events that this broker has recorded.");
-        activity.history().counts().forEach((kind, count) -> text.sample("kind", kind, count));
+        activity.history().counts().forEach((kind, count) -> metrics.sample("kind", kind, count));
     }
 
     private static String[] labels(String name, String value, String principal, String clientId, String address) {

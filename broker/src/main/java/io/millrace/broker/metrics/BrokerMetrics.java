@@ -15,7 +15,6 @@ import io.millrace.storage.FlushTimes;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStore.Directory;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +60,6 @@ public final class BrokerMetrics {
                 new QuorumMetrics(health, quorum),
                 new ListenerMetrics(network),
                 new LagMetrics(clients.groups(), clients.lag()),
-                new ProcessMetrics(),
                 new ShareGroupMetrics(clients.shares()),
                 new ClientMetrics(clients.pushed()));
     }
@@ -75,82 +73,80 @@ public final class BrokerMetrics {
      */
     public record Clients(CoordinatedGroups groups, ConsumerLag lag, SharePartitions shares, PushedMetrics pushed) {}
 
-    String text() {
-        return collect().toString();
-    }
-
-    MetricsText collect() {
-        MetricsText text = new MetricsText();
+    public List<MetricFamily> collect() {
+        MetricFamilies metrics = new MetricFamilies();
         List<Directory> directories = logs.directories();
-        addDirectories(text, directories);
-        addPartitions(text, metadata.image());
-        addSizes(text, directories);
-        text.counter("millrace_corrupt_batches_total", "Reads that found a corrupt record batch.")
+        addDirectories(metrics, directories);
+        addPartitions(metrics, metadata.image());
+        addSizes(metrics, directories);
+        metrics.counter("millrace_corrupt_batches_total", "Reads that found a corrupt record batch.")
                 .sample(logs.corruptBatches());
-        text.counter(
+        metrics.counter(
                         "millrace_hung_transactions_total",
                         "Hanging transactions that were aborted: open for too long and unknown to every transaction"
                                 + " coordinator.")
                 .sample(hungTransactions.getAsLong());
-        text.gauge("millrace_connections", "Open client connections.").sample(network.connectionCount());
-        text.counter("millrace_network_received_bytes_total", "Bytes received from clients.")
+        metrics.gauge("millrace_connections", "Open client connections.").sample(network.connectionCount());
+        metrics.counter("millrace_network_received_bytes_total", "Bytes received from clients.")
                 .sample(network.traffic().receivedBytes());
-        text.counter("millrace_network_sent_bytes_total", "Bytes sent to clients.")
+        metrics.counter("millrace_network_sent_bytes_total", "Bytes sent to clients.")
                 .sample(network.traffic().sentBytes());
-        others.forEach(source -> source.addTo(text));
-        addThrottledClients(text);
-        new ActivityMetrics(activity, directories).addTo(text);
-        text.histogram("millrace_log_flush_seconds", "Time to make one round of appends durable.");
+        others.forEach(source -> source.addTo(metrics));
+        addThrottledClients(metrics);
+        new ActivityMetrics(activity, directories).addTo(metrics);
+        metrics.histogram("millrace_log_flush_seconds", "Time to make one round of appends durable.");
         logs.flushTimes()
-                .forEach((directory, times) -> text.buckets(
+                .forEach((directory, times) -> metrics.buckets(
                         "directory",
                         directory.toString(),
                         FlushTimes.BUCKET_MICROS,
                         times.buckets(),
                         times.totalNanos()));
-        return text;
+        return metrics.families();
     }
 
-    private void addThrottledClients(MetricsText text) {
-        text.counter(
+    private void addThrottledClients(MetricFamilies metrics) {
+        metrics.counter(
                 "millrace_client_throttle_ms_total",
                 "Time for which clients were told to wait because they exceeded a quota. An empty user or client id"
                         + " stands for all that share the quota.");
-        network.clientQuotas().forEachThrottled((owner, waitMs) -> {
-            Map<String, String> labels = new LinkedHashMap<>();
-            labels.put("quota", owner.key().key());
-            labels.put(owner.key().isForAddresses() ? "ip" : "user", owner.user());
-            labels.put("client_id", owner.clientId());
-            text.sample(labels, waitMs);
-        });
+        network.clientQuotas()
+                .forEachThrottled((owner, waitMs) -> metrics.sample(
+                        waitMs,
+                        "quota",
+                        owner.key().key(),
+                        owner.key().isForAddresses() ? "ip" : "user",
+                        owner.user(),
+                        "client_id",
+                        owner.clientId()));
     }
 
-    private static void addDirectories(MetricsText text, List<Directory> directories) {
-        text.gauge("millrace_log_directories_offline", "Log directories that have failed.")
+    private static void addDirectories(MetricFamilies metrics, List<Directory> directories) {
+        metrics.gauge("millrace_log_directories_offline", "Log directories that have failed.")
                 .sample(directories.stream()
                         .filter(directory -> !directory.online())
                         .count());
-        text.gauge("millrace_log_directory_online", "1 if the log directory is online, 0 if it has failed.");
-        addEach(text, directories, directory -> directory.online() ? 1 : 0);
-        text.gauge(
+        metrics.gauge("millrace_log_directory_online", "1 if the log directory is online, 0 if it has failed.");
+        addEach(metrics, directories, directory -> directory.online() ? 1 : 0);
+        metrics.gauge(
                 "millrace_log_directory_full",
                 "1 if produce requests are rejected because free space on the volume is below the reserve.");
-        addEach(text, directories, directory -> directory.full() ? 1 : 0);
+        addEach(metrics, directories, directory -> directory.full() ? 1 : 0);
         List<Directory> withKnownSize = directories.stream()
                 .filter(directory -> directory.totalBytes() >= 0)
                 .toList();
-        text.gauge("millrace_log_directory_volume_bytes", "Size of the volume of the log directory.");
-        addEach(text, withKnownSize, Directory::totalBytes);
-        text.gauge("millrace_log_directory_usable_bytes", "Free space on the volume of the log directory.");
-        addEach(text, withKnownSize, Directory::usableBytes);
+        metrics.gauge("millrace_log_directory_volume_bytes", "Size of the volume of the log directory.");
+        addEach(metrics, withKnownSize, Directory::totalBytes);
+        metrics.gauge("millrace_log_directory_usable_bytes", "Free space on the volume of the log directory.");
+        addEach(metrics, withKnownSize, Directory::usableBytes);
     }
 
-    private static void addEach(MetricsText text, List<Directory> directories, ToLongFunction<Directory> value) {
+    private static void addEach(MetricFamilies metrics, List<Directory> directories, ToLongFunction<Directory> value) {
         directories.forEach(
-                directory -> text.sample("directory", directory.path().toString(), value.applyAsLong(directory)));
+                directory -> metrics.sample("directory", directory.path().toString(), value.applyAsLong(directory)));
     }
 
-    private void addPartitions(MetricsText text, ClusterImage image) {
+    private void addPartitions(MetricFamilies metrics, ClusterImage image) {
         long partitions = 0;
         long offline = 0;
         for (TopicImage topic : image.topics().values()) {
@@ -159,20 +155,22 @@ public final class BrokerMetrics {
                 offline += replicas.isOffline(topic.name(), index) ? 1 : 0;
             }
         }
-        text.gauge("millrace_topics", "Topics of the cluster.")
+        metrics.gauge("millrace_topics", "Topics of the cluster.")
                 .sample(image.topics().size());
-        text.gauge("millrace_partitions", "Partitions with a replica on this broker.")
+        metrics.gauge("millrace_partitions", "Partitions with a replica on this broker.")
                 .sample(partitions);
-        text.gauge("millrace_partitions_offline", "Partitions with a replica in a failed log directory of this broker.")
+        metrics.gauge(
+                        "millrace_partitions_offline",
+                        "Partitions with a replica in a failed log directory of this broker.")
                 .sample(offline);
     }
 
-    private static void addSizes(MetricsText text, List<Directory> directories) {
+    private static void addSizes(MetricFamilies metrics, List<Directory> directories) {
         Map<String, Long> bytes = new HashMap<>();
         for (Directory directory : directories) {
             directory.logs().forEach((partition, size) -> bytes.merge(partition.topic(), size.bytes(), Long::sum));
         }
-        text.gauge("millrace_log_size_bytes", "Size of the logs of a topic on this broker.");
-        TopTopics.add(text, bytes);
+        metrics.gauge("millrace_log_size_bytes", "Size of the logs of a topic on this broker.");
+        TopTopics.add(metrics, bytes);
     }
 }

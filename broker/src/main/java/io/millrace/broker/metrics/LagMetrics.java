@@ -43,30 +43,25 @@ final class LagMetrics implements MetricsSource {
     private record TopicLag(String group, String topic, long records, long behindMs) {}
 
     @Override
-    public void addTo(MetricsText text) {
+    public void addTo(MetricFamilies metrics) {
         List<TopicLag> lags = current();
-        text.gauge(
+        metrics.gauge(
                 "millrace_consumer_group_state", "1 for the present state of a consumer group with committed offsets.");
         lags.stream()
                 .map(TopicLag::group)
                 .distinct()
-                .forEach(group -> text.sample("", "1", "group", group, "state", states.getOrDefault(group, "Unknown")));
-        text.gauge(
+                .forEach(group -> metrics.sample(1, "group", group, "state", states.getOrDefault(group, "Unknown")));
+        metrics.gauge(
                 "millrace_consumer_lag_records",
                 "Records that a consumer group has not consumed, for groups that this broker coordinates.");
-        lags.forEach(lag -> text.sample("", Long.toString(lag.records()), "group", lag.group(), "topic", lag.topic()));
-        text.gauge(
+        lags.forEach(lag -> metrics.sample(lag.records(), "group", lag.group(), "topic", lag.topic()));
+        metrics.gauge(
                 "millrace_consumer_lag_seconds",
                 "Time since the oldest record that a consumer group has not consumed was written.");
         lags.stream()
                 .filter(lag -> lag.behindMs() != ConsumerLag.UNKNOWN)
-                .forEach(lag -> text.sample(
-                        "",
-                        Double.toString(lag.behindMs() / MS_PER_SECOND),
-                        "group",
-                        lag.group(),
-                        "topic",
-                        lag.topic()));
+                .forEach(lag ->
+                        metrics.sample(lag.behindMs() / MS_PER_SECOND, "group", lag.group(), "topic", lag.topic()));
     }
 
     private List<TopicLag> current() {

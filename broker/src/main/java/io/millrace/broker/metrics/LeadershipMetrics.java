@@ -46,14 +46,16 @@ final class LeadershipMetrics implements MetricsSource, MetadataLog.ImageListene
     }
 
     @Override
-    public void addTo(MetricsText text) {
-        text.counter("millrace_isr_shrinks_total", "Times that a partition led by this broker lost an in-sync replica.")
+    public void addTo(MetricFamilies metrics) {
+        metrics.counter(
+                        "millrace_isr_shrinks_total",
+                        "Times that a partition led by this broker lost an in-sync replica.")
                 .sample(shrinks.sum());
-        text.counter(
+        metrics.counter(
                         "millrace_isr_expands_total",
                         "Times that a partition led by this broker gained an in-sync replica.")
                 .sample(expands.sum());
-        text.counter(
+        metrics.counter(
                         "millrace_leader_elections_total",
                         "Times that this broker became the leader of an existing partition.")
                 .sample(elections.sum());

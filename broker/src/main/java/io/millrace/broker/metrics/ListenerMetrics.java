@@ -11,25 +11,24 @@ record ListenerMetrics(NetworkServer network) implements MetricsSource {
     private static final String LISTENER = "listener";
 
     @Override
-    public void addTo(MetricsText text) {
+    public void addTo(MetricFamilies metrics) {
         Map<String, ListenerStats> listeners = network.listenerStats();
-        text.gauge("millrace_listener_connections", "Open connections of a listener.");
-        listeners.forEach((name, stats) -> text.sample(LISTENER, name, stats.open()));
-        text.counter("millrace_connections_closed_total", "Accepted connections that have ended.");
+        metrics.gauge("millrace_listener_connections", "Open connections of a listener.");
+        listeners.forEach((name, stats) -> metrics.sample(LISTENER, name, stats.open()));
+        metrics.counter("millrace_connections_closed_total", "Accepted connections that have ended.");
         listeners.forEach((name, stats) -> {
             for (CloseReason reason : CloseReason.values()) {
-                text.sample(
-                        "",
-                        Long.toString(stats.closed(reason)),
+                metrics.sample(
+                        stats.closed(reason),
                         LISTENER,
                         name,
                         "reason",
                         reason.name().toLowerCase(Locale.ROOT));
             }
         });
-        text.gauge(
+        metrics.gauge(
                 "millrace_tls_certificate_expiry_timestamp_seconds",
                 "Time since 1970 at which the first certificate of a listener's chain expires.");
-        network.certificateExpiryMs().forEach((name, ms) -> text.sample(LISTENER, name, ms / 1_000));
+        network.certificateExpiryMs().forEach((name, ms) -> metrics.sample(LISTENER, name, ms / 1_000));
     }
 }

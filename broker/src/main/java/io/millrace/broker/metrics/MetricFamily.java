@@ -2,17 +2,20 @@ package io.millrace.broker.metrics;
 
 import java.util.List;
 
-/** The samples of one metric in one scrape, in the data model of Prometheus. */
-record MetricFamily(String name, Type type, String help, List<Sample> samples) {
-    enum Type {
+/** The present values of one metric. A histogram has only distributions, and the other types have only samples. */
+public record MetricFamily(
+        String name, Type type, String help, List<Sample> samples, List<Distribution> distributions) {
+    /** The types of Prometheus. */
+    public enum Type {
         GAUGE,
         COUNTER,
         HISTOGRAM
     }
 
-    /**
-     * @param suffix of the family's name
-     * @param labels names and values in turn
-     */
-    record Sample(String suffix, String value, List<String> labels) {}
+    /** @param labels names and values in turn */
+    public record Sample(double value, List<String> labels) {}
+
+    /** @param counts one for each upper bound, and a last one for longer durations. They are not cumulative */
+    public record Distribution(
+            String label, String labelValue, List<Double> boundsSeconds, List<Long> counts, double sumSeconds) {}
 }

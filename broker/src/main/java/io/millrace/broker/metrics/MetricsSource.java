@@ -3,5 +3,5 @@ package io.millrace.broker.metrics;
 /** Adds metric families to a scrape. May wait. */
 @FunctionalInterface
 interface MetricsSource {
-    void addTo(MetricsText text);
+    void addTo(MetricFamilies metrics);
 }

@@ -13,15 +13,15 @@ record QuorumMetrics(BrokerHealth health, Supplier<CompletableFuture<QuorumState
     private static final QuorumState UNKNOWN = new QuorumState(QuorumState.NO_LEADER, 0, 0, List.of());
 
     @Override
-    public void addTo(MetricsText text) {
+    public void addTo(MetricFamilies metrics) {
         ClusterImage image = health.metadata().image();
-        text.gauge("millrace_ready", "1 if /health/ready of this broker answers 200.")
+        metrics.gauge("millrace_ready", "1 if /health/ready of this broker answers 200.")
                 .sample(health.notReady().isEmpty() ? 1 : 0);
-        text.gauge("millrace_brokers_fenced", "Brokers of the cluster that are down.")
+        metrics.gauge("millrace_brokers_fenced", "Brokers of the cluster that are down.")
                 .sample(image.brokers().values().stream()
                         .filter(BrokerRegistration::fenced)
                         .count());
-        text.gauge("millrace_metadata_version", "Metadata commands that this broker has applied.")
+        metrics.gauge("millrace_metadata_version", "Metadata commands that this broker has applied.")
                 .sample(image.version());
 
         // Without a controller the request fails or hangs. The metrics then show that there is none.
@@ -30,15 +30,16 @@ record QuorumMetrics(BrokerHealth health, Supplier<CompletableFuture<QuorumState
                 .completeOnTimeout(UNKNOWN, 1, TimeUnit.SECONDS)
                 .join();
         boolean isController = state.leaderId() == health.replicas().brokerId();
-        text.gauge("millrace_active_controller", "1 if this broker is the active controller.")
+        metrics.gauge("millrace_active_controller", "1 if this broker is the active controller.")
                 .sample(isController ? 1 : 0);
         if (isController) {
-            text.gauge("millrace_controller_epoch", "Epoch of the active controller. Each election raises it.")
+            metrics.gauge("millrace_controller_epoch", "Epoch of the active controller. Each election raises it.")
                     .sample(state.term());
-            text.gauge("millrace_metadata_lag_entries", "Committed entries of the metadata log that a broker lacks.");
+            metrics.gauge(
+                    "millrace_metadata_lag_entries", "Committed entries of the metadata log that a broker lacks.");
             state.members().stream()
                     .filter(member -> member.end() >= 0)
-                    .forEach(member -> text.sample(
+                    .forEach(member -> metrics.sample(
                             "broker",
                             Integer.toString(member.brokerId()),
                             Math.max(0, state.committed() - member.end())));

@@ -12,32 +12,32 @@ import java.util.function.ToLongFunction;
 /** Traffic of topics, and the state of the cluster's partitions. */
 record ReplicationMetrics(MetadataLog metadata, Replicas replicas) implements MetricsSource {
     @Override
-    public void addTo(MetricsText text) {
+    public void addTo(MetricFamilies metrics) {
         PartitionStates states = PartitionStates.of(metadata.image(), replicas);
-        text.gauge(
+        metrics.gauge(
                         "millrace_partitions_under_replicated",
                         "Partitions led by this broker with a replica that is not in sync.")
                 .sample(states.underReplicated());
-        text.gauge(
+        metrics.gauge(
                         "millrace_partitions_under_min_isr",
                         "Partitions led by this broker with fewer in-sync replicas than min.insync.replicas.")
                 .sample(states.underMinInSync());
-        text.gauge("millrace_partitions_without_leader", "Partitions of the cluster that have no leader.")
+        metrics.gauge("millrace_partitions_without_leader", "Partitions of the cluster that have no leader.")
                 .sample(states.withoutLeader());
-        text.gauge(
+        metrics.gauge(
                 "millrace_topic_unstable_records",
                 "Offsets that read_committed consumers cannot read yet because of an open transaction.");
-        TopTopics.add(text, sums(this::unstableOffsets));
-        text.counter("millrace_topic_received_bytes_total", "Bytes of records from producers.");
-        TopTopics.add(text, sums(partition -> partition.traffic().receivedBytes()));
-        text.counter("millrace_topic_received_records_total", "Records from producers.");
-        TopTopics.add(text, sums(partition -> partition.traffic().receivedRecords()));
-        text.counter("millrace_topic_sent_bytes_total", "Bytes of records sent to consumers.");
-        TopTopics.add(text, sums(partition -> partition.traffic().sentBytes()));
-        text.counter(
+        TopTopics.add(metrics, sums(this::unstableOffsets));
+        metrics.counter("millrace_topic_received_bytes_total", "Bytes of records from producers.");
+        TopTopics.add(metrics, sums(partition -> partition.traffic().receivedBytes()));
+        metrics.counter("millrace_topic_received_records_total", "Records from producers.");
+        TopTopics.add(metrics, sums(partition -> partition.traffic().receivedRecords()));
+        metrics.counter("millrace_topic_sent_bytes_total", "Bytes of records sent to consumers.");
+        TopTopics.add(metrics, sums(partition -> partition.traffic().sentBytes()));
+        metrics.counter(
                 "millrace_topic_sent_records_total",
                 "Offsets sent to consumers, including markers and compacted records.");
-        TopTopics.add(text, sums(partition -> partition.traffic().sentRecords()));
+        TopTopics.add(metrics, sums(partition -> partition.traffic().sentRecords()));
     }
 
     private long unstableOffsets(Partition partition) {

@@ -11,22 +11,23 @@ record RequestMetrics(RequestStats stats) implements MetricsSource {
     private static final double NANOS_PER_SECOND = 1e9;
 
     @Override
-    public void addTo(MetricsText text) {
+    public void addTo(MetricFamilies metrics) {
         List<ApiStats> keys = stats.snapshot();
-        text.counter("millrace_requests_total", "Requests of clients.");
-        keys.forEach(key -> text.sample(KEY, key.key().name, key.count()));
-        text.counter("millrace_request_errors_total", "Requests that failed, at least for one partition.");
-        keys.forEach(key -> text.sample(KEY, key.key().name, key.errors()));
-        text.histogram(
+        metrics.counter("millrace_requests_total", "Requests of clients.");
+        keys.forEach(key -> metrics.sample(KEY, key.key().name, key.count()));
+        metrics.counter("millrace_request_errors_total", "Requests that failed, at least for one partition.");
+        keys.forEach(key -> metrics.sample(KEY, key.key().name, key.errors()));
+        metrics.histogram(
                 "millrace_request_seconds",
                 "Time from the decoding of a request until its response is ready. A fetch includes the wait for"
                         + " records.");
-        keys.forEach(key -> text.buckets(KEY, key.key().name, RequestStats.BUCKET_MICROS, key.buckets(), key.nanos()));
-        text.counter(
+        keys.forEach(
+                key -> metrics.buckets(KEY, key.key().name, RequestStats.BUCKET_MICROS, key.buckets(), key.nanos()));
+        metrics.counter(
                 "millrace_produce_stage_seconds_total",
                 "Time of produce requests until they are written (queue), and then in waiting for the local flush alone (disk) or for followers (replication).");
         stats.produceStages()
                 .nanosByStage()
-                .forEach((stage, nanos) -> text.sample("", Double.toString(nanos / NANOS_PER_SECOND), "stage", stage));
+                .forEach((stage, nanos) -> metrics.sample(nanos / NANOS_PER_SECOND, "stage", stage));
     }
 }

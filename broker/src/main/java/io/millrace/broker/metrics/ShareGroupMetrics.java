@@ -15,31 +15,30 @@ record ShareGroupMetrics(SharePartitions partitions) implements MetricsSource {
     private static final int SAMPLES_MAX = 1_000;
 
     @Override
-    public void addTo(MetricsText text) {
+    public void addTo(MetricFamilies metrics) {
         List<Map.Entry<GroupTopic, ShareRecordCounts>> largest = partitions.counts().entrySet().stream()
                 .sorted(Comparator.comparingLong((Map.Entry<GroupTopic, ShareRecordCounts> entry) ->
                                 entry.getValue().locked() + entry.getValue().waiting())
                         .reversed())
                 .limit(SAMPLES_MAX)
                 .toList();
-        text.gauge(
+        metrics.gauge(
                 "millrace_share_group_locked_records",
                 "Records that members of a share group are processing, for partitions that this broker leads.");
-        add(text, largest, ShareRecordCounts::locked);
-        text.gauge(
+        add(metrics, largest, ShareRecordCounts::locked);
+        metrics.gauge(
                 "millrace_share_group_waiting_records",
                 "Records that wait for a member of a share group, for partitions that this broker leads.");
-        add(text, largest, ShareRecordCounts::waiting);
+        add(metrics, largest, ShareRecordCounts::waiting);
     }
 
     private static void add(
-            MetricsText text,
+            MetricFamilies metrics,
             List<Map.Entry<GroupTopic, ShareRecordCounts>> counts,
             ToLongFunction<ShareRecordCounts> value) {
         for (Map.Entry<GroupTopic, ShareRecordCounts> entry : counts) {
-            text.sample(
-                    "",
-                    Long.toString(value.applyAsLong(entry.getValue())),
+            metrics.sample(
+                    value.applyAsLong(entry.getValue()),
                     "group",
                     entry.getKey().group(),
                     "topic",

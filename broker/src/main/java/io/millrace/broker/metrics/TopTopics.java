@@ -13,11 +13,11 @@ final class TopTopics {
 
     private TopTopics() {}
 
-    static void add(MetricsText text, Map<String, Long> values) {
+    static void add(MetricFamilies metrics, Map<String, Long> values) {
         if (values.size() <= TOPICS_MAX) {
             values.entrySet().stream()
                     .sorted(Map.Entry.comparingByKey())
-                    .forEach(topic -> text.sample("topic", topic.getKey(), topic.getValue()));
+                    .forEach(topic -> metrics.sample("topic", topic.getKey(), topic.getValue()));
             return;
         }
         long total = values.values().stream().mapToLong(Long::longValue).sum();
@@ -25,10 +25,10 @@ final class TopTopics {
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .limit(TOPICS_MAX)
                 .mapToLong(topic -> {
-                    text.sample("topic", topic.getKey(), topic.getValue());
+                    metrics.sample("topic", topic.getKey(), topic.getValue());
                     return topic.getValue();
                 })
                 .sum();
-        text.sample("topic", OTHER, total - written);
+        metrics.sample("topic", OTHER, total - written);
     }
 }

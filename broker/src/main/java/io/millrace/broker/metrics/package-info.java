@@ -1,7 +1,6 @@
 /**
- * The Prometheus endpoint {@code GET /metrics}, on the address of {@code metrics.listen}, and the health pages for
- * supervisors. For each scrape {@link io.millrace.broker.metrics.BrokerMetrics} collects the current values and writes them
- * with {@link io.millrace.broker.metrics.MetricsText}. There is no registry.
+ * The metrics and the health of a broker. For each scrape or export, {@link io.millrace.broker.metrics.BrokerMetrics} reads the
+ * counters of the other packages and selects a bounded number of series.
  */
 @NullMarked
 package io.millrace.broker.metrics;

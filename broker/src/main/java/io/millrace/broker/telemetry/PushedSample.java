@@ -14,8 +14,14 @@ record PushedSample(Series series, Kind kind, double value) {
      * @param labels names and values in turn, sorted by name. No name occurs twice
      */
     record Series(String family, List<String> labels) {
+        private static final int CHARS_MIN = 180;
+        private static final int CHARS_PER_STRING_MIN = 20;
+
+        /** The size for the memory limit. A series with short names still needs a meter, and an object for each label. */
         int chars() {
-            return family.length() + labels.stream().mapToInt(String::length).sum();
+            int length =
+                    family.length() + labels.stream().mapToInt(String::length).sum();
+            return Math.max(length, Math.max(CHARS_MIN, CHARS_PER_STRING_MIN * labels.size()));
         }
     }
 

@@ -6,9 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.millrace.broker.BrokerServer;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +46,7 @@ class ConsoleAccessTest {
                         .split(" ", -1)));
         assertThat(new ProcessBuilder(keytool).start().waitFor()).isZero();
         http = https(false);
-        broker = startBroker(folder.resolve("data"), Map.of("listen", "SASL_SSL://127.0.0.1:0"));
+        broker = startBroker(folder.resolve("data"), Map.of("listen", "SASL_SSL://127.0.0.1:0", "metrics.listen", "0"));
         anonymous = ConsoleClient.of(http, "https", broker);
         admin = anonymous.logIn("admin");
         for (String topic : List.of("open", "hidden")) {
@@ -89,6 +93,19 @@ class ConsoleAccessTest {
     private static ConsoleClient newUser(String name) throws Exception {
         admin.post("set-user", "{'name':'%s','password':'%s'}".formatted(name, ConsoleClient.PASSWORD));
         return anonymous.logIn(name);
+    }
+
+    @Test
+    void reportsTheExpiryOfItsCertificateAsAMetric() throws Exception {
+        var certificate = (X509Certificate) KeyStore.getInstance(store.toFile(), STORE_PASSWORD.toCharArray())
+                .getCertificate("mykey");
+        double seconds = (double) certificate.getNotAfter().toInstant().getEpochSecond();
+        URI metrics = URI.create(
+                "http://127.0.0.1:" + broker.metricsAddress().orElseThrow().getPort() + "/metrics");
+        assertThat(http.send(HttpRequest.newBuilder(metrics).build(), BodyHandlers.ofString())
+                        .body()
+                        .lines())
+                .contains("millrace_tls_certificate_expiry_timestamp_seconds{listener=\"SASL_SSL\"} " + seconds);
     }
 
     @Test

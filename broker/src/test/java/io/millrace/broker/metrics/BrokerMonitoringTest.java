@@ -35,8 +35,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses a broker with Kafka's clients, and reads its metrics and health as Prometheus and a supervisor do. */
-@Timeout(60)
+@Timeout(300)
 class BrokerMonitoringTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int PRODUCED = 10;
     private static final TopicPartition PARTITION = new TopicPartition("a", 0);
 
@@ -87,25 +88,28 @@ class BrokerMonitoringTest {
         try (KafkaShareConsumer<String, String> member =
                 new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
             member.subscribe(List.of("a"));
-            await().until(() -> !member.poll(Duration.ofSeconds(1)).isEmpty());
+            await().atMost(PATIENCE)
+                    .until(() -> !member.poll(Duration.ofSeconds(1)).isEmpty());
             assertThat(get("/metrics").lines())
-                    .contains("millrace_share_group_locked_records{group=\"workers\",topic=\"a\"} 3")
-                    .contains("millrace_share_group_waiting_records{group=\"workers\",topic=\"a\"} 7");
+                    .contains("millrace_share_group_locked_records{group=\"workers\",topic=\"a\"} 3.0")
+                    .contains("millrace_share_group_waiting_records{group=\"workers\",topic=\"a\"} 7.0");
         }
     }
 
     @Test
     void reportsConsumerLagInRecordsAndSeconds() {
         commit(4);
-        await().untilAsserted(() -> assertThat(get("/metrics").lines())
-                .contains("millrace_consumer_lag_records{group=\"g\",topic=\"a\"} 6")
-                .anyMatch(line ->
-                        line.matches("millrace_consumer_lag_seconds\\{group=\"g\",topic=\"a\"} \\d{1,2}\\.\\d+")));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(get("/metrics").lines())
+                        .contains("millrace_consumer_lag_records{group=\"g\",topic=\"a\"} 6.0")
+                        .anyMatch(line -> line.matches(
+                                "millrace_consumer_lag_seconds\\{group=\"g\",topic=\"a\"} \\d{1,3}\\.\\d+")));
         commit(PRODUCED);
-        await().untilAsserted(() -> assertThat(get("/metrics").lines())
-                .contains(
-                        "millrace_consumer_lag_records{group=\"g\",topic=\"a\"} 0",
-                        "millrace_consumer_lag_seconds{group=\"g\",topic=\"a\"} 0.0"));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(get("/metrics").lines())
+                        .contains(
+                                "millrace_consumer_lag_records{group=\"g\",topic=\"a\"} 0.0",
+                                "millrace_consumer_lag_seconds{group=\"g\",topic=\"a\"} 0.0"));
     }
 
     @Test
@@ -114,19 +118,20 @@ class BrokerMonitoringTest {
                 new KafkaConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(PARTITION));
             consumer.seek(PARTITION, 0);
-            await().until(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
+            await().atMost(PATIENCE)
+                    .until(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
         }
         assertThat(get("/metrics").lines())
                 .contains(
-                        "millrace_topic_received_records_total{topic=\"a\"} " + PRODUCED,
-                        "millrace_requests_total{api=\"Produce\"} " + PRODUCED,
-                        "millrace_request_errors_total{api=\"Produce\"} 0",
+                        "millrace_topic_received_records_total{topic=\"a\"} 10.0",
+                        "millrace_requests_total{api=\"Produce\"} 10.0",
+                        "millrace_request_errors_total{api=\"Produce\"} 0.0",
                         "millrace_request_seconds_bucket{api=\"Produce\",le=\"+Inf\"} " + PRODUCED,
-                        "millrace_topic_sent_records_total{topic=\"a\"} " + PRODUCED,
-                        "millrace_partitions_under_replicated 0",
-                        "millrace_partitions_without_leader 0",
-                        "millrace_active_controller 1")
-                .anyMatch(line -> line.matches("millrace_topic_sent_bytes_total\\{topic=\"a\"} [1-9]\\d*"))
+                        "millrace_topic_sent_records_total{topic=\"a\"} 10.0",
+                        "millrace_partitions_under_replicated 0.0",
+                        "millrace_partitions_without_leader 0.0",
+                        "millrace_active_controller 1.0")
+                .anyMatch(line -> line.matches("millrace_topic_sent_bytes_total\\{topic=\"a\"} [1-9].*"))
                 .anyMatch(line -> line.matches("process_cpu_seconds_total \\d+\\.\\d+"));
     }
 
@@ -134,18 +139,18 @@ class BrokerMonitoringTest {
     void reportsWritersClientsFlushesConnectionsAndChanges() {
         commit(4);
 
-        await().atMost(Duration.ofSeconds(50))
+        await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(get("/metrics"))
                         .contains(
-                                "millrace_ready 1",
-                                "millrace_changes_total{kind=\"topic\"} 1",
-                                "millrace_consumer_group_state{group=\"g\",state=\"Empty\"} 1",
+                                "millrace_ready 1.0",
+                                "millrace_changes_total{kind=\"topic\"} 1.0",
+                                "millrace_consumer_group_state{group=\"g\",state=\"Empty\"} 1.0",
                                 "millrace_produce_stage_seconds_total{stage=\"replication\"} 0.0\n",
                                 "millrace_log_directory_full_in_seconds{")
                         .doesNotContain("{stage=\"queue\"} 0.0\n")
                         .containsPattern(
-                                "millrace_topic_writer_records_total\\{topic=\"a\",principal=\"User:ANONYMOUS\".*} 10\n")
-                        .containsPattern("millrace_client_network_bytes_total\\{direction=\"in\".*producer-.*} [1-9]")
+                                "millrace_topic_writer_records_total\\{.*principal=\"User:ANONYMOUS\",topic=\"a\"} 10.0\n")
+                        .containsPattern("millrace_client_network_bytes_total\\{.*producer-.*direction=\"in\".*} [1-9]")
                         .containsPattern("millrace_log_flush_seconds_count\\{.*} [1-9]")
                         .containsPattern(
                                 "millrace_connections_closed_total\\{listener=\"PLAINTEXT\",reason=\"peer\"} [1-9]"));

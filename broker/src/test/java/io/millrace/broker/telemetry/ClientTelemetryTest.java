@@ -48,7 +48,7 @@ class ClientTelemetryTest {
                 await().untilAsserted(() -> assertThat(metrics(broker, http))
                         .contains("# TYPE kafka_client_producer_record_send_total counter")
                         .anyMatch(line -> line.matches("kafka_client_producer_record_send_total\\{"
-                                + "client_id=\"orders-1\",client_instance_id=\"[^\"]{22}\".*} 3")));
+                                + "client_id=\"orders-1\",client_instance_id=\"[^\"]{22}\".*} 3.0")));
                 assertThat(metrics(broker, http))
                         .noneMatch(line -> line.startsWith("kafka_client_") && line.contains("billing-1"))
                         .noneMatch(line -> line.startsWith("kafka_client_producer_request"));

@@ -162,6 +162,10 @@ class ConsoleIT {
             browser.press("Apply");
             browser.awaitText("The offsets are reset");
             assertThat(consumer.committed(Set.of(partition))).containsEntry(partition, new OffsetAndMetadata(0, ""));
+            browser.press("Close");
+            browser.awaitText("The group has unread records and no members");
+            browser.press("Changes");
+            browser.awaitText("offsets reset: " + partition + " to 0");
         } finally {
             delete(topic);
         }
@@ -246,6 +250,7 @@ class ConsoleIT {
                     "ConsoleIT-second", Map.of("join", first.bootstrap(), "console.listen", "off"))) {
                 browser.open(awaitConsole(port));
                 browser.awaitText("2 of 2");
+                browser.awaitText("Broker\tReceived");
                 Map<Integer, List<Integer>> replicas =
                         IntStream.range(0, 12).boxed().collect(Collectors.toMap(index -> index, _ -> List.of(drained)));
                 JavaClients.done(admin.createTopics(List.of(new NewTopic("moved", replicas)))

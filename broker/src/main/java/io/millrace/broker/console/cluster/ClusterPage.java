@@ -11,19 +11,15 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.CordonedLogDirs;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The overview, and the brokers with their disks. */
 public final class ClusterPage {
-    private static final double NANOS_PER_MS = 1e6;
-
     private final ConsoleView view;
 
     public ClusterPage(ConsoleView view) {
@@ -32,23 +28,12 @@ public final class ClusterPage {
 
     /** Counters since startup: the page computes rates from two answers. */
     private JsonObject traffic() {
-        List<JsonObject> requests = new ArrayList<>();
-        for (RequestStats.ApiStats stats : view.network().requestStats().snapshot()) {
-            if (stats.key() == ApiKeys.PRODUCE || stats.key() == ApiKeys.FETCH) {
-                requests.add(new JsonObject()
-                        .put("api", stats.key().name)
-                        .put("count", stats.count())
-                        .put("errors", stats.errors())
-                        .put("buckets", stats.buckets()));
-            }
-        }
+        var report = view.activity().traffic(view.access());
         return new JsonObject()
-                .put("nowMs", System.nanoTime() / NANOS_PER_MS)
-                .put("connections", view.network().connectionCount())
-                .put("receivedBytes", view.network().traffic().receivedBytes())
-                .put("sentBytes", view.network().traffic().sentBytes())
+                .put("nowMs", System.currentTimeMillis())
                 .put("bucketMicros", RequestStats.BUCKET_MICROS)
-                .put("requests", requests);
+                .put("rows", report.rows().stream().map(RowJson::fields).toList())
+                .put("missingBrokers", report.missingBrokers());
     }
 
     /** Traffic and disks are missing if the user may not describe the cluster. */

@@ -9,8 +9,10 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.internals.Topic;
 
 /** Finds what is wrong in the cluster, and says in plain words what to do. */
 final class Problems {
@@ -50,7 +52,10 @@ final class Problems {
     private void checkPartitions(List<TopicImage> topics) {
         List<String> withoutLeader = new ArrayList<>();
         List<String> underReplicated = new ArrayList<>();
-        for (TopicImage topic : topics) {
+        List<TopicImage> internalLast = topics.stream()
+                .sorted(Comparator.comparing(topic -> Topic.isInternal(topic.name())))
+                .toList();
+        for (TopicImage topic : internalLast) {
             for (int index = 0; index < topic.partitions().size(); index++) {
                 PartitionImage partition = topic.partitions().get(index);
                 if (!partition.hasLeader()) {

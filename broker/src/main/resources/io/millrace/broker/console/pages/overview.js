@@ -1,8 +1,8 @@
 import { get } from './api.js';
-import { chart } from './chart.js';
 import { h, card, figures, heading, link, note, problem, table } from './dom.js';
 import { bytes, duration, number, rate } from './format.js';
 import { live } from './live.js';
+import { total, traffic } from './traffic.js';
 
 const POINTS = 150, ROWS = 5;
 
@@ -20,9 +20,9 @@ export function overview(page) {
         'Brokers running': `${now.running} of ${now.brokers}`,
         Topics: number(now.topics),
         Partitions: number(now.partitions),
-        Connections: number(now.traffic?.connections ?? null),
+        Connections: number(now.traffic && total(now.traffic.rows, row => row.connections)),
       }),
-      now.traffic && card(`Traffic of broker ${now.broker}`, traffic(samples), note(`Cluster ${now.clusterId}`)),
+      now.traffic && card('Traffic', traffic(samples), note(`Cluster ${now.clusterId}, seen from broker ${now.broker}`)),
     ];
   }, 2000);
   return [heading('Overview'), state, h('div', { class: 'halves' },
@@ -43,33 +43,4 @@ async function growingTopics() {
     '#Written': topic => rate(topic.bytesPerSecond),
     '#Size': topic => bytes(topic.bytes),
   }, 'Nothing was written in the last minute.');
-}
-
-/** @param {Traffic[]} samples counters since the start of the broker */
-function traffic(samples) {
-  const now = samples[samples.length - 1], before = samples.at(-15);
-  const points = samples.slice(1).map((sample, i) => {
-    const increases = [sample.receivedBytes - samples[i].receivedBytes, sample.sentBytes - samples[i].sentBytes];
-    const seconds = (sample.nowMs - samples[i].nowMs) / 1000;
-    return [Date.now() - now.nowMs + sample.nowMs, ...increases.map(increase => Math.max(0, increase / seconds))];
-  });
-  const last = points.at(-1);
-  return [figures({
-    Received: last ? rate(last[1]) : '…',
-    Sent: last ? rate(last[2]) : '…',
-    'Produce p99': latency(now, before, 'Produce'),
-    'Fetch p99, with waiting': latency(now, before, 'Fetch'),
-    'Failed requests': number(now.requests.reduce((sum, api) => sum + api.errors, 0)),
-  }), chart(points, ['Received', 'Sent'], rate)];
-}
-
-/** @param {Traffic} now @param {Traffic | undefined} before @param {string} api */
-function latency(now, before, api) {
-  const [counts, earlier] = [now, before].map(sample => sample?.requests.find(request => request.api === api)?.buckets ?? []);
-  const buckets = counts.map((count, i) => count - (earlier[i] ?? 0));
-  const total = buckets.reduce((sum, count) => sum + count, 0);
-  if (total <= 0) return '–';
-  let seen = 0;
-  const bucket = buckets.findIndex(count => (seen += count) >= total * 0.99);
-  return bucket < now.bucketMicros.length ? `≤ ${now.bucketMicros[bucket] / 1000} ms` : `> ${now.bucketMicros[bucket - 1] / 1e6} s`;
 }

@@ -1,4 +1,4 @@
-package io.millrace.broker.metrics;
+package io.millrace.broker.metrics.export;
 
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;

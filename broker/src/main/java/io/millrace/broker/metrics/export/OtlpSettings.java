@@ -1,4 +1,4 @@
-package io.millrace.broker.metrics;
+package io.millrace.broker.metrics.export;
 
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigValues;

@@ -1,4 +1,4 @@
-package io.millrace.broker.metrics;
+package io.millrace.broker.metrics.export;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.broker.BrokerConfig;
 import io.millrace.broker.BrokerServer;
+import io.millrace.broker.metrics.MetricFamilies;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -72,7 +73,9 @@ class OtlpExporterTest {
                     .anyMatch(metric -> metric.getName().equals("millrace_ready")
                             && metric.getGauge().getDataPoints(0).getAsDouble() == 1)
                     .anyMatch(metric -> metric.getName().equals("millrace_changes_total")
-                            && metric.getSum().getIsMonotonic());
+                            && metric.getSum().getIsMonotonic())
+                    .anyMatch(metric -> metric.getName().equals("millrace_log_flush_seconds") && metric.hasHistogram())
+                    .anyMatch(metric -> metric.getName().equals("jvm.memory.used"));
         } finally {
             collector.stop(0);
         }
@@ -80,11 +83,13 @@ class OtlpExporterTest {
 
     @Test
     void encodesBucketsWithoutAccumulatingThem() throws IOException {
-        MetricsText text = new MetricsText().histogram("latency", "Latency.");
-        text.buckets("api", "Fetch", List.of(1_000L, 2_000L), List.of(9L, 9L, 9L), 1);
-        text.buckets("api", "Produce", List.of(1_000L, 2_000L), List.of(3L, 0L, 2L), 500_000_000);
+        MetricsData.Builder request = MetricsData.newBuilder();
+        request.addResourceMetricsBuilder().addScopeMetricsBuilder();
+        MetricFamilies latency = new MetricFamilies().histogram("latency", "Latency.");
+        latency.buckets("api", "Fetch", List.of(1_000L, 2_000L), List.of(9L, 9L, 9L), 1);
+        latency.buckets("api", "Produce", List.of(1_000L, 2_000L), List.of(3L, 0L, 2L), 500_000_000);
 
-        var point = metrics(new OtlpEncoder(1, 2).encode(List.of(), text.families()))
+        var point = metrics(new OtlpHistograms(1).addTo(request.build().toByteArray(), latency.families(), 2))
                 .getFirst()
                 .getHistogram()
                 .getDataPoints(1);

@@ -1,20 +1,27 @@
-package io.millrace.broker.metrics;
+package io.millrace.broker.metrics.export;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.broker.metrics.BrokerHealth;
+import io.millrace.broker.metrics.BrokerMetrics;
+import io.millrace.broker.metrics.MetricFamily;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * HTTP server for {@code GET /metrics}, {@code /health/live} and {@code /health/ready}. Requests run on virtual threads, a
  * few at a time.
  */
 public final class MetricsServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MetricsServer.class);
     static final String PATH = "/metrics";
     private static final int CONCURRENT_REQUESTS_MAX = 4;
     private static final int OK = 200;
@@ -25,10 +32,12 @@ public final class MetricsServer implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService threads;
     private final Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
-    private final Supplier<String> metrics;
+    private final Supplier<List<MetricFamily>> metrics;
     private final HealthPages health;
+    private @Nullable PrometheusExposition exposition;
 
-    private MetricsServer(HttpServer server, ExecutorService threads, Supplier<String> metrics, HealthPages health) {
+    private MetricsServer(
+            HttpServer server, ExecutorService threads, Supplier<List<MetricFamily>> metrics, HealthPages health) {
         this.server = server;
         this.threads = threads;
         this.metrics = metrics;
@@ -38,10 +47,10 @@ public final class MetricsServer implements AutoCloseable {
     /** @throws IOException if the server cannot listen on the address */
     public static MetricsServer start(InetSocketAddress address, BrokerMetrics metrics, BrokerHealth health)
             throws IOException {
-        return start(address, metrics::text, new HealthPages(health::notLive, health::notReady));
+        return start(address, metrics::collect, new HealthPages(health::notLive, health::notReady));
     }
 
-    static MetricsServer start(InetSocketAddress address, Supplier<String> metrics, HealthPages health)
+    static MetricsServer start(InetSocketAddress address, Supplier<List<MetricFamily>> metrics, HealthPages health)
             throws IOException {
         HttpServer server;
         try {
@@ -77,6 +86,9 @@ public final class MetricsServer implements AutoCloseable {
             } else {
                 try {
                     sendMetrics(exchange);
+                } catch (RuntimeException e) {
+                    LOG.error("Cannot answer a scrape", e);
+                    exchange.sendResponseHeaders(UNAVAILABLE, -1);
                 } finally {
                     permits.release();
                 }
@@ -85,15 +97,26 @@ public final class MetricsServer implements AutoCloseable {
     }
 
     private void sendMetrics(HttpExchange exchange) throws IOException {
-        byte[] body = metrics.get().getBytes(StandardCharsets.UTF_8);
-        exchange.getResponseHeaders().set("Content-Type", MetricsText.CONTENT_TYPE);
+        byte[] body = exposition().scrape();
+        exchange.getResponseHeaders().set("Content-Type", PrometheusExposition.CONTENT_TYPE);
         exchange.sendResponseHeaders(OK, body.length);
         exchange.getResponseBody().write(body);
     }
 
+    /** Loads Micrometer at the first scrape, so that the broker starts without it. */
+    private synchronized PrometheusExposition exposition() {
+        if (exposition == null) {
+            exposition = new PrometheusExposition(metrics);
+        }
+        return exposition;
+    }
+
     @Override
-    public void close() {
+    public synchronized void close() {
         server.stop(0);
         threads.shutdownNow();
+        if (exposition != null) {
+            exposition.close();
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.cli.transfer.records;
 
+import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.RecordImport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -19,6 +20,18 @@ final class ImportRequests {
         while (nextOffset < offset) {
             add(RawBatches.empty(nextOffset, Math.min(offset, nextOffset + RecordImport.OFFSETS_MAX)));
         }
+    }
+
+    /**
+     * Adds a batch of a compacted log, extended over the gap before it where possible. A fetch in the gap then returns
+     * records, as in Kafka. It could otherwise return just an empty batch, on which kafka-python 2.0 fails.
+     */
+    void addCompacted(ByteBuffer batch) {
+        boolean extend = RawBatches.baseOffset(batch) > nextOffset
+                && RawBatches.endOffset(batch) - nextOffset <= RecordImport.OFFSETS_MAX
+                && RecordBatchFormat.recordCount(batch, 0) > 0
+                && !RecordBatchFormat.isControl(batch, 0);
+        add(extend ? RawBatches.withBaseOffset(batch, nextOffset) : batch);
     }
 
     void add(ByteBuffer batch) {

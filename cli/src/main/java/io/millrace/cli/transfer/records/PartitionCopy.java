@@ -73,8 +73,8 @@ public final class PartitionCopy {
             if (first > position && position > 0) {
                 abortDeletedTransactions(requests, first);
             }
+            batches.forEach(range.compacted() ? requests::addCompacted : requests::add);
             requests.skipTo(first);
-            batches.forEach(requests::add);
             requests.batchesByRequest().forEach(request -> append(request, range));
             progress.advanced(position - rest.start(), batches);
         }

@@ -14,6 +14,7 @@ import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
 /** Splits, joins and creates record batches. Each batch is a buffer of its own that starts at index 0. */
 public final class RawBatches {
@@ -52,6 +53,33 @@ public final class RawBatches {
                 old.baseOffset(),
                 appendTime ? old.maxTimestamp() : RecordBatch.NO_TIMESTAMP)) {
             old.forEach(record -> builder.appendWithOffset(record.offset(), record));
+            return builder.build().buffer();
+        }
+    }
+
+    /** Encodes a batch again with a lower base offset, as if compaction had removed its first records. All records stay the same. */
+    static ByteBuffer withBaseOffset(ByteBuffer batch, long baseOffset) {
+        RecordBatch old = MemoryRecords.readableRecords(batch).firstBatch();
+        int gap = Math.toIntExact(old.baseOffset() - baseOffset);
+        try (var builder = new MemoryRecordsBuilder(
+                new ByteBufferOutputStream(old.sizeInBytes()),
+                old.magic(),
+                Compression.of(old.compressionType()).build(),
+                old.timestampType(),
+                baseOffset,
+                old.maxTimestamp(),
+                old.producerId(),
+                old.producerEpoch(),
+                old.baseSequence() < 0
+                        ? old.baseSequence()
+                        : DefaultRecordBatch.decrementSequence(old.baseSequence(), gap),
+                old.isTransactional(),
+                old.isControlBatch(),
+                old.partitionLeaderEpoch(),
+                Integer.MAX_VALUE,
+                old.deleteHorizonMs().orElse(RecordBatch.NO_TIMESTAMP))) {
+            old.forEach(builder::append);
+            builder.overrideLastOffset(old.lastOffset());
             return builder.build().buffer();
         }
     }

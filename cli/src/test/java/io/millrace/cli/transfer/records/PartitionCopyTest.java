@@ -3,6 +3,7 @@ package io.millrace.cli.transfer.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.protocol.RecordBatchFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -87,6 +88,31 @@ class PartitionCopyTest {
         target.produce("wide", "c");
 
         assertThat(target.read("wide")).containsExactly("5000000000:a", "9000000000:b", "9000000005:c");
+    }
+
+    @Test
+    void fetchInAGapOfACompactedLogBeginsWithRecords() {
+        var source = new FixedLog(
+                0,
+                List.of(
+                        at(2, "a"),
+                        MemoryRecords.withIdempotentRecords(
+                                500, Compression.zstd().build(), 7, (short) 0, 1, 0, record("b"), record("c")),
+                        MemoryRecords.withTransactionalRecords(
+                                600, Compression.NONE, 8, (short) 0, 0, 0, record("aborted")),
+                        MemoryRecords.readableRecords(RawBatches.abortMarker(700, 8, (short) 0)),
+                        at(5_000_000_000L, "d")));
+        var range = new PartitionRange(create("gaps", 0).partition(), 0, 5_000_000_001L, true);
+
+        copy(source, range.until(502));
+        copy(source, range);
+
+        assertThat(target.logs().read(range.until(601)))
+                .extracting(batch -> RecordBatchFormat.recordCount(batch, 0))
+                .containsExactly(1, 2, 1);
+        assertThat(target.read("gaps")).containsExactly("2:a", "500:b", "501:c", "5000000000:d");
+        assertThat(new LogComparison(source, target.logs()).compare(range, IGNORED))
+                .isEqualTo(5);
     }
 
     @Test

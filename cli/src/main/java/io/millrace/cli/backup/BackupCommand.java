@@ -77,7 +77,7 @@ public final class BackupCommand extends ResultCommand {
 
     private TransferReport save(ClusterLogs source, BackupWriter writer, PartitionWorkers workers) throws IOException {
         var warnings = new TransferWarnings(err());
-        var reader = new SnapshotReader(source);
+        var reader = new SnapshotReader(source, warnings);
         await(source.admin().describeCluster().nodes()); // reports a wrong security protocol without retries
         List<TopicDefinition> topics = reader.topics(selection);
         ClusterPolicies policies = new PolicyReader(source.admin(), "cluster", warnings).read(ClusterPolicies.NONE);

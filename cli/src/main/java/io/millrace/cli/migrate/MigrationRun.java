@@ -49,7 +49,7 @@ final class MigrationRun {
         this.err = err;
         this.warnings = new TransferWarnings(err);
         this.workers = new PartitionWorkers(err);
-        this.snapshots = new SnapshotReader(source);
+        this.snapshots = new SnapshotReader(source, warnings);
         this.policies = new PolicyReader(source.admin(), "source", warnings);
         this.copy = new ClusterCopy(source, target, options, workers, warnings);
     }

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -22,12 +23,8 @@ import org.apache.kafka.common.TopicPartition;
 public record GroupPositions(String group, boolean share, Map<TopicPartition, OffsetAndMetadata> offsets) {
     /** Reads the offsets of groups of one kind. */
     static List<GroupPositions> read(Admin admin, List<String> groups, boolean share) {
-        if (groups.isEmpty()) {
-            return List.of();
-        }
         if (share) {
-            var result = admin.listShareGroupOffsets(
-                    groups.stream().collect(Collectors.toMap(group -> group, _ -> new ListShareGroupOffsetsSpec())));
+            var result = listShareOffsets(admin, groups);
             return groups.stream()
                     .map(group -> of(
                             group,
@@ -45,6 +42,11 @@ public record GroupPositions(String group, boolean share, Map<TopicPartition, Of
                         await(result.partitionsToOffsetAndMetadata(group)),
                         committed -> new OffsetAndMetadata(committed.offset(), committed.metadata())))
                 .toList();
+    }
+
+    static ListShareGroupOffsetsResult listShareOffsets(Admin admin, List<String> groups) {
+        return admin.listShareGroupOffsets(
+                groups.stream().collect(Collectors.toMap(group -> group, _ -> new ListShareGroupOffsetsSpec())));
     }
 
     private static <T> GroupPositions of(

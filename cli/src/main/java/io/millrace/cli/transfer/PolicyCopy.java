@@ -2,6 +2,7 @@ package io.millrace.cli.transfer;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
+import io.millrace.cli.acl.SuperUsers;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
@@ -49,7 +51,32 @@ final class PolicyCopy {
                         copyConfig(resource, values, target.configs().getOrDefault(resource, Map.of())));
         copyQuotas(source);
         copyAcls(source.acls(), target.acls());
+        if (source.acls().isEmpty()
+                && target.acls().isEmpty()
+                && !source.users().isEmpty()) {
+            warnOfUsersWithoutAccess(source.users().keySet());
+        }
         copied = source;
+    }
+
+    /** Kafka without an authorizer gives all users full access. A new Millrace cluster with logins gives them none. */
+    private void warnOfUsersWithoutAccess(Set<String> users) {
+        Set<String> superUsers;
+        try {
+            superUsers = SuperUsers.of(admin);
+        } catch (AuthorizationException e) {
+            warnings.add("Cannot read the super users of the target: " + e.getMessage());
+            return;
+        }
+        List<String> others = users.stream()
+                .filter(user -> !superUsers.contains("User:" + user))
+                .sorted()
+                .toList();
+        if (!superUsers.isEmpty() && !others.isEmpty()) {
+            warnings.add(
+                    "The target enforces ACLs, and the source has none to copy. These users need 'millrace acl add', unless the target has allow.everyone.if.no.acl.found=true: "
+                            + String.join(", ", others) + '.');
+        }
     }
 
     private void copyUsers(ClusterPolicies source, ClusterPolicies target) {

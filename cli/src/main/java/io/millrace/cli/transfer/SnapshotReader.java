@@ -9,18 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
@@ -40,10 +35,12 @@ public final class SnapshotReader {
 
     private final ClusterLogs cluster;
     private final Admin admin;
+    private final GroupReader groupReader;
 
-    public SnapshotReader(ClusterLogs cluster) {
+    public SnapshotReader(ClusterLogs cluster, TransferWarnings warnings) {
         this.cluster = cluster;
         this.admin = cluster.admin();
+        this.groupReader = new GroupReader(admin, warnings);
     }
 
     public List<TopicDefinition> topics(TopicSelection selection) {
@@ -87,9 +84,9 @@ public final class SnapshotReader {
 
     /** Reads the offsets of groups before those of the logs, so that no group is ahead of the records in the snapshot. */
     public ClusterSnapshot snapshot(List<TopicDefinition> topics, ClusterPolicies policies) {
-        List<GroupPositions> groups = RequestRetries.call(this::groups);
         List<TopicPartition> partitions =
                 topics.stream().flatMap(TopicDefinition::topicPartitions).toList();
+        List<GroupPositions> groups = RequestRetries.call(() -> groupReader.read(partitions));
         Map<TopicPartition, Long> starts = cluster.offsets(partitions, OffsetSpec.earliest());
         Map<TopicPartition, Long> ends = cluster.offsets(partitions, OffsetSpec.latest());
         List<PartitionRange> ranges = new ArrayList<>();
@@ -103,15 +100,5 @@ public final class SnapshotReader {
         }
         var snapshot = new ClusterSnapshot(topics, ranges, groups, policies);
         return snapshot.only(snapshot.topicNames());
-    }
-
-    private List<GroupPositions> groups() {
-        List<GroupPositions> groups = new ArrayList<>();
-        await(admin.listGroups().all()).stream()
-                .collect(Collectors.partitioningBy(
-                        group -> group.type().equals(Optional.of(GroupType.SHARE)),
-                        Collectors.mapping(GroupListing::groupId, Collectors.toCollection(TreeSet::new))))
-                .forEach((share, ids) -> groups.addAll(GroupPositions.read(admin, List.copyOf(ids), share)));
-        return groups;
     }
 }

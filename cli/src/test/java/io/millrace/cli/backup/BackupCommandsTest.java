@@ -86,6 +86,20 @@ class BackupCommandsTest {
     }
 
     @Test
+    void warnsOfUsersWhoLoseTheirAccessInTheTarget(@TempDir Path directory) throws Exception {
+        try (var open = new LocalCluster(directory.resolve("open"), Map.of());
+                var guarded = new LocalCluster(directory.resolve("guarded"), Map.of("super.users", "User:ANONYMOUS"))) {
+            var user = new UserScramCredentialUpsertion(
+                    "app", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), "secret");
+            open.logs().admin().alterUserScramCredentials(List.of(user)).all().get();
+            open.run("backup " + directory);
+
+            assertThat(guarded.run("restore " + directory)).containsPattern("The target enforces ACLs.*: app");
+            assertThat(open.run("restore " + directory)).doesNotContain("enforces ACLs");
+        }
+    }
+
+    @Test
     void abortsTransactionsThatWereOpenDuringTheBackup(@TempDir Path directory) throws Exception {
         try (var producer = source.producer(Map.of("transactional.id", "open"))) {
             producer.initTransactions();

@@ -16,6 +16,9 @@ final class AotTraining {
     private static final int ROUNDS = 5;
     private static final int RECORDS = 100;
 
+    /** Enough for a busy machine, and for an emulated processor when the packages are built for another architecture. */
+    private static final int TIMEOUT_SECONDS = 120;
+
     private final PrintWriter out;
     private final String bootstrap;
 
@@ -53,7 +56,7 @@ final class AotTraining {
     }
 
     private void run(String command) {
-        String[] args = (command + " --bootstrap " + bootstrap).split(" ");
+        String[] args = (command + " --timeout " + TIMEOUT_SECONDS + " --bootstrap " + bootstrap).split(" ");
         int exitCode = Main.run(args, out, out);
         if (exitCode != ExitCode.DONE) {
             throw new IllegalStateException("'" + command + "' failed with exit code " + exitCode);

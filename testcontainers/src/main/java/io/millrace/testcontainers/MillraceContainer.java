@@ -17,4 +17,11 @@ public class MillraceContainer extends KafkaContainer {
     public MillraceContainer(String image) {
         super(DockerImageName.parse(image).asCompatibleSubstituteFor("apache/kafka"));
     }
+
+    /** Points commands in the container at the internal listener. Port 9092 advertises an address of the host. */
+    @Override
+    protected void configure() {
+        super.configure();
+        getEnvMap().putIfAbsent("MILLRACE_BOOTSTRAP", "localhost:9093");
+    }
 }

@@ -12,8 +12,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Installs the archive and the Debian package in a throwaway system without Java. */
 class InstallationTest {
-    /** The system's package database is empty, although it has the files of the dependencies. */
-    private static final String INSTALL = "dpkg --force-depends --install /packages/*.deb";
+    private static final String INSTALL = "apt install -y /packages/*.deb";
+
+    /** Installs the package with a lower version, and with a jar that the upgrade has to remove. */
+    private static final String INSTALL_OLDER = """
+        cd /tmp
+        dpkg-deb --raw-extract /packages/*.deb older
+        sed -i 's/^Version: .*/&~older/' older/DEBIAN/control
+        cp older/usr/lib/millrace/lib/{slf4j-api-*,zz-obsolete}.jar
+        dpkg-deb -Znone --build older
+        apt install -y ./older.deb
+        rm -r older older.deb
+        """;
 
     private static final String NOTIFY_SOCKET = """
         umask 0; exec python3 -u -c '
@@ -57,7 +67,7 @@ class InstallationTest {
 
     @Test
     void debianPackageKeepsDataAndConfigurationThroughUpgradeAndRemoval() throws Exception {
-        run(INSTALL);
+        run(INSTALL_OLDER);
         assertThat(run("systemd-analyze verify millrace.service")).doesNotContain("millrace.service");
         try (var systemd = start(NOTIFY_SOCKET)) {
             systemd.awaitOutput("listening");
@@ -69,7 +79,8 @@ class InstallationTest {
             }
 
             run("echo num.partitions=7 >>/etc/millrace/millrace.properties; " + INSTALL);
-            run("dpkg --remove millrace; test ! -e /usr/lib/millrace; " + INSTALL);
+            run("test ! -e /usr/lib/millrace/lib/zz-obsolete.jar");
+            run("apt remove -y millrace; test ! -e /usr/lib/millrace; " + INSTALL);
 
             try (var service = start(SERVICE)) {
                 service.awaitOutput("is ready");
@@ -78,7 +89,7 @@ class InstallationTest {
                 service.terminate();
             }
         }
-        run("dpkg --purge millrace; test ! -e /etc/millrace; test -d /var/lib/millrace/topics/greetings-0");
+        run("apt purge -y millrace; test ! -e /etc/millrace; test -d /var/lib/millrace/topics/greetings-0");
     }
 
     private String run(String script) throws Exception {

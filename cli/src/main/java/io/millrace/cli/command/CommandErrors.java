@@ -59,6 +59,15 @@ public final class CommandErrors {
                 failure(ExitCode.FAILED, e, "The broker does not support this request: " + message + '.');
             case OffsetOutOfRangeException e ->
                 failure(ExitCode.FAILED, e, message + ". --from beginning starts at the first record.");
+            // Kafka's message can quote a part of the password.
+            case IllegalArgumentException e
+            when message.contains("JAAS config") ->
+                failure(
+                        ExitCode.USAGE,
+                        e,
+                        "The client property sasl.jaas.config is missing or invalid. For SCRAM, write:"
+                                + " org.apache.kafka.common.security.scram.ScramLoginModule required"
+                                + " username=\"USER\" password=\"PASSWORD\";");
             case ConfigException e -> failure(ExitCode.USAGE, e, message + '.');
             case KafkaException e -> failure(ExitCode.FAILED, e, message + '.');
             default ->

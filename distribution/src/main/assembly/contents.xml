@@ -12,6 +12,20 @@
         <exclude>org.apache.ratis:ratis-thirdparty-misc</exclude>
       </excludes>
     </dependencySet>
+    <!-- Netty would copy its library to a temporary file at each start. -->
+    <dependencySet>
+      <outputDirectory>lib</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>io.netty:netty-transport-native-epoll</include>
+      </includes>
+      <unpack>true</unpack>
+      <unpackOptions>
+        <includes>
+          <include>META-INF/native/*.so</include>
+        </includes>
+      </unpackOptions>
+    </dependencySet>
   </dependencySets>
   <fileSets>
     <fileSet>

@@ -1,5 +1,10 @@
 package io.millrace.cli;
 
+import java.io.BufferedReader;
+import java.lang.ProcessBuilder.Redirect;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 import io.millrace.cli.command.ExitCode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -9,12 +14,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The training run for the AOT cache: starts a broker and runs typical commands against it in the same JVM. Classes that are used here
+ * The training run for the AOT caches: runs typical commands against a {@link BrokerTraining} in another JVM. Classes that each JVM uses
  * need not be loaded and linked at later starts. This is not a command; the launcher runs it.
  */
 final class AotTraining {
-    private static final int ROUNDS = 5;
+    private static final int ROUNDS = 2;
     private static final int RECORDS = 100;
+    private static final Pattern READY = Pattern.compile("is ready on (\\S+)");
 
     /** Enough for a busy machine, and for an emulated processor when the packages are built for another architecture. */
     private static final int TIMEOUT_SECONDS = 120;
@@ -22,18 +28,36 @@ final class AotTraining {
     private final PrintWriter out;
     private final String bootstrap;
 
-    private AotTraining(PrintWriter out, InetSocketAddress broker) {
+    private AotTraining(PrintWriter out, String bootstrap) {
         this.out = out;
-        bootstrap = "127.0.0.1:" + broker.getPort();
+        this.bootstrap = bootstrap;
     }
 
-    /** @param args the broker's data directory, which the caller deletes afterwards */
-    public static void main(String[] args) throws IOException {
+    /** @param args the command that starts the broker */
+    public static void main(String[] args) throws IOException, InterruptedException {
         var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
-        var options = StartOptions.parse(List.of("--data", args[0], "--listen", "127.0.0.1:0"));
-        try (var broker = new StartCommand(out).startBroker(options)) {
-            new AotTraining(out, broker.addresses().values().iterator().next()).runCommands();
+        ServiceProviders.preselect(System.getProperties());
+        var _ = UnknownEnvironmentVariables.warnings(System.getenv());
+        Process broker = new ProcessBuilder(args).redirectError(Redirect.INHERIT).start();
+        try (BufferedReader output = broker.inputReader(StandardCharsets.UTF_8)) {
+            try {
+                new AotTraining(out, awaitAddress(output)).runCommands();
+            } finally {
+                broker.getOutputStream().close();
+                output.lines().forEach(out::println);
+            }
         }
+        System.exit(broker.waitFor());
+    }
+
+    private static String awaitAddress(BufferedReader output) throws IOException {
+        for (String line = output.readLine(); line != null; line = output.readLine()) {
+            Matcher ready = READY.matcher(line);
+            if (ready.find()) {
+                return ready.group(1);
+            }
+        }
+        throw new IOException("The broker has ended before it was ready");
     }
 
     private void runCommands() {

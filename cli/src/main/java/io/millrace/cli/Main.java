@@ -13,6 +13,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
+        ServiceProviders.preselect(System.getProperties());
         PrintWriter err = writer(FileDescriptor.err);
         printMessages(UnknownEnvironmentVariables.warnings(System.getenv()), err);
         System.exit(run(args, writer(FileDescriptor.out), err));

@@ -72,7 +72,7 @@ final class StartCommand {
     }
 
     /** Starts a broker and prints the line that says it is ready. */
-    BrokerServer startBroker(StartOptions options) {
+    private BrokerServer startBroker(StartOptions options) {
         System.setProperty(ConsoleLogging.LEVEL_PROPERTY, options.logLevel());
         BrokerConfig config = config(options);
         try {

@@ -179,7 +179,14 @@ class LauncherTest {
 
         assertThat(sandbox.calls("java")).hasSize(3);
         assertThat(sandbox.calls("java").get(0)).contains("-XX:AOTCacheOutput=").contains("Training");
-        assertThat(sandbox.calls("java").get(2)).contains("-XX:AOTCache=").contains("millrace.aot");
+        assertThat(sandbox.calls("java").get(2)).contains("-XX:AOTCache=").contains("broker.aot");
+    }
+
+    @Test
+    void trainsWithoutSettingsOfTheUser() throws Exception {
+        sandbox.with("MILLRACE_AOT", "").with("MILLRACE_JOIN", "127.0.0.1:1").run(launcher, "start");
+
+        assertThat(sandbox.calls("join")).containsExactly("unset", "127.0.0.1:1");
     }
 
     /** The JVM crashes on a cache that is incomplete after a power failure. */
@@ -197,7 +204,7 @@ class LauncherTest {
         sandbox.run(launcher, "topic", "list");
 
         assertThat(sandbox.calls("java").get(0)).contains("Training").doesNotContain("TieredStopAtLevel");
-        assertThat(sandbox.calls("java").get(1)).contains("TieredStopAtLevel");
+        assertThat(sandbox.calls("java").get(1)).contains("TieredStopAtLevel", "millrace.aot");
     }
 
     @Test
@@ -235,7 +242,7 @@ class LauncherTest {
         Files.delete(sandbox.clone.resolve("pom.xml"));
         sandbox.write("lib/a.jar", "");
         sandbox.fakeJdk("clone/runtime", "25.0.1");
-        Path cache = sandbox.write("runtime/millrace.aot", "cache");
+        Path cache = sandbox.write("runtime/broker.aot", "cache");
 
         sandbox.with("MILLRACE_AOT", "").run(Files.copy(launcher, sandbox.clone.resolve("bin/millrace")), "start");
 

@@ -75,6 +75,7 @@ final class Sandbox {
         script(home.resolve("bin/javac"), "exit 0\n");
         script(home.resolve("bin/java"), """
             echo "$@" >> %1$s/java.calls
+            echo "${MILLRACE_JOIN-unset}" >> %1$s/join.calls
             case "$*" in
               *Training*) for word; do case $word in -XX:AOTCacheOutput=*) echo cache > "${word#*=}" ;; esac; done ;;
               *) echo "pid=$$ locale=${LC_ALL-}${LC_CTYPE-} messages=${LC_MESSAGES-}" ;;

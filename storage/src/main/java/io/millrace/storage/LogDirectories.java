@@ -37,11 +37,15 @@ public final class LogDirectories {
         return factory().open(config, disk, workers, previous);
     }
 
-    /** The implementation depends on this package, so it is looked up: a direct reference would make a cycle. */
+    /** The implementation depends on this package, so a direct reference would make a cycle. A service loader would open every jar. */
     private static LogStoreFactory factory() {
-        return ServiceLoader.load(LogStoreFactory.class, LogDirectories.class.getClassLoader())
-                .findFirst()
-                .orElseThrow(
-                        () -> new IllegalStateException("the class path has no " + LogStoreFactory.class.getName()));
+        try {
+            return Class.forName("io.millrace.storage.store.DiskLogStoreFactory")
+                    .asSubclass(LogStoreFactory.class)
+                    .getConstructor()
+                    .newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Cannot load the implementation of " + LogStoreFactory.class.getName(), e);
+        }
     }
 }

@@ -4,7 +4,7 @@ import io.millrace.storage.disk.Disk;
 import io.millrace.storage.work.Workers;
 import java.io.IOException;
 
-/** Opens log stores for {@link LogDirectories}, which finds the implementation with {@link java.util.ServiceLoader}. */
+/** Opens log stores for {@link LogDirectories}, which finds the implementation by its name. */
 public interface LogStoreFactory {
     /** See {@link LogDirectories#open(LogStoreConfig, Disk, Workers, PreviousLogDirs)}. */
     LogStore open(LogStoreConfig config, Disk disk, Workers workers, PreviousLogDirs previous) throws IOException;

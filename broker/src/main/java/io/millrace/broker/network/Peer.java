@@ -1,5 +1,7 @@
 package io.millrace.broker.network;
 
+import org.jspecify.annotations.Nullable;
+
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
@@ -17,4 +19,15 @@ record Peer(KafkaPrincipal principal, boolean mayBeBroker) {
 
     /** The other end of a connection that still has to authenticate. */
     static final Peer UNAUTHENTICATED = new Peer(KafkaPrincipal.ANONYMOUS, false);
+
+    /** Written out, because the generated method would delay the first connection. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Peer peer && mayBeBroker == peer.mayBeBroker && principal.equals(peer.principal);
+    }
+
+    @Override
+    public int hashCode() {
+        return principal.hashCode();
+    }
 }

@@ -7,7 +7,7 @@ import ch.qos.logback.core.AppenderBase;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Creates another appender when the first event arrives. A rolling file costs 50 ms, which the broker's start can do without. */
+/** Creates another appender when the first event arrives. Time zones and rolling files are slow to load, and the broker's start needs neither. */
 final class AppenderOnFirstEvent extends AppenderBase<ILoggingEvent> {
     private final Supplier<Appender<ILoggingEvent>> factory;
     private @Nullable Appender<ILoggingEvent> created;

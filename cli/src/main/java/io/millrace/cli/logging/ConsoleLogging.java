@@ -41,7 +41,7 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
             // broker once.
             context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
         }
-        root.addAppender(stderrAppender(context));
+        root.addAppender(new AppenderOnFirstEvent(context, () -> stderrAppender(context)));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 

@@ -61,11 +61,17 @@ record MetadataDirectory(Path path) {
     }
 
     Path commands(long baseVersion) {
-        return path.resolve(String.format(Locale.ROOT, "commands-%020d.log", baseVersion));
+        return path.resolve("commands-" + padded(baseVersion) + ".log");
     }
 
     Path snapshot(long version) {
-        return path.resolve(String.format(Locale.ROOT, "snapshot-%020d.image", version));
+        return path.resolve("snapshot-" + padded(version) + ".image");
+    }
+
+    /** A formatter would load locale data during startup. */
+    private static String padded(long version) {
+        String digits = Long.toString(version);
+        return "0".repeat(20 - digits.length()) + digits;
     }
 
     Path identity() {

@@ -8,7 +8,7 @@ import io.millrace.storage.disk.Disk;
 import io.millrace.storage.work.Workers;
 import java.io.IOException;
 
-/** Opens {@link DiskLogStore}s. Registered in {@code META-INF/services}. */
+/** Opens {@link DiskLogStore}s. {@link io.millrace.storage.LogDirectories} loads it by its name. */
 public final class DiskLogStoreFactory implements LogStoreFactory {
     @Override
     public LogStore open(LogStoreConfig config, Disk disk, Workers workers, PreviousLogDirs previous)

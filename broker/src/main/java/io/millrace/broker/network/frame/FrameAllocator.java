@@ -6,10 +6,14 @@ import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
 /** Makes a channel read into the buffers of its {@link FrameReader}, which saves a copy. */
 public final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
+    /** Reads from a busy socket before the next connection has its turn. Their responses are sent together. */
+    private static final int READS_PER_TURN = 4;
+
     private final FrameReader reader;
 
     public FrameAllocator(FrameReader reader) {
         this.reader = reader;
+        maxMessagesPerRead(READS_PER_TURN);
     }
 
     @Override

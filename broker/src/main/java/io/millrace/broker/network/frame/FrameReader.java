@@ -43,6 +43,9 @@ public final class FrameReader {
     private int nextProgressBytes;
     private boolean released;
 
+    /** Whether the last frame was larger than a chunk. The next read is short then, because its bytes will probably have to be copied. */
+    private boolean expectsLargeFrame;
+
     public FrameReader(int frameBytesMax) {
         this(frameBytesMax, INITIAL_FRAME_BYTES_MAX);
     }
@@ -72,7 +75,8 @@ public final class FrameReader {
             return largeFrame.retain();
         }
         if (chunk == null) {
-            chunk = allocator.directBuffer(CHUNK_BYTES, CHUNK_BYTES);
+            int bytes = expectsLargeFrame ? READ_BYTES_MIN : CHUNK_BYTES;
+            chunk = allocator.directBuffer(bytes, bytes);
         } else if (chunk.writableBytes() < READ_BYTES_MIN && chunk.readableBytes() < SIZE_FIELD_BYTES) {
             // With a whole size field, the rest of the frame is known to fit into the chunk.
             ByteBuf full = chunk;
@@ -148,6 +152,7 @@ public final class FrameReader {
         if (from == null) {
             return null;
         }
+        expectsLargeFrame = size > CHUNK_BYTES ;
         if (from.readableBytes() - SIZE_FIELD_BYTES >= size) {
             from.skipBytes(SIZE_FIELD_BYTES);
             return from.readRetainedSlice(size);

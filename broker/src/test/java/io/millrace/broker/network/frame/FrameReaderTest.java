@@ -65,6 +65,21 @@ class FrameReaderTest {
     }
 
     @Test
+    void readsLittleIntoTheChunkAfterLargeFrame() {
+        byte[] frame = bytes(1 << 20);
+        Stream stream = new Stream(List.of(frame, frame));
+        while (next() == null) {
+            stream.readAtMost(frame.length);
+        }
+        stream.readAtMost(frame.length);
+
+        assertThat(reader.buffered().readableBytes()).isEqualTo(4 << 10);
+        assertThat(next()).isNull();
+        stream.readAtMost(frame.length);
+        assertThat(next()).isEqualTo(frame);
+    }
+
+    @Test
     void limitsInitialBufferOfLargeFrame() {
         Stream stream = new Stream(List.of(bytes(FRAME_BYTES_MAX)));
         stream.readAtMost(10_000);

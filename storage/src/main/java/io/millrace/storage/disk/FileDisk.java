@@ -1,5 +1,9 @@
 package io.millrace.storage.disk;
 
+import java.nio.file.FileStore;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -14,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The file system of the operating system. */
 public final class FileDisk implements Disk {
+    /** One for each log directory. To find it, Java reads the table of all mounts. */
+    private final Map<Path, FileStore> fileStores = new ConcurrentHashMap<>();
+
     @Override
     public FileChannel openToRead(Path file) throws IOException {
         return FileChannel.open(file, StandardOpenOption.READ);
@@ -77,12 +84,21 @@ public final class FileDisk implements Disk {
 
     @Override
     public long totalBytes(Path directory) throws IOException {
-        return Files.getFileStore(directory).getTotalSpace();
+        return fileStore(directory).getTotalSpace();
     }
 
     @Override
     public long usableBytes(Path directory) throws IOException {
-        return Files.getFileStore(directory).getUsableSpace();
+        return fileStore(directory).getUsableSpace();
+    }
+
+    private FileStore fileStore(Path directory) throws IOException {
+        FileStore store = fileStores.get(directory);
+        if (store == null) {
+            store = Files.getFileStore(directory);
+            fileStores.put(directory, store);
+        }
+        return store;
     }
 
     @Override

@@ -107,7 +107,7 @@ final class DiskWaits {
     private static void printTotals(List<Step> steps) {
         Map<String, List<Double>> times = new TreeMap<>();
         for (Step step : steps) {
-            String kind = step.action().replaceAll("^(\\w+) .*/(.*\\.)?", "$1 *.");
+            String kind = step.action().replaceAll("^(\\w+) .*/.*\\.", "$1 *.").replaceAll("^(\\w+) .*/.*", "$1 other");
             times.computeIfAbsent(step.thread() + ": " + kind, _ -> new ArrayList<>())
                     .add(step.ms());
         }

@@ -41,6 +41,10 @@ public final class Comparison {
             measureStarts();
         }
         try (var pageCache = new PageCacheFiller(work)) {
+            pageCache.fill();
+            if (!pageCache.staysFull()) {
+                System.out.println("This machine does not keep a full page cache, so producers meet free memory.\n");
+            }
             var measurements =
                     new Measurements(pageCache, Duration.ofSeconds(Long.parseLong(setting("DURATION", "2"))));
             measureLoads(1, measurements.ofOneBroker());

@@ -1,5 +1,7 @@
 package io.millrace.benchmarks.compare;
 
+import java.time.Duration;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,8 +14,11 @@ import java.nio.file.StandardOpenOption;
  * host, and the first write to such a page costs more than all the work of a broker.
  */
 final class PageCacheFiller implements AutoCloseable {
+    private static final Duration OBSERVATION = Duration.ofSeconds(20);
+
     private final FileChannel file;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(256 << 10);
+    private boolean staysFull = true;
 
     PageCacheFiller(Path directory) throws IOException {
         file = FileChannel.open(
@@ -23,8 +28,29 @@ final class PageCacheFiller implements AutoCloseable {
                 StandardOpenOption.DELETE_ON_CLOSE);
     }
 
-    void fill() throws IOException {
-        long end = file.position() + ServerProcesses.procBytes("meminfo", "MemFree");
+    /** Does nothing on a machine that empties a full page cache by itself: that would pause its disk during the measurement. */
+    void fill() throws IOException, InterruptedException {
+        if (!staysFull) {
+            return;
+        }
+        boolean first = file.position() == 0;
+        read(freeBytes());
+        if (first) {
+            Thread.sleep(OBSERVATION);
+            staysFull = freeBytes() < ServerProcesses.procBytes("meminfo", "MemTotal") / 4;
+        }
+    }
+
+    boolean staysFull() {
+        return staysFull;
+    }
+
+    private static long freeBytes() throws IOException {
+        return ServerProcesses.procBytes("meminfo", "MemFree");
+    }
+
+    private void read(long bytes) throws IOException {
+        long end = file.position() + bytes;
         file.write(ByteBuffer.allocate(1), end);
         while (file.position() < end) {
             file.read(buffer.clear());

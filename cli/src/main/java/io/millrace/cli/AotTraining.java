@@ -1,17 +1,14 @@
 package io.millrace.cli;
 
-import java.io.BufferedReader;
-import java.lang.ProcessBuilder.Redirect;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-
 import io.millrace.cli.command.ExitCode;
+import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.InetSocketAddress;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The training run for the AOT caches: runs typical commands against a {@link BrokerTraining} in another JVM. Classes that each JVM uses
@@ -38,7 +35,8 @@ final class AotTraining {
         var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         ServiceProviders.preselect(System.getProperties());
         var _ = UnknownEnvironmentVariables.warnings(System.getenv());
-        Process broker = new ProcessBuilder(args).redirectError(Redirect.INHERIT).start();
+        Process broker =
+                new ProcessBuilder(args).redirectError(Redirect.INHERIT).start();
         try (BufferedReader output = broker.inputReader(StandardCharsets.UTF_8)) {
             try {
                 new AotTraining(out, awaitAddress(output)).runCommands();

@@ -6,7 +6,6 @@ import io.millrace.storage.disk.FileDisk;
 import io.millrace.storage.work.ThreadWorkers;
 import io.millrace.storage.work.Workers;
 import java.io.IOException;
-import java.util.ServiceLoader;
 
 /**
  * Opens the log store of a broker over one or more log directories. Opening it reads only checkpoints and file names. A log is

@@ -118,8 +118,8 @@ final class Measurements {
     }
 
     private void deliver(Contender servers, LoadTopic topic, ObjDoubleConsumer<String> figures) throws Exception {
- pageCache.fill();
- Histogram latenciesNanos = new DeliveryLoad(topic, period.multipliedBy(2)).run(servers.deliversRecords());
+        pageCache.fill();
+        Histogram latenciesNanos = new DeliveryLoad(topic, period.multipliedBy(2)).run(servers.deliversRecords());
         figures.accept("delivery p99, ms", latenciesNanos.getValueAtPercentile(99) / 1e6);
     }
 }

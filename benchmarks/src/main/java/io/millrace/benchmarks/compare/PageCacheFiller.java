@@ -1,13 +1,12 @@
 package io.millrace.benchmarks.compare;
 
-import java.time.Duration;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 
 /**
  * Keeps the page cache full, as it is after days of service, by reading the holes of a sparse file. A virtual machine may return free memory to its

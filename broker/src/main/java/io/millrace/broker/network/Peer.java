@@ -1,8 +1,7 @@
 package io.millrace.broker.network;
 
-import org.jspecify.annotations.Nullable;
-
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The other end of a connection, as far as it has been identified.

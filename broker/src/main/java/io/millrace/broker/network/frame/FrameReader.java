@@ -152,7 +152,7 @@ public final class FrameReader {
         if (from == null) {
             return null;
         }
-        expectsLargeFrame = size > CHUNK_BYTES ;
+        expectsLargeFrame = size > CHUNK_BYTES;
         if (from.readableBytes() - SIZE_FIELD_BYTES >= size) {
             from.skipBytes(SIZE_FIELD_BYTES);
             return from.readRetainedSlice(size);

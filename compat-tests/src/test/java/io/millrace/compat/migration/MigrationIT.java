@@ -78,6 +78,7 @@ class MigrationIT {
             assertMetadata(target);
             cluster.awaitAllInSync();
             moveLeaders(target);
+            cluster.awaitMetadata();
             for (String topic : TOPICS) {
                 assertThat(text(target.readAll(topic, 1)))
                         .as(topic)

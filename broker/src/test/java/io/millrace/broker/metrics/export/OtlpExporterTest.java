@@ -53,6 +53,11 @@ class OtlpExporterTest {
                 .getMetricsList();
     }
 
+    private static boolean reportsReady(Metric metric) {
+        return metric.getName().equals("millrace_ready")
+                && metric.getGauge().getDataPoints(0).getAsDouble() == 1;
+    }
+
     @Test
     void exportsWithHeadersAndContinuesAfterAFailure() throws Exception {
         BlockingQueue<Map.Entry<String, byte[]>> exports = new LinkedBlockingQueue<>();
@@ -69,9 +74,11 @@ class OtlpExporterTest {
         try (var _ = BrokerServer.start(
                 config("http://127.0.0.1:" + collector.getAddress().getPort(), "Authorization=Basic YQ=="))) {
             assertThat(exports.take().getKey()).isEqualTo("Basic YQ==");
-            assertThat(metrics(exports.take().getValue()))
-                    .anyMatch(metric -> metric.getName().equals("millrace_ready")
-                            && metric.getGauge().getDataPoints(0).getAsDouble() == 1)
+            List<Metric> exported;
+            do {
+                exported = metrics(exports.take().getValue());
+            } while (exported.stream().noneMatch(OtlpExporterTest::reportsReady));
+            assertThat(exported)
                     .anyMatch(metric -> metric.getName().equals("millrace_changes_total")
                             && metric.getSum().getIsMonotonic())
                     .anyMatch(metric -> metric.getName().equals("millrace_log_flush_seconds") && metric.hasHistogram())

@@ -46,7 +46,6 @@ import io.millrace.protocol.BrokerRequests;
 import io.millrace.replication.Replication;
 import io.millrace.replication.follower.ReplicationEnvironment;
 import io.millrace.storage.LogStore;
-import io.millrace.storage.LogStoreConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -209,10 +208,10 @@ final class BrokerStartup {
 
     private Storage openStorage(Metadata metadata) throws IOException {
         FileDescriptors descriptors =
-                FileDescriptors.ofProcess(config.directories().size(), LogStoreConfig.MAX_OPEN_FILES);
+                FileDescriptors.ofProcess(config.directories().size());
         TopicSettingsResolver settings = new TopicSettingsResolver(metadata.brokerId(), metadata.config());
-        LocalLogDirs logDirs = LocalLogDirs.open(
-                config, metadata.node().identity(), metadata.log(), settings, descriptors.openLogFiles());
+        LocalLogDirs logDirs =
+                LocalLogDirs.open(config, metadata.node().identity(), metadata.log(), settings, descriptors.logFiles());
         opened.add(logDirs.logs());
         return new Storage(logDirs, settings, descriptors.connections());
     }

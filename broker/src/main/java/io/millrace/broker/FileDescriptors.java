@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import io.millrace.storage.OpenFileLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,10 +12,9 @@ import org.slf4j.LoggerFactory;
  * Divides the file descriptors that the process may open ({@code ulimit -n}) between logs and connections, so that
  * connections cannot use up those that logs need.
  *
- * @param openLogFiles for {@code LogStoreConfig.maxOpenFiles}
  * @param connections how many connections may be open
  */
-record FileDescriptors(int openLogFiles, int connections) {
+record FileDescriptors(OpenFileLimits logFiles, int connections) {
     private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);
     private static final Path LIMITS = Path.of("/proc/self/limits");
     private static final Path OPEN = Path.of("/proc/self/fd");
@@ -31,20 +31,21 @@ record FileDescriptors(int openLogFiles, int connections) {
     /**
      * @param limit how many descriptors the process may have
      * @param used how many it has already
-     * @param logFilesMax how many log files are kept open if there are enough descriptors
      */
-    static FileDescriptors divide(long limit, long used, int directories, int logFilesMax) {
+    static FileDescriptors divide(long limit, long used, int directories) {
         long free = Math.max(0, limit - used - RESERVED);
         int perLogFile = 1 + 2 * directories; // one for readers, and two in each directory for appends
-        int logFiles = Math.clamp(free / 3 / perLogFile, LOG_FILES_MIN, logFilesMax);
+        int kept = Math.clamp(free / 3 / perLogFile, LOG_FILES_MIN, OpenFileLimits.DEFAULTS.keptMax());
         // An eighth remains for log files that are in use beyond those kept open.
-        long connections = (free - (long) logFiles * perLogFile) / 8 * 7;
-        return new FileDescriptors(logFiles, Math.clamp(connections, CONNECTIONS_MIN, Integer.MAX_VALUE));
+        long eighth = (free - (long) kept * perLogFile) / 8;
+        return new FileDescriptors(
+                new OpenFileLimits(kept, Math.clamp(kept + eighth, 2 * LOG_FILES_MIN, Integer.MAX_VALUE)),
+                Math.clamp(7 * eighth, CONNECTIONS_MIN, Integer.MAX_VALUE));
     }
 
     /** Divides the descriptors of this process. */
-    static FileDescriptors ofProcess(int directories, int logFilesMax) {
-        return divide(limit(), used(), directories, logFilesMax);
+    static FileDescriptors ofProcess(int directories) {
+        return divide(limit(), used(), directories);
     }
 
     private static long limit() {

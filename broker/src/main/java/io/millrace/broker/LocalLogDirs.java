@@ -12,6 +12,7 @@ import io.millrace.metadata.local.RejoinedFile;
 import io.millrace.replication.Replicas;
 import io.millrace.storage.LogDirectories;
 import io.millrace.storage.LogStore;
+import io.millrace.storage.OpenFileLimits;
 import io.millrace.storage.PreviousLogDirs;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ final class LocalLogDirs implements LogDirStatus {
             NodeIdentity identity,
             MetadataLog metadata,
             TopicSettingsResolver settings,
-            int openFilesMax)
+            OpenFileLimits openFiles)
             throws IOException {
         ClusterImage image = metadata.image();
         LogDirIds ids = LogDirIds.find(
@@ -70,7 +71,7 @@ final class LocalLogDirs implements LogDirStatus {
                         config.values(),
                         config.directories(),
                         log -> settings.log(metadata.image(), log.topicId()),
-                        openFilesMax),
+                        openFiles),
                 new PreviousLogDirs(image::has, ids.missing(), ids.returning()));
         return new LocalLogDirs(config, metadata, ids, logs, new Replicas(identity.brokerId(), logs, settings));
     }

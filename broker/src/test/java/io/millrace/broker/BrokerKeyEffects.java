@@ -27,6 +27,7 @@ import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.replication.follower.ReplicationConfig;
 import io.millrace.storage.CleanerConfig;
 import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.OpenFileLimits;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -294,7 +295,8 @@ final class BrokerKeyEffects {
     }
 
     private static LogStoreConfig store(BrokerConfig config) {
-        return StorageSettings.logStore(config.values(), config.directories(), log -> Optional.empty(), 100);
+        return StorageSettings.logStore(
+                config.values(), config.directories(), log -> Optional.empty(), OpenFileLimits.DEFAULTS);
     }
 
     private void logs() {

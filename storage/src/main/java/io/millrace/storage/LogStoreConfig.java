@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicIdPartition;
  * @param checkpointBytes a checkpoint includes a producer snapshot after this much was written to a log
  * @param producerIdExpirationMs {@code producer.id.expiration.ms}
  * @param maxProducersPerPartition maximum number of producers that a log keeps state of
- * @param maxOpenFiles maximum number of files that stay open for readers. Twice as many stay open for appends
+ * @param openFiles limits of open files
  * @param journalFromLogs number of logs from which a flush of small appends uses the journal
  * @param reserveBytes {@code log.dir.reserve.bytes}: with less free space on its volume, a directory rejects appends of clients.
  *     {@link #SHARE_OF_VOLUME} for 1 % of the volume, at most 1 GiB
@@ -33,14 +33,12 @@ public record LogStoreConfig(
         int checkpointBytes,
         long producerIdExpirationMs,
         int maxProducersPerPartition,
-        int maxOpenFiles,
+        OpenFileLimits openFiles,
         int journalFromLogs,
         long reserveBytes,
         CleanerConfig cleaner) {
     /** The default of {@link #reserveBytes}. */
     public static final long SHARE_OF_VOLUME = -1;
-    /** The default of {@link #maxOpenFiles}. */
-    public static final int MAX_OPEN_FILES = 512;
 
     public LogStoreConfig {
         directories = List.copyOf(directories);
@@ -60,7 +58,7 @@ public record LogStoreConfig(
                 16 << 20,
                 86_400_000,
                 100_000,
-                MAX_OPEN_FILES,
+                OpenFileLimits.DEFAULTS,
                 2,
                 SHARE_OF_VOLUME,
                 CleanerConfig.DEFAULTS);
@@ -89,7 +87,7 @@ public record LogStoreConfig(
                 checkpointBytes,
                 producerIdExpirationMs,
                 maxProducersPerPartition,
-                maxOpenFiles,
+                openFiles,
                 journalFromLogs,
                 reserveBytes,
                 cleaning);

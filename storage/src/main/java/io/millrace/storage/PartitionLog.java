@@ -52,9 +52,9 @@ public interface PartitionLog {
      *
      * @param maxBytes maximum size of the slice
      * @param limit end of the records to read: the high watermark, the last stable offset or the log's end
-     * @param atLeastOneBatch whether to return the first batch even if it is larger than {@code maxBytes}
-     * @return a slice that the caller must release. Empty if there are no records before the limit, or if the first batch is too
-     *     large
+     * @param atLeastOneBatch whether to return the first batch even if it is larger than {@code maxBytes}, or too many files are in use
+     * @return a slice that the caller must release. Empty if there are no records before the limit, if the first batch is too
+     *     large, or if {@linkplain OpenFileLimits#inUseMax too many files} are in use
      * @throws org.apache.kafka.common.errors.OffsetOutOfRangeException if the offset is outside of the log
      * @throws org.apache.kafka.common.errors.KafkaStorageException if the disk has failed
      */

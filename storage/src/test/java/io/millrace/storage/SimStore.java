@@ -42,7 +42,7 @@ public final class SimStore {
                 1,
                 defaults.producerIdExpirationMs(),
                 defaults.maxProducersPerPartition(),
-                defaults.maxOpenFiles(),
+                defaults.openFiles(),
                 defaults.journalFromLogs(),
                 0,
                 CleanerConfig.DEFAULTS);

@@ -36,7 +36,7 @@ public final class TestStore implements AutoCloseable {
         return store;
     }
 
-    public static LogStoreConfig withMaxOpenFiles(Path directory, int max) {
+    public static LogStoreConfig withOpenFiles(Path directory, OpenFileLimits limits) {
         LogStoreConfig config = LogStoreConfig.of(directory);
         return new LogStoreConfig(
                 config.directories(),
@@ -47,7 +47,7 @@ public final class TestStore implements AutoCloseable {
                 config.checkpointBytes(),
                 config.producerIdExpirationMs(),
                 config.maxProducersPerPartition(),
-                max,
+                limits,
                 config.journalFromLogs(),
                 config.reserveBytes(),
                 config.cleaner());

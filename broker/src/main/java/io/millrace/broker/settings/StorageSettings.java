@@ -5,6 +5,7 @@ import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.storage.CleanerConfig;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.OpenFileLimits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -15,15 +16,12 @@ import org.apache.kafka.common.TopicIdPartition;
 public final class StorageSettings {
     private StorageSettings() {}
 
-    /**
-     * @param logConfigs finds the configuration of a log; empty if its topic does not exist
-     * @param openFilesMax see {@link LogStoreConfig#maxOpenFiles}
-     */
+    /** @param logConfigs finds the configuration of a log; empty if its topic does not exist */
     public static LogStoreConfig logStore(
             ConfigValues values,
             List<Path> directories,
             Function<TopicIdPartition, Optional<LogConfig>> logConfigs,
-            int openFilesMax) {
+            OpenFileLimits openFiles) {
         LogStoreConfig defaults = LogStoreConfig.of(directories.getFirst());
         return new LogStoreConfig(
                 directories,
@@ -34,7 +32,7 @@ public final class StorageSettings {
                 defaults.checkpointBytes(),
                 values.longValue(BrokerConfigs.PRODUCER_ID_EXPIRATION_MS),
                 defaults.maxProducersPerPartition(),
-                openFilesMax,
+                openFiles,
                 defaults.journalFromLogs(),
                 values.longValue(BrokerConfigs.LOG_DIR_RESERVE_BYTES),
                 cleaner(values));

@@ -44,6 +44,7 @@ import io.millrace.storage.CleanerConfig;
 import io.millrace.storage.LogDirectories;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.OpenFileLimits;
 import io.millrace.storage.PreviousLogDirs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -149,7 +150,7 @@ public final class BrokerComponents {
                 1_000,
                 TimeUnit.DAYS.toMillis(1),
                 1_000,
-                32,
+                OpenFileLimits.keeping(32),
                 2,
                 0,
                 new CleanerConfig(1, Double.MAX_VALUE, 1 << 16, 0.9, 0));

@@ -40,7 +40,8 @@ public final class LogDirectory {
         Flusher flusher = new Flusher(volume, new Journal(volume, replay.generation()), replayed, threads);
         LogMaintenance maintenance = new LogMaintenance(volume, found.points(), found.isOutdated(), threads);
         found.deleted().forEach(maintenance::deleteRenamed);
-        OpenWriters openWriters = new OpenWriters(2 * volume.config().maxOpenFiles());
+        OpenWriters openWriters =
+                new OpenWriters(2 * volume.config().openFiles().keptMax());
         this.workers = new LogDirWorkers(volume, appender, openWriters, flusher, maintenance);
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the number of files that are open for reading. Above the limit it closes idle files that were not used recently (second-chance
- * algorithm). Files in use stay open, even above the limit. Safe for any thread.
+ * algorithm). Files in use stay open above the limit, until their last reader releases them. Safe for any thread.
  */
 public final class OpenFiles implements AutoCloseable {
     private static final int MAX_CLOSED_AT_ONCE = 8;
@@ -18,6 +18,9 @@ public final class OpenFiles implements AutoCloseable {
     private final Disk disk;
     private final int max;
     private final SequencedSet<SharedFile> open = new LinkedHashSet<>();
+
+    /** The size of {@link #open}, for readers that take no lock. */
+    private volatile int count;
 
     public OpenFiles(Disk disk, int max) {
         this.disk = disk;
@@ -33,14 +36,19 @@ public final class OpenFiles implements AutoCloseable {
     }
 
     /** Number of open files. */
-    public synchronized int count() {
-        return open.size();
+    public int count() {
+        return count;
+    }
+
+    boolean isAboveLimit() {
+        return count > max;
     }
 
     FileChannel open(SharedFile file) throws IOException {
         FileChannel channel = disk.openToRead(file.path());
         synchronized (this) {
             open.add(file);
+            count = open.size();
         }
         return channel;
     }
@@ -48,6 +56,7 @@ public final class OpenFiles implements AutoCloseable {
     void close(SharedFile file, FileChannel channel) {
         synchronized (this) {
             open.remove(file);
+            count = open.size();
         }
         try {
             channel.close();
@@ -67,7 +76,7 @@ public final class OpenFiles implements AutoCloseable {
     }
 
     private synchronized @Nullable SharedFile notRecentlyUsed() {
-        if (open.size() <= max) {
+        if (!isAboveLimit()) {
             return null;
         }
         for (int checked = 0; checked < open.size(); checked++) {

@@ -78,7 +78,7 @@ public final class SharedFile {
     /** Ends the use that {@link #acquire} has started. */
     public synchronized void release() {
         users--;
-        if (retired) {
+        if (retired || files.isAboveLimit()) {
             closeIfIdle();
         }
     }

@@ -38,7 +38,7 @@ public final class LogReader {
             SegmentList seen = state.segments();
             checkInRange(offset);
             try {
-                return offset >= limit.offset()
+                return offset >= limit.offset() || (!atLeastOneBatch && tooManyFilesInUse())
                         ? LogSlice.empty()
                         : find(seen, offset, maxBytes, locate(seen, limit), atLeastOneBatch);
             } catch (CorruptRecordException e) {
@@ -51,6 +51,11 @@ public final class LogReader {
                 throw failed(e);
             }
         }
+    }
+
+    /** A fetch keeps a file open for each partition until its response is sent. That must leave descriptors for appends and connections. */
+    private boolean tooManyFilesInUse() {
+        return volume.openFiles().count() >= volume.config().openFiles().inUseMax();
     }
 
     private void checkInRange(long offset) {

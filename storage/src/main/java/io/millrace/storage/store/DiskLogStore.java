@@ -76,7 +76,7 @@ public final class DiskLogStore implements LogStore {
     /** See {@link LogDirectories#open(LogStoreConfig, Disk, Workers, PreviousLogDirs)}. */
     public static DiskLogStore open(LogStoreConfig config, Disk disk, Workers workers, PreviousLogDirs previous)
             throws IOException {
-        OpenFiles openFiles = new OpenFiles(disk, config.maxOpenFiles());
+        OpenFiles openFiles = new OpenFiles(disk, config.openFiles().keptMax());
         OpenLogDirs directories;
         try {
             directories = OpenLogDirs.open(config, openFiles, workers, previous);

@@ -130,7 +130,7 @@ class CleanerOracleTest {
                 1, // each checkpoint writes a producer snapshot
                 defaults.producerIdExpirationMs(),
                 defaults.maxProducersPerPartition(),
-                defaults.maxOpenFiles(),
+                defaults.openFiles(),
                 defaults.journalFromLogs(),
                 defaults.reserveBytes(),
                 defaults.cleaner());

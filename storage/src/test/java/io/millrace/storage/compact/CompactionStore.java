@@ -98,7 +98,7 @@ public final class CompactionStore {
                 1,
                 defaults.producerIdExpirationMs(),
                 defaults.maxProducersPerPartition(),
-                defaults.maxOpenFiles(),
+                defaults.openFiles(),
                 defaults.journalFromLogs(),
                 0,
                 cleaner);

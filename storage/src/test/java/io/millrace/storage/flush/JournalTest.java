@@ -228,7 +228,7 @@ class JournalTest {
                 defaults.checkpointBytes(),
                 defaults.producerIdExpirationMs(),
                 defaults.maxProducersPerPartition(),
-                defaults.maxOpenFiles(),
+                defaults.openFiles(),
                 defaults.journalFromLogs(),
                 bytes,
                 defaults.cleaner());

@@ -8,6 +8,7 @@ import io.millrace.storage.LogConfig.Cleanup;
 import io.millrace.storage.LogConfig.Compaction;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.OpenFileLimits;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.compact.KeyOffsets;
 import io.millrace.storage.partition.RelocatableLog;
@@ -124,7 +125,7 @@ final class ModelRun {
                 1 + random.nextInt(4_000),
                 Long.MAX_VALUE / 2,
                 1_000,
-                1 + random.nextInt(6),
+                OpenFileLimits.keeping(1 + random.nextInt(6)),
                 1 + random.nextInt(3),
                 0,
                 new CleanerConfig(

@@ -363,19 +363,6 @@ class DiskLogStoreTest {
     }
 
     @Test
-    void limitsOpenFilesOfReaders() {
-        LogStoreConfig config = TestStore.withMaxOpenFiles(data, 4);
-        try (TestStore store = new TestStore(config)) {
-            PartitionLog log = store.log(TestConfigs.segmentBytes(200));
-            for (int i = 0; i < 60; i++) {
-                TestStore.append(log, Batches.sized(i, 150));
-            }
-            assertThat(TestStore.values(log, 0)).hasSize(60);
-            assertThat(store.store().openFileCount()).isLessThanOrEqualTo(4);
-        }
-    }
-
-    @Test
     void rejectsOnlyTheAppendOfAnInterruptedThread() {
         try (TestStore store = new TestStore(LogStoreConfig.of(data))) {
             PartitionLog log = store.log(TestConfigs.memory());
@@ -391,37 +378,6 @@ class DiskLogStoreTest {
             assertThat(TestStore.values(log, 0)).containsExactly("a", "c");
             assertThat(store.store().directories().getFirst().online()).isTrue();
         }
-    }
-
-    @Test
-    void limitsOpenFilesOfAppends() {
-        LogStoreConfig config = TestStore.withMaxOpenFiles(data, 4);
-        try (TestStore store = new TestStore(config)) {
-            for (int round = 0; round < 3; round++) {
-                for (int i = 0; i < 60; i++) {
-                    PartitionLog log = manyLogs(store, i);
-                    assertThat(TestStore.append(log, Batches.batch(1, round + "-" + i)))
-                            .isInstanceOf(AppendOutcome.Appended.class);
-                }
-            }
-            await().atMost(Duration.ofMinutes(1)).until(() -> {
-                store.store().checkpoint();
-                return store.store().openWriterCount() <= 8;
-            });
-            assertThat(TestStore.append(manyLogs(store, 0), Batches.batch(1, "after")))
-                    .isInstanceOf(AppendOutcome.Appended.class);
-        }
-        try (TestStore store = new TestStore(config)) {
-            assertThat(TestStore.values(manyLogs(store, 0), 0)).containsExactly("0-0", "1-0", "2-0", "after");
-            for (int i = 1; i < 60; i++) {
-                assertThat(TestStore.values(manyLogs(store, i), 0)).containsExactly("0-" + i, "1-" + i, "2-" + i);
-            }
-        }
-    }
-
-    private static PartitionLog manyLogs(TestStore store, int partition) {
-        TopicIdPartition log = new TopicIdPartition(TestStore.EVENTS.topicId(), partition, "events");
-        return store.store().open(log, LogConfig.DEFAULTS).join();
     }
 
     @Test

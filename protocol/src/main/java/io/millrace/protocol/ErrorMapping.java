@@ -49,18 +49,18 @@ public final class ErrorMapping {
      * @throws InvalidRequestException if kafka-clients rejects the request itself. Apache Kafka closes the connection then
      */
     public static @Nullable ApiMessage response(ApiKeys key, short version, ApiMessage request, Throwable failure) {
-        ApiMessage body = withoutRecords(request);
-        ObjectSerializationCache cache = new ObjectSerializationCache();
-        ByteBufferAccessor encoded = new ByteBufferAccessor(ByteBuffer.allocate(body.size(cache, version)));
-        body.write(encoded, cache, version);
-        encoded.flip();
-        AbstractResponse response = parsed(key, version, encoded)
+        AbstractResponse response = parsed(key, version, withoutRecords(request))
                 .getErrorResponse(0, error(failure).exception(cause(failure).getMessage()));
         return response == null ? null : response.data();
     }
 
-    private static AbstractRequest parsed(ApiKeys key, short version, ByteBufferAccessor encoded) {
+    /** Encoding fails for some requests that decoding accepts, for example if their tagged fields are out of order. */
+    private static AbstractRequest parsed(ApiKeys key, short version, ApiMessage body) {
         try {
+            ObjectSerializationCache cache = new ObjectSerializationCache();
+            ByteBufferAccessor encoded = new ByteBufferAccessor(ByteBuffer.allocate(body.size(cache, version)));
+            body.write(encoded, cache, version);
+            encoded.flip();
             return AbstractRequest.parseRequest(key, version, encoded).request;
         } catch (RuntimeException invalid) {
             throw new InvalidRequestException("invalid " + key + " request: " + invalid.getMessage(), invalid);

@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.junit.jupiter.api.Test;
 
 class ErrorMappingTest {
@@ -90,6 +91,18 @@ class ErrorMappingTest {
                         ApiKeys.DESCRIBE_ACLS, (short) 2, unknownType, new IllegalStateException("bug")))
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessageStartingWith("invalid DESCRIBE_ACLS request: ");
+    }
+
+    @Test
+    void rejectsRequestWithTaggedFieldsOutOfOrder() {
+        DeleteTopicsRequestData request = new DeleteTopicsRequestData();
+        request.unknownTaggedFields().add(new RawTaggedField(48, new byte[0]));
+        request.unknownTaggedFields().add(new RawTaggedField(2, new byte[0]));
+
+        assertThatThrownBy(
+                        () -> ErrorMapping.response(ApiKeys.DELETE_TOPICS, (short) 5, request, new IOException("disk")))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("tag 2 comes after tag 48");
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -167,19 +168,19 @@ final class BadInputIT {
 
     @Test
     void answersDecodableRequestsWithInvalidValues() throws IOException {
-        var generator = new RequestGenerator(Seed.newRandom("BadInputIT, invalid values"), names());
+        var generator = new RequestGenerator(Seed.repeatable("BadInputIT, invalid values"), names("invalid"));
         sendAndCheckFootprint(generator::wellFormed);
     }
 
     @Test
     void answersOrDisconnectsAfterCorruptedRequests() throws IOException {
-        var generator = new RequestGenerator(Seed.newRandom("BadInputIT, corrupted requests"), names());
+        var generator = new RequestGenerator(Seed.repeatable("BadInputIT, corrupted requests"), names("corrupted"));
         sendAndCheckFootprint(generator::corrupted);
     }
 
     @Test
     void closesConnectionAfterRandomBytes() throws IOException {
-        Random random = Seed.newRandom("BadInputIT, random bytes");
+        Random random = Seed.repeatable("BadInputIT, random bytes");
         for (int i = 0; i < 200; i++) {
             var bytes = new byte[8 + random.nextInt(200)];
             random.nextBytes(bytes);
@@ -196,11 +197,14 @@ final class BadInputIT {
         }
     }
 
-    private static List<String> names() {
-        var names = List.of(
-                clients().createTopic("fuzzed", 2), clients().createTopic("fuzzed", 1), "0", "retention.ms", "1000");
-        return Stream.concat(names.stream(), Stream.of("consumer", "range", "fuzzed-group"))
-                .toList();
+    /** Creates two topics. Their names are the same in each run, because the corrupted bytes depend on the length of a request. */
+    private static List<String> names(String prefix) {
+        var topics = List.of(new NewTopic(prefix + "-a", 2, (short) 1), new NewTopic(prefix + "-b", 1, (short) 1));
+        try (var admin = clients().admin()) {
+            JavaClients.done(admin.createTopics(topics).all());
+            topics.forEach(topic -> JavaClients.awaitLeaders(admin, topic.name(), topic.numPartitions()));
+        }
+        return List.of(prefix + "-a", prefix + "-b", "0", "retention.ms", "1000", "consumer", "range", "fuzzed-group");
     }
 
     /** Generates a request of an API key and version. */

@@ -112,7 +112,7 @@
   <properties>
     <!-- The broker under test: millrace or kafka. Running the tests against Apache Kafka shows that they are correct. -->
     <compat.target>millrace</compat.target>
-    <!-- ClusterFaultsIT occupies one of the threads, but mostly waits. -->
+    <!-- One more than two cores, because the tests often wait. -->
     <compat.parallelism>3</compat.parallelism>
   </properties>
 

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>{@code -Dcompat.campaign.seconds=3600} sets the duration, {@code -Dcompat.campaign.brokers=5} the number of brokers, and
  * {@code -Dcompat.campaign.faults="disk fails,power loss"} limits the faults.
  */
+@Tag("campaign")
 @ResourceLock(StartedCluster.UNDER_LOAD)
 final class ClusterFaultsIT {
     private static final int PARTITIONS = 6;

@@ -117,6 +117,7 @@ public final class LogTasks {
             }
         } catch (IOException e) {
             task.refuse(volume.failed(e));
+            log.releaseFilesOfOtherLogs();
         } catch (RuntimeException e) {
             volume.fail(e);
             task.refuse(offline());

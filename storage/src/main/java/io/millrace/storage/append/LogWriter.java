@@ -139,6 +139,8 @@ public final class LogWriter {
         boolean written = appends.write(segment);
         if (opens && segment.isOpen()) {
             directory.openWriters().opened(segment, this);
+        } else if (opens) {
+            releaseFilesOfOtherLogs();
         }
         if (written) {
             if (state.config().durability() == LogConfig.Durability.DISK) {
@@ -147,6 +149,11 @@ public final class LogWriter {
             appends.complete();
         }
         return written;
+    }
+
+    /** Closes unused files after a failure, so that the client's retry finds a file descriptor. */
+    void releaseFilesOfOtherLogs() {
+        directory.openWriters().closeExcess();
     }
 
     /** Rejects the collected appends. */

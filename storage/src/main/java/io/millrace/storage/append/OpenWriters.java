@@ -3,8 +3,8 @@ package io.millrace.storage.append;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.segment.SegmentWriter;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 
 /**
  * Limits how many files of one log directory are open for appends. Above the limit, files without recent appends are closed once
@@ -15,7 +15,8 @@ public final class OpenWriters {
     private static final int MAX_TRIES = 8;
 
     private final int max;
-    private final Queue<OpenWriter> open = new ArrayDeque<>();
+    /** A set, because a closed file stays here until its turn, and may be opened again before. */
+    private final SequencedSet<OpenWriter> open = new LinkedHashSet<>();
 
     private record OpenWriter(SegmentWriter writer, LogWriter log) {}
 
@@ -35,9 +36,18 @@ public final class OpenWriters {
     }
 
     /** Closes some of the files above the limit. Files that are not flushed yet are closed by a later call. */
-    public synchronized void closeExcess() {
-        for (int tries = 0; tries < MAX_TRIES && open.size() > max; tries++) {
-            OpenWriter oldest = open.remove();
+    void closeExcess() {
+        closeExcess(MAX_TRIES);
+    }
+
+    /** As {@link #closeExcess()}, but looks at every file. */
+    public synchronized void closeAllExcess() {
+        closeExcess(open.size());
+    }
+
+    private synchronized void closeExcess(int triesMax) {
+        for (int tries = 0; tries < triesMax && open.size() > max; tries++) {
+            OpenWriter oldest = open.removeFirst();
             if (oldest.writer.isOpen()) {
                 closeIfUnused(oldest);
                 open.add(oldest);

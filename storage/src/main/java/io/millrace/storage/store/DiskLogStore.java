@@ -209,7 +209,7 @@ public final class DiskLogStore implements LogStore {
 
     /** Passes all changed logs to the next checkpoint of their directories, and closes files above the limit. */
     public void checkpoint() {
-        directories.all().forEach(directory -> directory.workers().openWriters().closeExcess());
+        directories.all().forEach(directory -> directory.workers().openWriters().closeAllExcess());
         logs.all().forEach(log -> log.checkpointIfChanged(config.checkpointBytes()));
     }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.Batches;
+import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogSlice;
 import io.millrace.storage.LogStoreConfig;
@@ -12,13 +13,23 @@ import io.millrace.storage.OpenFileLimits;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
+import io.millrace.storage.sim.ManualWorkers;
+import io.millrace.storage.sim.SimDisk;
+import io.millrace.storage.sim.SimFault;
+import io.millrace.storage.sim.SimOp;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OpenFileLimitsTest {
     @TempDir
@@ -83,6 +94,37 @@ class OpenFileLimitsTest {
                 assertThat(TestStore.values(manyLogs(store, i), 0)).containsExactly("0-" + i, "1-" + i, "2-" + i);
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void closesFilesOfABurstOfAppendsAtCheckpointsOrWhenNoDescriptorIsLeft(boolean outOfFiles) throws IOException {
+        Random random = new Random(3);
+        SimDisk disk = new SimDisk(() -> 0, random);
+        ManualWorkers workers = new ManualWorkers();
+        LogStoreConfig config = TestStore.withOpenFiles(Path.of("/data"), OpenFileLimits.keeping(4));
+        DiskLogStore store = DiskLogStore.open(config, disk, workers);
+        IntStream.range(0, 200).forEach(partition -> appendInMemory(store, partition));
+        assertThat(store.openWriterCount()).isEqualTo(200);
+
+        for (int round = 0; round < 4; round++) {
+            workers.drain(random);
+            if (outOfFiles) {
+                disk.add(SimFault.outOfFiles(
+                        Set.of(SimOp.OPEN), path -> path.toString().contains("events-200")));
+                IntStream.range(0, 25).forEach(_ -> appendInMemory(store, 200));
+            } else {
+                store.checkpoint();
+            }
+        }
+
+        assertThat(store.openWriterCount()).isLessThanOrEqualTo(8);
+    }
+
+    private static void appendInMemory(DiskLogStore store, int partition) {
+        store.open(new TopicIdPartition(TestStore.EVENTS.topicId(), partition, "events"), TestConfigs.memory())
+                .join()
+                .append(new LogAppend(Batches.batch(1, "a"), 0, LogAppend.Origin.CLIENT, _ -> {}));
     }
 
     private static PartitionLog manyLogs(TestStore store, int partition) {

@@ -12,6 +12,7 @@ final class ServiceProviders {
             system.putIfAbsent("slf4j.provider", DirectLogbackProvider.class.getName());
             system.putIfAbsent("slf4j.internal.verbosity", "WARN");
         }
+        system.putIfAbsent("com.sun.net.httpserver.HttpServerProvider", "sun.net.httpserver.DefaultHttpServerProvider");
         if ("Linux".equals(system.get("os.name"))) {
             system.putIfAbsent("java.nio.channels.spi.SelectorProvider", "sun.nio.ch.EPollSelectorProvider");
         }

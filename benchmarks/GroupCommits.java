@@ -70,7 +70,7 @@ public final class GroupCommits {
         long end = System.nanoTime() + seconds * 1_000_000_000L;
         for (int i = 0; i < clients; i++) {
             String group = "g" + i;
-            threads.add(Thread.ofVirtual().start(() -> {
+            threads.add(Thread.ofPlatform().daemon().start(() -> {
                 long[] nanos = commitUntil(end, address, group);
                 synchronized (latencies) {
                     latencies.add(nanos);

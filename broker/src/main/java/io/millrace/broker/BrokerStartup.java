@@ -42,6 +42,7 @@ import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerTransactionKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.local.LogDirIds;
+import io.millrace.protocol.BlockingPool;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.replication.Replication;
 import io.millrace.replication.follower.ReplicationEnvironment;
@@ -55,7 +56,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -68,6 +68,9 @@ import org.slf4j.LoggerFactory;
  * added to {@link OpenedResources}, so that it is closed if a later stage fails. Owned by one thread.
  */
 final class BrokerStartup {
+    /** Such a task may have a record batch in the heap. */
+    private static final int BLOCKING_TASKS_MAX = 32;
+
     private static final Logger LOG = LoggerFactory.getLogger(BrokerStartup.class);
 
     private final BrokerConfig config;
@@ -115,8 +118,7 @@ final class BrokerStartup {
         this.config = config;
         this.values = config.values();
         this.opened = opened;
-        this.blocking = Executors.newThreadPerTaskExecutor(
-                Thread.ofVirtual().name("request").factory());
+        this.blocking = new BlockingPool("request", BLOCKING_TASKS_MAX);
         opened.add(blocking::shutdown);
     }
 
@@ -419,7 +421,7 @@ final class BrokerStartup {
                 new LocalMarkerWriter(services.components().groups()),
                 values.intValue(BrokerTransactionKeys.MAX_TIMEOUT_MS)));
         aborter.start();
-        Thread.ofVirtual().name("delete-strays").start(logDirs::deleteStrays);
+        Thread.ofPlatform().daemon().name("delete-strays").start(logDirs::deleteStrays);
         return aborter;
     }
 }

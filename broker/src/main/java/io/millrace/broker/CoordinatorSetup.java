@@ -25,6 +25,7 @@ import io.millrace.coordinator.transaction.TransactionCoordinator;
 import io.millrace.coordinator.transaction.TransactionCoordinatorFactory;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.protocol.BlockingPool;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.replication.Replicas;
 import java.util.concurrent.Executor;
@@ -33,6 +34,8 @@ import org.apache.kafka.common.internals.Topic;
 
 /** Creates the coordinators of groups, transactions and share groups. */
 final class CoordinatorSetup {
+    private static final int DEAD_LETTER_WRITES_MAX = 16;
+
     private static final int WORKERS = 4;
 
     private final ConfigValues values;
@@ -60,7 +63,7 @@ final class CoordinatorSetup {
         this.consumerGroups = CoordinatorSettings.consumerGroups(current);
     }
 
-    /** @param blocking runs virtual threads */
+    /** @param blocking runs work that may block */
     ShareGroups shares(int brokerId, BrokerRequests requests, Executor blocking) {
         InternalTopicLog log = opened.add(new InternalTopicLog(
                 Topic.SHARE_GROUP_STATE_TOPIC_NAME,
@@ -88,6 +91,7 @@ final class CoordinatorSetup {
                         ShareGroupSettings.Defaults.of(values),
                         environment.timer(),
                         blocking,
+                        new BlockingPool("dead-letters", DEAD_LETTER_WRITES_MAX),
                         topics::createDeadLetterTopic));
     }
 

@@ -65,7 +65,9 @@ record InProcessCommands(String commonOptions) {
 
     /** Starts a command that runs until {@code out} is closed, like the pipe to a reader that has ended. */
     CompletableFuture<Integer> start(String command, PrintWriter out) {
-        return CompletableFuture.supplyAsync(() -> Main.run(arguments(command), out, out), Thread::startVirtualThread);
+        return CompletableFuture.supplyAsync(
+                () -> Main.run(arguments(command), out, out),
+                task -> Thread.ofPlatform().daemon().start(task));
     }
 
     static void eventually(Runnable assertion) {

@@ -1,7 +1,7 @@
 package io.millrace.coordinator;
 
+import io.millrace.protocol.BlockingPool;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -9,16 +9,18 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads of all coordinators of a broker: a small pool for the shards, virtual threads to load them, and one timer thread. Threads are
- * started on demand, and idle ones of the pool end.
+ * The threads of all coordinators of a broker: a small pool for the shards, another to load them, and one timer thread. Threads are
+ * started on demand, and idle ones of the pools end.
  */
 public final class CoordinatorThreads implements AutoCloseable {
     private static final long IDLE_SECONDS = 10;
     private static final long LOADER_SHUTDOWN_SECONDS = 1;
 
+    /** Each load has a buffer of some megabytes. */
+    private static final int LOADS_MAX = 4;
+
     private final ThreadPoolExecutor workers;
-    private final ExecutorService loader = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("coordinator-load").factory());
+    private final ExecutorService loader = new BlockingPool("coordinator-load", LOADS_MAX);
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("coordinator-timer").factory());
 

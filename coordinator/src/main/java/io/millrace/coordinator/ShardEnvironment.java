@@ -8,7 +8,7 @@ import java.util.function.Supplier;
  *
  * @param timer wakes shards for their next timer
  * @param workers a small pool on which shards execute commands, without blocking
- * @param loader executes loads, which read from disk and may block; virtual threads, for example
+ * @param loader executes loads, which read from disk and may block
  */
 public record ShardEnvironment(
         ShardLog log, Supplier<Timestamps> clock, WakeTimer timer, Executor workers, Executor loader) {}

@@ -7,6 +7,7 @@
  * RequestFrame       the same for requests between brokers
  * ErrorMapping       exceptions -> error codes and error responses
  * RecordBatchFormat  header fields of record batches
+ * BlockingPool       threads for work that may block
  * </pre>
  */
 @NullMarked

@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Computes the rows of this broker, without regard to ACLs. A virtual thread samples counters and free space, from which
+ * Computes the rows of this broker, without regard to ACLs. A thread of its own samples counters and free space, from which
  * rates follow. Safe for any thread; methods may wait for a disk.
  */
 public final class BrokerActivity implements AutoCloseable {
@@ -80,7 +80,7 @@ public final class BrokerActivity implements AutoCloseable {
     public void start() {
         history.add(ObservedChanges.row("broker", Integer.toString(brokerId()), "started"));
         metadata.subscribe(new ObservedChanges(brokerId(), history));
-        Thread.ofVirtual().name("activity").start(this::sampleUntilClosed);
+        Thread.ofPlatform().daemon().name("activity").start(this::sampleUntilClosed);
     }
 
     private void sampleUntilClosed() {

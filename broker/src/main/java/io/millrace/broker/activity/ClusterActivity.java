@@ -38,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds up the rows of all brokers, as far as a client may see them. The methods wait, so they need a virtual thread. They
+ * Adds up the rows of all brokers, as far as a client may see them. The methods wait, so they must not run on an event loop. They
  * throw an {@link org.apache.kafka.common.errors.AuthorizationException} if the client may not ask. An empty topic or
  * group stands for all.
  */

@@ -39,7 +39,7 @@ public final class LocalRequests implements BrokerRequests {
      */
     public record User(ClientAccess access, InetAddress address, ScheduledExecutorService eventLoop) {}
 
-    /** @param blocking runs virtual threads */
+    /** @param blocking runs work that may block */
     public LocalRequests(Executor blocking) {
         this(blocking, null);
     }

@@ -93,7 +93,7 @@ public interface RequestContext {
     /** The connection's event loop. It runs tasks and timers of the connection one after the other. */
     ScheduledExecutorService eventLoop();
 
-    /** Runs virtual threads, for work that may block. */
+    /** The blocking pool, for work that must not run on an event loop. It has few threads, so tasks must not wait for the network. */
     Executor blocking();
 
     /** Wall-clock time in ms. */

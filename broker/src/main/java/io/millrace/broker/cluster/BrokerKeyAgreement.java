@@ -38,9 +38,9 @@ final class BrokerKeyAgreement implements MetadataLog.ImageListener {
         Optional<String> agreed = AgreedBrokerKey.in(after);
         if (agreed.isPresent()) {
             key.agreeOn(ClusterKey.parse(agreed.get()));
-            Thread.ofVirtual().name("broker-key").start(this::store);
+            Thread.ofPlatform().daemon().name("broker-key").start(this::store);
         } else if ((mayPropose(after) || needsFile(after)) && proposing.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("broker-key").start(this::propose);
+            Thread.ofPlatform().daemon().name("broker-key").start(this::propose);
         }
     }
 

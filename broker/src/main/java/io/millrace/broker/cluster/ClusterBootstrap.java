@@ -203,7 +203,7 @@ final class ClusterBootstrap {
     /** Tells the other brokers this one's address, which may have changed. Fails if they have removed this broker. */
     private static CompletableFuture<Void> reportAddress(JoinClient others) {
         CompletableFuture<Void> reported = new CompletableFuture<>();
-        Thread.ofVirtual().name("report-address").start(() -> {
+        Thread.ofPlatform().daemon().name("report-address").start(() -> {
             try {
                 others.awaitAdmission();
                 reported.complete(null);

@@ -35,9 +35,9 @@ final class ConsoleApi implements AutoCloseable {
     private final Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
 
     private final ScheduledExecutorService eventLoop = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofVirtual().name("console-requests").factory());
+            Thread.ofPlatform().daemon().name("console-requests").factory());
     private final ScheduledThreadPoolExecutor background = new ScheduledThreadPoolExecutor(
-            1, Thread.ofVirtual().name("console-background").factory());
+            1, Thread.ofPlatform().daemon().name("console-background").factory());
 
     ConsoleApi(ConsoleSources sources, ConsoleSecurity security, LagHistory history, Executor blocking) {
         this.sources = sources;

@@ -7,6 +7,7 @@ import io.millrace.broker.console.groups.LagSampler;
 import io.millrace.broker.console.view.ConsoleException;
 import io.millrace.broker.console.view.ConsoleSources;
 import io.millrace.broker.console.view.JsonObject;
+import io.millrace.protocol.BlockingPool;
 import io.millrace.security.tls.ListenerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * HTTP server of the console. It opens its port in the background, so that the broker does not wait for it, and creates the
- * pages at the first request. Requests run on virtual threads, a few at a time.
+ * pages at the first request. Requests run in a pool, a few at a time.
  */
 public final class ConsoleServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
@@ -46,8 +46,7 @@ public final class ConsoleServer implements AutoCloseable {
     private final ConsoleSecurity security;
     private final LagSampler lag;
     private final CompletableFuture<Optional<InetSocketAddress>> address = new CompletableFuture<>();
-    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("console").factory());
+    private final ExecutorService threads = new BlockingPool("console", BlockingPool.MANY_TASKS);
     /** Guarded by this object, as the two fields below. */
     private @Nullable HttpServer server;
 

@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits for a response on a virtual thread, for a limited time. */
+/** Blocks until a response arrives, for a limited time. */
 public final class Await {
     private static final long SECONDS_MAX = 10;
 

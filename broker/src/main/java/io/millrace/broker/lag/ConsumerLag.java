@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 
-/** Computes the lag of consumer groups from their committed offsets. Safe for any thread; needs a virtual thread. */
+/** Computes the lag of consumer groups from their committed offsets. Safe for any thread; may block. */
 public final class ConsumerLag {
     public static final long UNKNOWN = -1;
     /** Time for reading timestamps. What takes longer is reported as {@link #UNKNOWN}. */

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads offsets and committed records from the leaders of partitions: from the logs of this broker, and with requests
- * from other brokers. Safe for any thread. All methods may wait, so they need a virtual thread.
+ * from other brokers. Safe for any thread. All methods may wait, so they must not run on an event loop.
  */
 public final class LeaderLogs {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLogs.class);

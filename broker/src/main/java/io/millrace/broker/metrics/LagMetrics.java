@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Lag of the consumer groups that this broker coordinates, by group and topic. Only the pairs with the largest lag are
  * reported, so that their number is bounded.
  *
- * <p>A virtual thread computes the lag, because the leaders of partitions can be on other brokers. A scrape waits for it
+ * <p>Another thread computes the lag, because the leaders of partitions can be on other brokers. A scrape waits for it
  * only for a moment. After that it reports the previous values, so that a broker that hangs does not stop the scrapes of
  * the others.
  */
@@ -70,7 +70,10 @@ final class LagMetrics implements MetricsSource {
             if (computation.isDone()) {
                 computation = CompletableFuture.supplyAsync(
                         this::largest,
-                        task -> Thread.ofVirtual().name("consumer-lag").start(task));
+                        task -> Thread.ofPlatform()
+                                .daemon()
+                                .name("consumer-lag")
+                                .start(task));
             }
             awaited = computation.copy();
         }

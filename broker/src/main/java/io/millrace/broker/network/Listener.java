@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param quotas limits what each client may use
  * @param brokers receives the connections of other brokers
  * @param blocking runs handler code that may block
+ * @param responseWriters writes large responses, which waits for the clients
  * @param stats counts the requests
  * @param sasl null if clients do not authenticate with SASL
  * @param authorizer decides what clients may do
@@ -32,6 +33,7 @@ record Listener(
         ClientQuotas quotas,
         PeerConnections brokers,
         Executor blocking,
+        Executor responseWriters,
         NetworkTraffic traffic,
         RequestStats stats,
         @Nullable SaslListener sasl,

@@ -12,6 +12,7 @@ import io.millrace.broker.network.frame.ResponseMemory;
 import io.millrace.broker.network.stats.CloseReason;
 import io.millrace.broker.network.stats.ListenerStats;
 import io.millrace.broker.quota.ClientQuotas;
+import io.millrace.protocol.BlockingPool;
 import io.millrace.security.acl.Authorizer;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
@@ -58,6 +59,7 @@ public final class NetworkServer implements AutoCloseable {
     private final NetworkConfig config;
     private final PeerConnections brokers;
     private final Executor blocking;
+    private final Executor responseWriters = new BlockingPool("response-writer", BlockingPool.MANY_TASKS);
     private final MemoryBudget requestMemory;
     private final ResponseMemory responseMemory;
     private final ConnectionCounts counts;
@@ -163,6 +165,7 @@ public final class NetworkServer implements AutoCloseable {
                 quotas,
                 brokers,
                 blocking,
+                responseWriters,
                 traffic,
                 stats,
                 sasl,

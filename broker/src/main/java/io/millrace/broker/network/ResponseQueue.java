@@ -157,7 +157,7 @@ final class ResponseQueue {
         writer.finish();
         ResponsePieceWriter pieces = new ResponsePieceWriter(channel, listener.traffic());
         largeResponse = pieces;
-        listener.blocking().execute(() -> {
+        listener.responseWriters().execute(() -> {
             try {
                 pieces.write(frame);
             } catch (UncheckedIOException closed) {

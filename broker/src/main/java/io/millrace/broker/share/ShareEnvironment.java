@@ -12,7 +12,8 @@ import java.util.function.Supplier;
 /**
  * What share-partitions use of this broker.
  *
- * @param blocking runs virtual threads
+ * @param blocking runs work that may block
+ * @param deadLetterWriters runs writes to dead-letter topics, which wait for other brokers
  * @param createDeadLetterTopic creates a topic in the background
  */
 public record ShareEnvironment(
@@ -22,6 +23,7 @@ public record ShareEnvironment(
         ShareGroupSettings.Defaults defaults,
         WakeTimer timer,
         Executor blocking,
+        Executor deadLetterWriters,
         Consumer<String> createDeadLetterTopic) {
     ShareGroupSettings settings(String groupId) {
         return defaults.of(image.get(), groupId);

@@ -248,7 +248,7 @@ public final class SharePartition {
             return;
         }
         writingDeadLetters = true;
-        environment.blocking().execute(() -> {
+        environment.deadLetterWriters().execute(() -> {
             try {
                 new DeadLetterWriter(environment).write(key, partition, letters);
             } catch (RuntimeException e) {

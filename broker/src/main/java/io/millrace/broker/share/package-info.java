@@ -9,7 +9,7 @@
  * {@link io.millrace.broker.share.ShareSessions}      the members that fetch from this broker
  * </pre>
  *
- * <p>The decisions are in {@code coordinator.share.delivery}. All work runs on virtual threads, as it may read old
+ * <p>The decisions are in {@code coordinator.share.delivery}. All work runs in the blocking pool, as it may read old
  * records from disk.
  */
 @NullMarked

@@ -45,7 +45,8 @@ public final class HangingTransactionAborter implements AutoCloseable {
     private final long intervalMs;
     private final long idleMsMax;
     private final AtomicLong abortedCount = new AtomicLong();
-    private final Thread thread = Thread.ofVirtual().name("hung-transactions").unstarted(this::run);
+    private final Thread thread =
+            Thread.ofPlatform().daemon().name("hung-transactions").unstarted(this::run);
     private Set<HangingTransaction> suspects = Set.of();
 
     /** @param transactionMsMax transaction.max.timeout.ms */

@@ -4,6 +4,7 @@ import io.millrace.broker.api.records.ProduceHandler;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.protocol.BlockingPool;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.Replication;
 import io.millrace.replication.follower.ReplicationConfig;
@@ -59,7 +60,7 @@ public final class BrokerFixture implements AutoCloseable {
 
     public final TransactionVerifier verifier;
     public final ScheduledExecutorService eventLoop = Executors.newSingleThreadScheduledExecutor();
-    public final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
+    public final ExecutorService blocking = new BlockingPool("request", BlockingPool.MANY_TASKS);
     final List<CountingRequestContext> contexts = new ArrayList<>();
     private final LogStore logs;
 

@@ -24,6 +24,7 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
+import io.millrace.protocol.BlockingPool;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,7 +38,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
 import org.apache.kafka.common.TopicIdPartition;
@@ -60,7 +60,7 @@ class ClusterNodeTest {
 
     private final PeerConnectionRouter router = new PeerConnectionRouter(SocketFactory.getDefault());
     private final NetworkServer server =
-            new NetworkServer(NetworkConfig.DEFAULTS, router, Executors.newVirtualThreadPerTaskExecutor());
+            new NetworkServer(NetworkConfig.DEFAULTS, router, new BlockingPool("request", BlockingPool.MANY_TASKS));
     private String address = "";
     private Duration session = Duration.ofMinutes(1);
 
@@ -145,7 +145,7 @@ class ClusterNodeTest {
         ClusterNode node = startStandalone();
         apply(node, new AdmitBroker(7, node.identity().directoryId(), "h:1", null, FeatureLevelRange.KNOWN));
         CompletableFuture<Admitted> admitted = new CompletableFuture<>();
-        Thread.ofVirtual().start(() -> {
+        Thread.ofPlatform().daemon().start(() -> {
             try {
                 admitted.complete(client(Uuid.ZERO_UUID, true).awaitAdmission());
             } catch (IOException e) {
@@ -191,8 +191,8 @@ class ClusterNodeTest {
     void newMemberReportsReplicasWithoutLogAsLost() throws Exception {
         ClusterNode first = startStandalone();
         PeerConnectionRouter secondRouter = new PeerConnectionRouter(SocketFactory.getDefault());
-        try (NetworkServer secondServer =
-                new NetworkServer(NetworkConfig.DEFAULTS, secondRouter, Executors.newVirtualThreadPerTaskExecutor())) {
+        try (NetworkServer secondServer = new NetworkServer(
+                NetworkConfig.DEFAULTS, secondRouter, new BlockingPool("request", BlockingPool.MANY_TASKS))) {
             int port = secondServer
                     .listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .getPort();

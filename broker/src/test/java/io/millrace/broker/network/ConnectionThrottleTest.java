@@ -8,6 +8,7 @@ import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.network.TestHandlers.EchoHandler;
 import io.millrace.broker.network.TestHandlers.ManualProduceHandler;
 import io.millrace.metadata.access.QuotaKey;
+import io.millrace.protocol.BlockingPool;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -38,7 +38,7 @@ class ConnectionThrottleTest {
     @BeforeEach
     void start() throws IOException {
         server = new NetworkServer(
-                NetworkConfig.DEFAULTS, (magic, socket) -> {}, Executors.newVirtualThreadPerTaskExecutor());
+                NetworkConfig.DEFAULTS, (magic, socket) -> {}, new BlockingPool("request", BlockingPool.MANY_TASKS));
         server.serve(new RequestDispatcher(List.of(new EchoHandler(), produces)));
         address = server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }

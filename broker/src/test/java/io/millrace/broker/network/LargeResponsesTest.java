@@ -7,6 +7,7 @@ import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.network.TestHandlers.EchoHandler;
+import io.millrace.protocol.BlockingPool;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
@@ -56,7 +56,7 @@ class LargeResponsesTest {
         server = new NetworkServer(
                 new NetworkConfig(2, 1 << 20, MEMORY_BYTES, NetworkConfig.DEFAULTS.connections(), -1, -1, true),
                 (magic, socket) -> {},
-                Executors.newVirtualThreadPerTaskExecutor(),
+                new BlockingPool("request", BlockingPool.MANY_TASKS),
                 epoll,
                 allocator);
         server.serve(new RequestDispatcher(List.of(lists, new EchoHandler())));

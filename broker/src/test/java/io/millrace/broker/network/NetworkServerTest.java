@@ -10,6 +10,7 @@ import io.millrace.broker.network.NetworkConfig.ConnectionLimits;
 import io.millrace.broker.network.TestHandlers.EchoHandler;
 import io.millrace.broker.network.TestHandlers.ManualProduceHandler;
 import io.millrace.broker.network.TestHandlers.PendingRequest;
+import io.millrace.protocol.BlockingPool;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executors;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -394,7 +394,7 @@ class NetworkServerTest {
         try (TestClient client = connect(config(LIMITS))) {
             produce(client, 1, 100);
             await().until(() -> produces.pending.size() == 1);
-            Thread closing = Thread.ofVirtual().start(() -> server().close(60_000));
+            Thread closing = Thread.ofPlatform().daemon().start(() -> server().close(60_000));
             produces.answerNext(new ProduceResponseData());
 
             assertThat(produceResponse(client)).isEqualTo(1);
@@ -411,7 +411,7 @@ class NetworkServerTest {
 
     private TestClient connect(NetworkConfig config) throws IOException {
         running = new NetworkServer(
-                config, (magic, socket) -> {}, Executors.newVirtualThreadPerTaskExecutor(), epoll, allocator);
+                config, (magic, socket) -> {}, new BlockingPool("request", BlockingPool.MANY_TASKS), epoll, allocator);
         running.serve(dispatcher);
         address = running.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         return connectAgain();

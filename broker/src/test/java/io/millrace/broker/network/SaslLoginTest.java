@@ -9,6 +9,7 @@ import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.network.TestHandlers.EchoHandler;
 import io.millrace.metadata.StoredScramCredential;
+import io.millrace.protocol.BlockingPool;
 import io.millrace.security.ClusterKey;
 import io.millrace.security.sasl.ConfiguredUsers;
 import io.millrace.security.sasl.Passwords;
@@ -23,7 +24,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -51,7 +51,7 @@ class SaslLoginTest {
     private volatile PMap<String, PMap<ScramMechanism, StoredScramCredential>> users = HashTreePMap.empty();
     private final List<ApiHandler<?>> handlers = new ArrayList<>(AdminApis.authentication());
     private final NetworkServer server = new NetworkServer(
-            NetworkConfig.DEFAULTS, (magic, socket) -> {}, Executors.newVirtualThreadPerTaskExecutor());
+            NetworkConfig.DEFAULTS, (magic, socket) -> {}, new BlockingPool("request", BlockingPool.MANY_TASKS));
 
     @BeforeEach
     void serve() throws Exception {

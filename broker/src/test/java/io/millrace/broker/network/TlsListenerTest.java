@@ -7,6 +7,7 @@ import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.network.TestHandlers.EchoHandler;
 import io.millrace.broker.network.peer.BrokerConnections;
 import io.millrace.broker.network.peer.TlsPeerSockets;
+import io.millrace.protocol.BlockingPool;
 import io.millrace.security.ClusterKey;
 import io.millrace.security.tls.BrokerTls;
 import io.millrace.security.tls.ListenerTls;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.types.Password;
@@ -54,7 +54,9 @@ class TlsListenerTest {
     private final LinkedBlockingQueue<Socket> accepted = new LinkedBlockingQueue<>();
     private final List<BrokerConnections> connections = new ArrayList<>();
     private final NetworkServer server = new NetworkServer(
-            TLS_BETWEEN_BROKERS, (magic, socket) -> accepted.add(socket), Executors.newVirtualThreadPerTaskExecutor());
+            TLS_BETWEEN_BROKERS,
+            (magic, socket) -> accepted.add(socket),
+            new BlockingPool("request", BlockingPool.MANY_TASKS));
     private InetSocketAddress address = new InetSocketAddress(0);
 
     @BeforeAll

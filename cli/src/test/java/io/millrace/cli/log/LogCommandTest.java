@@ -60,8 +60,9 @@ class LogCommandTest {
         String[] tail = {"log", "tail", log.toString(), "--records", "-n", "2", "--follow"};
         CompletableFuture<Integer> exitCode;
         try (var printed = new PrintWriter(out)) {
-            exitCode =
-                    CompletableFuture.supplyAsync(() -> Main.run(tail, printed, printed), Thread::startVirtualThread);
+            exitCode = CompletableFuture.supplyAsync(
+                    () -> Main.run(tail, printed, printed),
+                    task -> Thread.ofPlatform().daemon().start(task));
             await().atMost(Duration.ofSeconds(60)).until(() -> out.toString().contains("value: r2"));
             append(log, 2, 3);
             append(log, 4, 4);

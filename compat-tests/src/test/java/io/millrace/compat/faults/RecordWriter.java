@@ -51,7 +51,7 @@ final class RecordWriter implements AutoCloseable {
                 deliveryTimeoutMs,
                 ProducerConfig.LINGER_MS_CONFIG,
                 0));
-        thread = Thread.ofVirtual().name("writer of " + topic).start(this::write);
+        thread = Thread.ofPlatform().daemon().name("writer of " + topic).start(this::write);
     }
 
     private void write() {

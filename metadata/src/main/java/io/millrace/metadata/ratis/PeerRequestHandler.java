@@ -1,11 +1,11 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.ratis.peer.PeerNetwork;
+import io.millrace.protocol.BlockingPool;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -25,7 +25,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Passes requests of other peers to the Ratis server. Requests that may wait for a disk run on virtual threads. Submitted commands keep their
+ * Passes requests of other peers to the Ratis server. Requests that may wait for a disk run in a pool. Submitted commands keep their
  * order.
  */
 final class PeerRequestHandler implements PeerNetwork.Handler {
@@ -33,8 +33,7 @@ final class PeerRequestHandler implements PeerNetwork.Handler {
     private final DurableFileNames names;
     private final ListenerVotes votes;
     private final ControllerRequestHandler controller;
-    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("peer-request").factory());
+    private final ExecutorService threads = new BlockingPool("peer-request", BlockingPool.MANY_TASKS);
 
     PeerRequestHandler(
             Supplier<RaftServer> server,

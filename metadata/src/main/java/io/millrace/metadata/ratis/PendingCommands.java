@@ -24,7 +24,7 @@ import org.apache.ratis.protocol.ClientId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands of this broker that are not applied yet. A virtual thread sends them to the leader in order. After a failure a command is sent again,
+ * Commands of this broker that are not applied yet. A thread of its own sends them to the leader in order. After a failure a command is sent again,
  * until it is applied here or times out. Its session and sequence ensure that it takes effect only once. Thread-safe.
  */
 final class PendingCommands {
@@ -71,7 +71,7 @@ final class PendingCommands {
     }
 
     void start() {
-        Thread.ofVirtual().name("metadata-submissions").start(this::run);
+        Thread.ofPlatform().daemon().name("metadata-submissions").start(this::run);
     }
 
     /**

@@ -262,7 +262,7 @@ final class TestQuorum implements AutoCloseable {
         copy(metaDirectory(broker), copy);
         metaDirectories.put(broker, copy);
         killed.add(victim);
-        Thread.ofVirtual().start(victim::close);
+        Thread.ofPlatform().daemon().start(victim::close);
     }
 
     /** Makes {@link #reconcile()} remove the broker from the group. Its log stays open. */
@@ -359,7 +359,7 @@ final class TestQuorum implements AutoCloseable {
     @Override
     public void close() {
         List<Thread> closing = new ArrayList<>();
-        logs.values().forEach(log -> closing.add(Thread.ofVirtual().start(log::close)));
+        logs.values().forEach(log -> closing.add(Thread.ofPlatform().daemon().start(log::close)));
         for (Thread thread : closing) {
             try {
                 thread.join();

@@ -125,7 +125,7 @@ class UpgradableMetadataLogTest {
         List<Long> seen = Collections.synchronizedList(new ArrayList<>());
         log.subscribe((before, after, delta) -> seen.add(after.version()));
         List<CompletableFuture<Applied>> submitted = Collections.synchronizedList(new ArrayList<>());
-        Thread writer = Thread.ofVirtual().start(() -> {
+        Thread writer = Thread.ofPlatform().daemon().start(() -> {
             for (int i = 0; i < 300; i++) {
                 submitted.add(log.submit(new AllocateProducerIds(0, 1)));
             }

@@ -79,7 +79,7 @@ public final class BearerTokens {
     }
 
     private void connect(CompletableFuture<BrokerJwtValidator> result) {
-        Thread.ofVirtual().name("jwks").start(() -> {
+        Thread.ofPlatform().daemon().name("jwks").start(() -> {
             try {
                 BrokerJwtValidator created = new BrokerJwtValidator();
                 created.configure(

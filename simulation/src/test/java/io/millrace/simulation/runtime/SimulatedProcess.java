@@ -36,7 +36,7 @@ public final class SimulatedProcess {
         return clock;
     }
 
-    /** Runs tasks that may block, as on virtual threads: concurrently, so in any order. */
+    /** Runs tasks that may block, as in a pool: concurrently, so in any order. */
     public Executor blocking() {
         return task -> after(timeline.mostlyBetween(10 * Timeline.MICROS, 200 * Timeline.MICROS), task);
     }

@@ -1,24 +1,31 @@
 package io.millrace.storage.work;
 
+import io.millrace.protocol.BlockingPool;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs each worker on its own platform thread, and blocking and periodic tasks on virtual threads. */
+/** Runs each worker on its own thread, and blocking and periodic tasks in pools. */
 public final class ThreadWorkers implements Workers {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadWorkers.class);
+    private static final int TASKS_MAX = 16;
 
     private final ScheduledThreadPoolExecutor timer;
     private final List<Future<?>> periodicTasks = new CopyOnWriteArrayList<>();
-    private final Set<Thread> taskThreads = ConcurrentHashMap.newKeySet();
+    private final Executor periodic = new BlockingPool("storage-repeat", TASKS_MAX);
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition noTasks = lock.newCondition();
+
+    /** Tasks that wait or run. Guarded by the lock. */
+    private int tasks;
 
     public ThreadWorkers(String name) {
         timer = new ScheduledThreadPoolExecutor(
@@ -37,25 +44,37 @@ public final class ThreadWorkers implements Workers {
 
     @Override
     public Executor blocking() {
-        return task -> startTask("storage-blocking", task);
+        Executor pool = new BlockingPool("storage-blocking", TASKS_MAX);
+        return task -> startTask(pool, task);
     }
 
-    private void startTask(String name, Runnable task) {
-        Thread thread = Thread.ofVirtual().name(name).unstarted(() -> {
+    private void startTask(Executor pool, Runnable task) {
+        countTasks(1);
+        pool.execute(() -> {
             try {
                 task.run();
             } finally {
-                taskThreads.remove(Thread.currentThread());
+                countTasks(-1);
             }
         });
-        taskThreads.add(thread);
-        thread.start();
+    }
+
+    private void countTasks(int change) {
+        lock.lock();
+        try {
+            tasks += change;
+            if (tasks == 0) {
+                noTasks.signalAll();
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     @Override
     public void repeat(long pauseMs, Runnable task) {
-        periodicTasks.add(timer.scheduleWithFixedDelay(
-                () -> startTask("storage-repeat", task), pauseMs, pauseMs, TimeUnit.MILLISECONDS));
+        periodicTasks.add(
+                timer.scheduleWithFixedDelay(() -> startTask(periodic, task), pauseMs, pauseMs, TimeUnit.MILLISECONDS));
     }
 
     @Override
@@ -66,8 +85,13 @@ public final class ThreadWorkers implements Workers {
 
     @Override
     public void awaitTasks() {
-        while (!taskThreads.isEmpty()) { // a task can start another one
-            taskThreads.forEach(ThreadWorkers::awaitEnd);
+        lock.lock();
+        try {
+            while (tasks > 0) {
+                noTasks.awaitUninterruptibly();
+            }
+        } finally {
+            lock.unlock();
         }
     }
 

@@ -7,7 +7,7 @@ public interface Workers extends AutoCloseable {
     /** Starts a worker with this thread name. */
     Worker start(String name, Worker.Step step);
 
-    /** Returns an executor for tasks that may block. */
+    /** Returns an executor for tasks that may block. They do not delay the tasks of executors from other calls. */
     Executor blocking();
 
     /** Repeats a task with this pause until {@link #close}. The task must not throw. */

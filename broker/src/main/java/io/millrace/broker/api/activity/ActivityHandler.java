@@ -6,13 +6,14 @@ import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.ForwardingHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.protocol.BlockingPool;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
@@ -32,9 +33,9 @@ public final class ActivityHandler<Q extends ApiMessage> extends ForwardingHandl
     private static final int CONCURRENT_REPORTS_MAX = 2;
 
     private final ClusterActivity activity;
-    private final Semaphore clusterReports = new Semaphore(CONCURRENT_REPORTS_MAX, true);
+    private final Executor clusterReports = new BlockingPool("cluster-report", CONCURRENT_REPORTS_MAX);
     /** Separate, because reports on the cluster wait for those of other brokers. */
-    private final Semaphore localReports = new Semaphore(CONCURRENT_REPORTS_MAX, true);
+    private final Executor localReports = new BlockingPool("local-report", CONCURRENT_REPORTS_MAX);
 
     private ActivityHandler(ApiHandler<Q> handler, ClusterActivity activity) {
         super(handler);
@@ -64,7 +65,7 @@ public final class ActivityHandler<Q extends ApiMessage> extends ForwardingHandl
                 ? handler.handle(context, request)
                 : CompletableFuture.supplyAsync(
                         () -> new DescribeConfigsResponseData().setResults(List.of(answer(context, query.get()))),
-                        context.blocking());
+                        query.get().local() ? localReports : clusterReports);
     }
 
     private static Optional<ActivityQuery> query(List<DescribeConfigsResource> resources) {
@@ -79,8 +80,6 @@ public final class ActivityHandler<Q extends ApiMessage> extends ForwardingHandl
         var result = new DescribeConfigsResult()
                 .setResourceType(ConfigResource.Type.TOPIC.id())
                 .setResourceName(query.resourceName());
-        Semaphore permits = query.local() ? localReports : clusterReports;
-        permits.acquireUninterruptibly();
         try {
             if (context.connected()) {
                 activity.answer(context.access(), query)
@@ -92,8 +91,6 @@ public final class ActivityHandler<Q extends ApiMessage> extends ForwardingHandl
             return result.setErrorCode(Errors.forException(e).code()).setErrorMessage(e.getMessage());
         } catch (IOException e) {
             return result.setErrorCode(Errors.UNKNOWN_SERVER_ERROR.code()).setErrorMessage(e.getMessage());
-        } finally {
-            permits.release();
         }
     }
 

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads old records into the page cache before a fetch sends them. A virtual thread does that, since a consumer that is
+ * Reads old records into the page cache before a fetch sends them. The blocking pool does that, since a consumer that is
  * far behind must not block the event loop that it shares with other clients. Not thread-safe.
  */
 final class PageCachePrefetch {

@@ -61,7 +61,7 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
         logs.whenReady(context, this::prefetchAndRead);
     }
 
-    /** The event loop must not wait for a disk, so virtual threads read old records first. */
+    /** The event loop must not wait for a disk, so the blocking pool reads old records first. */
     private void prefetchAndRead() {
         PageCachePrefetch prefetch = new PageCachePrefetch(context.nanoTime());
         fetchContext.partitions().forEach(requested -> prefetch.add(partition(requested), requested));

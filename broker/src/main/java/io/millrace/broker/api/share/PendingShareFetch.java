@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A ShareFetch request in progress: applies its acknowledgements, locks records, and waits if there are none. Its steps
- * run one after the other on virtual threads.
+ * run one after the other in the blocking pool.
  */
 final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> implements ShareFetchWaiter {
     /** How much is read from one partition at a time. */
@@ -76,7 +76,7 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
         });
     }
 
-    /** Runs a step of the request on a virtual thread. */
+    /** Runs a step of the request in the blocking pool. */
     private void run(Runnable step) {
         try {
             context.blocking().execute(() -> {

@@ -126,7 +126,7 @@ public final class PeerConnectionRouter implements PeerConnections {
             close(socket);
             return;
         }
-        Thread.ofVirtual().name("broker-joins").start(() -> {
+        Thread.ofPlatform().daemon().name("broker-joins").start(() -> {
             try (socket) {
                 socket.setSoTimeout(READ_MS_MAX);
                 handler.accept(socket);

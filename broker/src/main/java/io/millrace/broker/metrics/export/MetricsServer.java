@@ -5,11 +5,11 @@ import com.sun.net.httpserver.HttpServer;
 import io.millrace.broker.metrics.BrokerHealth;
 import io.millrace.broker.metrics.BrokerMetrics;
 import io.millrace.broker.metrics.MetricFamily;
+import io.millrace.protocol.BlockingPool;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * HTTP server for {@code GET /metrics}, {@code /health/live} and {@code /health/ready}. Requests run on virtual threads, a
+ * HTTP server for {@code GET /metrics}, {@code /health/live} and {@code /health/ready}. Requests run in a pool, a
  * few at a time.
  */
 public final class MetricsServer implements AutoCloseable {
@@ -58,8 +58,7 @@ public final class MetricsServer implements AutoCloseable {
         } catch (IOException e) {
             throw new IOException("Cannot listen on " + address + " for metrics. Check metrics.listen", e);
         }
-        ExecutorService threads = Executors.newThreadPerTaskExecutor(
-                Thread.ofVirtual().name("metrics").factory());
+        ExecutorService threads = new BlockingPool("metrics", BlockingPool.MANY_TASKS);
         MetricsServer started = new MetricsServer(server, threads, metrics, health);
         server.setExecutor(threads);
         server.createContext("/", started::handle);

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends all metrics to an OpenTelemetry collector with Micrometer's OTLP registry, on a virtual thread. A failed export is not
+ * Sends all metrics to an OpenTelemetry collector with Micrometer's OTLP registry, on a thread of its own. A failed export is not
  * repeated: counters are cumulative, so the next one includes it.
  */
 public final class OtlpExporter implements AutoCloseable {
@@ -35,7 +35,7 @@ public final class OtlpExporter implements AutoCloseable {
         this.metrics = metrics;
         Map<String, String> resource = Map.of("service.name", "millrace", "service.instance.id", instanceId);
         this.registry = OtlpMeterRegistry.builder(new OtlpRegistryConfig(settings, resource, this::update))
-                .threadFactory(Thread.ofVirtual().name("otlp").factory())
+                .threadFactory(Thread.ofPlatform().daemon().name("otlp").factory())
                 .metricsSender(this::send)
                 .build();
         this.meters = new BrokerMeters(registry);

@@ -12,6 +12,7 @@ import io.millrace.broker.network.NetworkConfig;
 import io.millrace.broker.network.NetworkServer;
 import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
+import io.millrace.protocol.BlockingPool;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,7 +20,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.Executors;
 import javax.net.SocketFactory;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
@@ -37,7 +37,7 @@ class JoinClientTest {
     private final Deque<JoinResponse> responses = new ArrayDeque<>();
     private final List<JoinRequest> received = new ArrayList<>();
     private final NetworkServer server =
-            new NetworkServer(NetworkConfig.DEFAULTS, router, Executors.newVirtualThreadPerTaskExecutor());
+            new NetworkServer(NetworkConfig.DEFAULTS, router, new BlockingPool("request", BlockingPool.MANY_TASKS));
     private String address = "";
 
     @BeforeEach

@@ -8,6 +8,7 @@ import io.millrace.broker.network.NetworkConfig;
 import io.millrace.broker.network.NetworkServer;
 import io.millrace.broker.network.TestClient;
 import io.millrace.broker.network.TestHandlers.ManualFetchHandler;
+import io.millrace.protocol.BlockingPool;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.Executors;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
@@ -62,7 +62,7 @@ class FetchResponsesTest {
         server = new NetworkServer(
                 NetworkConfig.DEFAULTS,
                 (magic, socket) -> {},
-                Executors.newVirtualThreadPerTaskExecutor(),
+                new BlockingPool("request", BlockingPool.MANY_TASKS),
                 epoll,
                 allocator);
         server.serve(new RequestDispatcher(List.of(fetches)));

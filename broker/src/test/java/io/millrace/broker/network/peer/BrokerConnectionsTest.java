@@ -8,6 +8,7 @@ import io.millrace.broker.network.NetworkConfig;
 import io.millrace.broker.network.NetworkServer;
 import io.millrace.broker.network.TestHandlers.EchoHandler;
 import io.millrace.broker.network.TestHandlers.ManualProduceHandler;
+import io.millrace.protocol.BlockingPool;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -30,7 +30,7 @@ class BrokerConnectionsTest {
     private static final short VERSION = 4;
 
     private final NetworkServer server = new NetworkServer(
-            NetworkConfig.DEFAULTS, (magic, socket) -> {}, Executors.newVirtualThreadPerTaskExecutor());
+            NetworkConfig.DEFAULTS, (magic, socket) -> {}, new BlockingPool("request", BlockingPool.MANY_TASKS));
     private BrokerConnections connections = new BrokerConnections(broker -> Optional.empty(), null, null, 1);
 
     @BeforeEach

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One end of a connection. A virtual thread reads and another one writes, so {@link #send} never blocks. If too many frames are queued, the
+ * One end of a connection. One thread reads and another one writes, so {@link #send} never blocks. If too many frames are queued, the
  * connection is closed. Thread-safe.
  */
 final class FrameConnection {
@@ -58,8 +58,8 @@ final class FrameConnection {
     }
 
     void start(String name, Receiver receiver) {
-        Thread.ofVirtual().name(name + "-write").start(this::write);
-        Thread.ofVirtual().name(name + "-read").start(() -> read(receiver));
+        Thread.ofPlatform().daemon().name(name + "-write").start(this::write);
+        Thread.ofPlatform().daemon().name(name + "-read").start(() -> read(receiver));
     }
 
     /** Returns false if the frame will not be sent, because the connection is closed or has too many queued frames. */

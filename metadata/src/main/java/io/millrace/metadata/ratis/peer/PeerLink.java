@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends requests to one peer. Connects on demand, on a virtual thread. Thread-safe. */
+/** Sends requests to one peer. Connects on demand, on a thread of its own. Thread-safe. */
 final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
@@ -137,7 +137,7 @@ final class PeerLink {
     }
 
     private void connect(String target, CompletableFuture<PeerRequests> result) {
-        Thread.ofVirtual().name("peer-" + peer + "-connect").start(() -> {
+        Thread.ofPlatform().daemon().name("peer-" + peer + "-connect").start(() -> {
             try {
                 result.complete(open(target));
                 reportError("");

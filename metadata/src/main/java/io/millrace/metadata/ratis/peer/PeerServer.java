@@ -40,7 +40,7 @@ final class PeerServer {
             throw new IOException("Cannot listen for other brokers at " + settings.listen() + ": " + e.getMessage(), e);
         }
         listener = server;
-        Thread.ofVirtual().name("peers-accept").start(() -> accept(server));
+        Thread.ofPlatform().daemon().name("peers-accept").start(() -> accept(server));
         return new InetSocketAddress(server.getInetAddress(), server.getLocalPort());
     }
 
@@ -65,7 +65,7 @@ final class PeerServer {
                     close(socket);
                 } else {
                     sockets.add(socket);
-                    Thread.ofVirtual().name("peer-handshake").start(() -> shakeHands(socket));
+                    Thread.ofPlatform().daemon().name("peer-handshake").start(() -> shakeHands(socket));
                 }
             } catch (IOException e) {
                 if (!server.isClosed()) {

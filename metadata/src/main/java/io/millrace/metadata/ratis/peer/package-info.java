@@ -7,7 +7,7 @@
  *      ==TCP==> PeerServer -> {@link io.millrace.metadata.ratis.peer.PeerNetwork.Handler} -> response on the same connection
  * </pre>
  *
- * Each end of a connection has two virtual threads. Nothing here depends on Raft.
+ * Each end of a connection has two threads. Nothing here depends on Raft.
  */
 @NullMarked
 package io.millrace.metadata.ratis.peer;

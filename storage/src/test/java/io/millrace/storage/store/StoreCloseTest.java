@@ -38,7 +38,7 @@ class StoreCloseTest {
         return (Disk) Proxy.newProxyInstance(
                 Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("list")
-                            && Thread.currentThread().isVirtual()
+                            && Thread.currentThread().getName().equals("storage-blocking")
                             && String.valueOf(arguments[0]).endsWith("events-0")) {
                         isOpening = true;
                         reopening.countDown();

@@ -148,9 +148,11 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
                 minBytes, bytesRead, results.length, () -> runOn(context.eventLoop(), this::readAndRespond));
         delayedFetch = fetch;
         List<FetchedPartition> partitions = fetchContext.partitions();
+        boolean removedSinceRead = false;
         for (int i = 0; i < results.length; i++) {
-            Partition partition =
-                    results[i].errorCode() == Errors.NONE.code() ? reader.partition(partitions.get(i)) : null;
+            boolean wasRead = results[i].errorCode() == Errors.NONE.code();
+            Partition partition = wasRead ? reader.partition(partitions.get(i)) : null;
+            removedSinceRead |= wasRead && partition == null;
             if (partition != null && !reader.isThrottled(partition, fetcher)) {
                 fetch.watch(
                         partition,
@@ -160,7 +162,7 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
             }
         }
         release();
-        deadlineNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.maxWaitMs());
+        deadlineNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(removedSinceRead ? 0 : request.maxWaitMs());
         schedule();
     }
 

@@ -25,6 +25,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -316,7 +317,8 @@ class FetchHandlerTest {
                 .containsExactly(Errors.NONE, Errors.OFFSET_OUT_OF_RANGE);
     }
 
-    @Test
+    /** Repeated, because the deletion may come before the read, during the wait, or between the two. */
+    @RepeatedTest(20)
     void stopsWaitingWhenTopicIsDeleted() throws Exception {
         Uuid id = broker.create("t", 1);
         broker.produce("t", 0, "a");

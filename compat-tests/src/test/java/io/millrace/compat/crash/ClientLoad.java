@@ -180,8 +180,10 @@ final class ClientLoad implements AutoCloseable {
         }
     }
 
+    /** Does not wait for the brokers, which may be down after a failure. */
     @Override
     public void close() {
-        finish();
+        stopped = true;
+        threads.forEach(Thread::interrupt);
     }
 }

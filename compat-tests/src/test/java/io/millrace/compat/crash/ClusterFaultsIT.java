@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -43,6 +44,7 @@ final class ClusterFaultsIT {
             .toList();
 
     private final Random random = Seed.newRandom("ClusterFaultsIT");
+    private final List<String> injected = new ArrayList<>();
 
     /** With durability=memory, records survive the loss of one machine at a time. That part takes a quarter of the campaign. */
     @ParameterizedTest
@@ -58,6 +60,8 @@ final class ClusterFaultsIT {
             try {
                 var faults = new BrokerFaults(cluster, network, random, durability.equals("disk"));
                 runCampaign(cluster, faults, (long) (SECONDS * share));
+            } catch (RuntimeException | AssertionError e) {
+                throw new AssertionError(e + "\nFaults: " + injected + "\n" + cluster.recentLogs(), e);
             } finally {
                 cluster.killIfAlive();
             }
@@ -71,22 +75,21 @@ final class ClusterFaultsIT {
         var group = BrokerUnderTest.unique("faults");
         var numbers = cluster.createTopic("numbers", PARTITIONS, Map.of("min.insync.replicas", "2"));
         var verifier = new LogVerifier(clients, topic, PARTITIONS);
-        int faultCount = 0;
         try (var load = new ClientLoad(clients, topic, PARTITIONS, group);
                 var transactions = new TransactionalLoad(clients, numbers, PARTITIONS)) {
             load.start(random, PRODUCER_PAUSE_NANOS);
             Awaitility.await("all clients to make progress")
                     .atMost(Duration.ofMinutes(5))
-                    .until(() -> !load.acknowledged().isEmpty()
-                            && !load.committed().isEmpty()
-                            && transactions.hasCommitted());
-            for (long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-                    System.nanoTime() < end;
-                    faultCount++) {
+                    .until(() ->
+                            !load.acknowledged().isEmpty() && !load.committed().isEmpty());
+            transactions.awaitCommit();
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+            while (System.nanoTime() < end) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(1_000)));
                 injectFault(faults, load, clients);
                 cluster.awaitAllInSync();
                 verifier.verifyNewRecords(load.acknowledged());
+                transactions.awaitCommit();
                 transactions.verifyNewRecords();
                 CommittedOffsets.assertNotLost(clients, topic, group, load.committed());
                 assertThat(load.failures()).isEmpty();
@@ -99,8 +102,8 @@ final class ClusterFaultsIT {
             verifier.assertUnchanged();
             transactions.assertAtomic();
             assertThat(load.failures()).isEmpty();
-            System.out.println("ClusterFaultsIT: " + faultCount + " faults, " + verifier.recordsSeen() + " records, "
-                    + transactions.count() + " transactions, none lost");
+            System.out.println("ClusterFaultsIT: " + injected.size() + " faults, " + verifier.recordsSeen()
+                    + " records, " + transactions.count() + " transactions, none lost");
         }
         cluster.awaitAllInSync();
         cluster.brokers().reversed().forEach(broker -> broker.stop());
@@ -115,8 +118,9 @@ final class ClusterFaultsIT {
         var name = names.get(random.nextInt(names.size()));
         var target = FaultTarget.random(random);
         int brokerId = target.find(clients, load, random);
-        System.out.println("ClusterFaultsIT: " + LocalTime.now(ZoneOffset.UTC).truncatedTo(ChronoUnit.MILLIS) + " "
-                + name + ", broker " + brokerId + " (" + target + ")");
+        injected.add(LocalTime.now(ZoneOffset.UTC).truncatedTo(ChronoUnit.MILLIS) + " " + name + ", broker " + brokerId
+                + " (" + target + ")");
+        System.out.println("ClusterFaultsIT: " + injected.getLast());
         faults.inject(name, brokerId);
     }
 }

@@ -16,6 +16,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.awaitility.Awaitility;
 
 /**
  * Runs one transaction after another on its own thread. Each writes its number to all partitions of a topic. Every eighth is aborted. If
@@ -49,14 +50,19 @@ final class TransactionalLoad implements AutoCloseable {
     private void produce() {
         int number = 0;
         while (!stopped) {
-            try (var producer = producer()) {
+            var producer = producer();
+            try {
                 producer.initTransactions();
                 for (; !stopped; number++) {
                     produce(producer, number);
                     LockSupport.parkNanos(PAUSE_NANOS);
                 }
             } catch (KafkaException e) {
+                System.out.println("ClusterFaultsIT:     transaction " + number + " failed: " + e);
                 number++;
+            } finally {
+                // Without a limit, close() tries for ever to end an open transaction. The next producer ends it.
+                producer.close(Duration.ZERO);
             }
         }
     }
@@ -82,8 +88,13 @@ final class TransactionalLoad implements AutoCloseable {
         maxLatency.recordSince(startNanos);
     }
 
-    boolean hasCommitted() {
-        return committed >= 0;
+    /** Waits until one more transaction has been committed. */
+    void awaitCommit() {
+        int before = committed;
+        Awaitility.await("a commit after transaction " + before)
+                .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .until(() -> committed > before);
     }
 
     /** Reads the new records. Checks that committed numbers are present, in order and without duplicates. */
@@ -135,15 +146,19 @@ final class TransactionalLoad implements AutoCloseable {
     private void finish() {
         stopped = true;
         try {
-            thread.join();
+            assertThat(thread.join(TIMEOUT))
+                    .as("the last transaction has ended")
+                    .isTrue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
+    /** Does not wait for the brokers, which may be down after a failure. */
     @Override
     public void close() {
-        finish();
+        stopped = true;
+        thread.interrupt();
         reader.close();
     }
 }

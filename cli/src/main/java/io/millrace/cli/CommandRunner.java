@@ -24,23 +24,27 @@ final class CommandRunner {
     private CommandRunner() {}
 
     static int run(String[] args, PrintWriter out, PrintWriter err) {
-        return commandLine(rootFor(args.length == 0 ? "" : args[0]), out, err).execute(args);
+        return commandLine(model(MillraceCommand.class, List.of(args)), out, err)
+                .execute(args);
     }
 
-    /** Models only the named command, if there is one: reading the annotations of all takes longer than most commands. */
-    private static CommandLine rootFor(String name) {
-        Command root = MillraceCommand.class.getAnnotation(Command.class);
-        for (Class<?> command : root.subcommands()) {
-            if (command.getAnnotation(Command.class).name().equals(name)) {
-                return new CommandLine(CommandSpec.create().name(root.name())).addSubcommand(command);
+    /** Models only the subcommand that the first words name, if any: reading the annotations of all takes longer than most commands. */
+    private static CommandLine model(Class<?> command, List<String> words) {
+        Command annotation = command.getAnnotation(Command.class);
+        for (Class<?> subcommand : annotation.subcommands()) {
+            if (!words.isEmpty()
+                    && subcommand.getAnnotation(Command.class).name().equals(words.getFirst())) {
+                return new CommandLine(CommandSpec.create().name(annotation.name()))
+                        .addSubcommand(model(subcommand, words.subList(1, words.size())));
             }
         }
-        return new CommandLine(new MillraceCommand());
+        return new CommandLine(command);
     }
 
     /** Prints the completions of a command line, for the scripts of {@code millrace completion}. */
     static int complete(List<String> words, PrintWriter out, PrintWriter err) {
-        CommandLine root = commandLine(rootFor(words.size() < 2 ? "" : words.getFirst()), out, err);
+        List<String> finishedWords = words.subList(0, Math.max(0, words.size() - 1));
+        CommandLine root = commandLine(model(MillraceCommand.class, finishedWords), out, err);
         try {
             Completions.of(root.getCommandSpec(), StartOptions.HELP, words).forEach(out::println);
             return ExitCode.DONE;
@@ -51,7 +55,7 @@ final class CommandRunner {
 
     /** Prints the help of a command, as its {@code --help} does. Without a name it is the help of {@code millrace} itself. */
     static int help(List<String> commandNames, PrintWriter out, PrintWriter err) {
-        CommandLine command = commandLine(rootFor(""), out, err);
+        CommandLine command = commandLine(model(MillraceCommand.class, List.of()), out, err);
         for (String name : commandNames) {
             CommandLine subcommand = command.getSubcommands().get(name);
             if (subcommand == null) {

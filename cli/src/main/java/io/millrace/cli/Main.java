@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.CliException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -16,7 +17,16 @@ public final class Main {
         ServiceProviders.preselect(System.getProperties());
         PrintWriter err = writer(FileDescriptor.err);
         printMessages(UnknownEnvironmentVariables.warnings(System.getenv()), err);
-        System.exit(run(args, writer(FileDescriptor.out), err));
+        int exitCode = run(args, writer(FileDescriptor.out), err);
+        // Only if necessary, because System.exit opens every jar in its search for a logger.
+        if (exitCode != ExitCode.DONE || otherThreadKeepsJvmAlive()) {
+            System.exit(exitCode);
+        }
+    }
+
+    private static boolean otherThreadKeepsJvmAlive() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(thread -> !thread.isDaemon() && !thread.equals(Thread.currentThread()));
     }
 
     /** Runs a command and returns its exit code. Output is UTF-8 in every locale. */

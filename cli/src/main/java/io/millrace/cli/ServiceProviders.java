@@ -13,6 +13,8 @@ final class ServiceProviders {
             system.putIfAbsent("slf4j.internal.verbosity", "WARN");
         }
         system.putIfAbsent("com.sun.net.httpserver.HttpServerProvider", "sun.net.httpserver.DefaultHttpServerProvider");
+        system.putIfAbsent("picocli.disable.closures", "true"); // would search for Groovy
+        system.putIfAbsent("picocli.converters.excludes", "java.sql.*");
         if ("Linux".equals(system.get("os.name"))) {
             system.putIfAbsent("java.nio.channels.spi.SelectorProvider", "sun.nio.ch.EPollSelectorProvider");
         }

@@ -90,9 +90,13 @@ final class ListenerVotes {
         MessageLite run() throws IOException;
     }
 
-    /** Runs a request of a leader. As long as this peer is a listener, no vote comes in between. */
-    MessageLite follow(RaftServer.Division division, LeaderCall call) throws IOException {
-        if (!division.getInfo().isListener()) {
+    /**
+     * Runs a request of a leader. No vote comes in between if this peer is a listener, or the request may make it one.
+     *
+     * @param hasConfiguration whether the request contains a configuration
+     */
+    MessageLite follow(RaftServer.Division division, boolean hasConfiguration, LeaderCall call) throws IOException {
+        if (!hasConfiguration && !division.getInfo().isListener()) {
             return call.run();
         }
         synchronized (this) {

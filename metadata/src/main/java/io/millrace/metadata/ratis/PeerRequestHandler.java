@@ -12,6 +12,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -104,14 +105,16 @@ final class PeerRequestHandler implements PeerNetwork.Handler {
     }
 
     private MessageLite appendEntries(RaftServer raft, AppendEntriesRequestProto request) throws IOException {
-        return votes.follow(division(raft, request.getServerRequest()), () -> {
+        boolean hasConfiguration = request.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry);
+        return votes.follow(division(raft, request.getServerRequest()), hasConfiguration, () -> {
             Optional<AppendEntriesReplyProto> refusal = votes.refusal(request);
             return refusal.isPresent() ? refusal.get() : raft.appendEntries(request);
         });
     }
 
     private MessageLite installSnapshot(RaftServer raft, InstallSnapshotRequestProto request) throws IOException {
-        return votes.follow(division(raft, request.getServerRequest()), () -> {
+        boolean hasConfiguration = request.hasLastRaftConfigurationLogEntryProto();
+        return votes.follow(division(raft, request.getServerRequest()), hasConfiguration, () -> {
             Optional<InstallSnapshotReplyProto> refusal = votes.refusal(request);
             return refusal.isPresent() ? refusal.get() : raft.installSnapshot(request);
         });

@@ -35,6 +35,7 @@ final class PeerRpc implements RaftServerRpc {
     private final PeerNetwork network;
     private final Duration timeout;
     private final DurableFileNames names;
+    private final Runnable onConfiguration;
     private final RaftServer server;
     private volatile @Nullable InetSocketAddress address;
 
@@ -42,6 +43,7 @@ final class PeerRpc implements RaftServerRpc {
         network = dependencies.network();
         timeout = dependencies.timeout();
         names = dependencies.names();
+        onConfiguration = dependencies.onConfiguration();
         this.server = server;
     }
 
@@ -61,6 +63,7 @@ final class PeerRpc implements RaftServerRpc {
         return PeerRpcType.INSTANCE;
     }
 
+    /** The only call with which Ratis announces a configuration before it acts on it. */
     @Override
     public void addRaftPeers(Collection<RaftPeer> peers) {
         for (RaftPeer peer : peers) {
@@ -69,6 +72,7 @@ final class PeerRpc implements RaftServerRpc {
                 network.setConfiguredAddress(peer.getId().toString(), configured);
             }
         }
+        onConfiguration.run();
     }
 
     /** The candidate's vote for itself must be durable before other peers learn of the candidacy. */

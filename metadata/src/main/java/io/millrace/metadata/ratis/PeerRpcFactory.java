@@ -15,7 +15,12 @@ final class PeerRpcFactory implements ServerFactory {
     static final String DEPENDENCIES = "millrace.dependencies";
 
     /** Passed to Ratis as a parameter, and back to this factory. */
-    record Dependencies(PeerNetwork network, Duration timeout, LogAppenders appenders, DurableFileNames names) {
+    record Dependencies(
+            PeerNetwork network,
+            Duration timeout,
+            LogAppenders appenders,
+            DurableFileNames names,
+            Runnable onConfiguration) {
         Parameters parameters() {
             Parameters parameters = new Parameters();
             parameters.put(DEPENDENCIES, this, Dependencies.class);

@@ -35,6 +35,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,7 +77,8 @@ final class RaftNode implements Closeable {
                         names,
                         new ListenerVotes(settings.metaDirectory()),
                         request -> controller.handle(request)));
-        PeerRpcFactory.Dependencies dependencies = new PeerRpcFactory.Dependencies(network, timeout, appenders, names);
+        PeerRpcFactory.Dependencies dependencies =
+                new PeerRpcFactory.Dependencies(network, timeout, appenders, names, this::configurationSet);
         server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(RaftGroup.valueOf(group, asListener(settings)))
@@ -260,6 +262,18 @@ final class RaftNode implements Closeable {
         return group;
     }
 
+    /** Called when a configuration takes effect, which is before it is committed. The first call comes before the group exists. */
+    private void configurationSet() {
+        if (machine.getLifeCycleState() == LifeCycle.State.NEW) {
+            return;
+        }
+        try {
+            DemotedVoter.becomeListener(division());
+        } catch (IOException e) {
+            LOG.debug("The Raft group is closed", e);
+        }
+    }
+
     /** Called when a change of the members is committed. */
     private void membersChanged() {
         try {
@@ -335,17 +349,8 @@ final class RaftNode implements Closeable {
         }
 
         @Override
-        public Optional<HandshakeRejection> check(String peer, PeerPosition position) {
-            PeerPosition confirmed = node.state().positions().getOrDefault(peer, PeerPosition.NONE);
-            if (!confirmed.isAheadOf(position)) {
-                return Optional.empty();
-            }
-            String message = "The data directory of peer " + peer
-                    + " is an older copy (a restored backup?): its metadata ends at entry " + position.index()
-                    + " of term " + position.term() + ", but the peer has confirmed entry " + confirmed.index()
-                    + " of term " + confirmed.term()
-                    + ". Remove the broker from the cluster, and let it join again with an empty data directory";
-            return Optional.of(new HandshakeRejection(HandshakeRejection.Kind.OUTDATED, message));
+        public PeerPosition confirmed(String peer) {
+            return node.state().positions().getOrDefault(peer, PeerPosition.NONE);
         }
 
         @Override

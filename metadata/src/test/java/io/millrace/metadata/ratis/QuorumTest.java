@@ -137,6 +137,22 @@ class QuorumTest {
         assertThat(group.awaitSameImage()).isEqualTo(group.log(isolated).image());
     }
 
+    /** Ratis leaves it the role of a voter, and shuts it down when it starts an election in which it has no vote. */
+    @Test
+    void keepsADemotedVoterRunningWithoutALeader() throws Exception {
+        group.join(1, 2);
+        int demoted = (group.leader() + 1) % 3;
+        changeRole(demoted, Role.LISTENER);
+        assertThat(allocate(demoted)).isZero();
+        group.isolate(demoted);
+        await("several election timeouts without a failure")
+                .during(TestQuorum.FAST.electionMax().multipliedBy(4))
+                .failFast(() -> group.log(demoted).failure().isDone())
+                .until(() -> group.log(demoted).node().isAlive());
+        group.heal();
+        assertThat(allocate(demoted)).isEqualTo(1);
+    }
+
     private void changeRole(int broker, Role role) throws Exception {
         String peer = group.peer(broker);
         QuorumMembership membership = group.log(group.leader()).membership();

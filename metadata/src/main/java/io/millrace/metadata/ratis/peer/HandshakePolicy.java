@@ -7,13 +7,14 @@ final class HandshakePolicy {
     private HandshakePolicy() {}
 
     /**
+     * @param confirmed what the other peer is known to have confirmed
      * @param expectedPeer id of the peer that should be at this address, or empty if any peer may connect
      * @throws HandshakeRejectedException if the peers must not communicate
      */
-    static void check(PeerSettings settings, PeerNetwork.PositionCheck positions, Handshake other, String expectedPeer)
+    static void check(PeerSettings settings, PeerPosition confirmed, Handshake other, String expectedPeer)
             throws HandshakeRejectedException {
         Optional<HandshakeRejection> rejection =
-                checkIds(settings, other, expectedPeer).or(() -> positions.check(other.from(), other.position()));
+                checkIds(settings, other, expectedPeer).or(() -> checkPosition(other, confirmed));
         if (rejection.isPresent()) {
             throw new HandshakeRejectedException(rejection.get());
         }
@@ -32,6 +33,19 @@ final class HandshakePolicy {
         return expectedPeer.isEmpty() || other.from().equals(expectedPeer)
                 ? Optional.empty()
                 : wrongPeer(expectedPeer, other.from());
+    }
+
+    private static Optional<HandshakeRejection> checkPosition(Handshake other, PeerPosition confirmed) {
+        PeerPosition position = other.position();
+        if (!confirmed.isAheadOf(position)) {
+            return Optional.empty();
+        }
+        String message = "The data directory of peer " + other.from()
+                + " is an older copy (a restored backup?): its metadata ends at entry " + position.index()
+                + " of term " + position.term() + ", but the peer has confirmed entry " + confirmed.index()
+                + " of term " + confirmed.term()
+                + ". Remove the broker from the cluster, and let it join again with an empty data directory";
+        return Optional.of(new HandshakeRejection(HandshakeRejection.Kind.OUTDATED, message));
     }
 
     private static Optional<HandshakeRejection> wrongPeer(String expected, String actual) {

@@ -205,14 +205,22 @@ final class PeerLink {
     }
 
     private void shakeHands(FrameConnection frames) throws IOException {
-        new Handshake(settings.cluster(), settings.self(), peer, positions.own()).write(frames.out());
-        HandshakePolicy.check(settings, positions, readHandshake(frames), peer);
+        // Before the peer states its position: afterwards it may confirm more.
+        PeerPosition confirmed = positions.confirmed(peer);
+        PeerPosition own = positions.own();
+        new Handshake(settings.cluster(), settings.self(), peer, own).write(frames.out());
+        HandshakePolicy.check(settings, confirmed, readHandshake(frames, own), peer);
     }
 
-    private Handshake readHandshake(FrameConnection frames) throws IOException {
+    /** The leader goes on sending entries during a handshake, so a rejection of a position counts only if this peer is still there. */
+    private Handshake readHandshake(FrameConnection frames, PeerPosition stated) throws IOException {
         try {
             return Handshake.read(frames.in());
         } catch (HandshakeRejectedException e) {
+            if (e.rejection().kind() == HandshakeRejection.Kind.OUTDATED
+                    && !positions.own().equals(stated)) {
+                throw new IOException("This broker's metadata has changed during the handshake", e);
+            }
             positions.rejectedBy(peer, e.rejection());
             throw e;
         }

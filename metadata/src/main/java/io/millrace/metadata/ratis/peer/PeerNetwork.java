@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,8 +30,8 @@ public final class PeerNetwork implements Closeable {
         /** Position of this peer's storage. */
         PeerPosition own();
 
-        /** Returns a rejection if the peer has confirmed more than its storage contains. */
-        Optional<HandshakeRejection> check(String peer, PeerPosition position);
+        /** The position that another peer is known to have confirmed. Its storage must have reached it. */
+        PeerPosition confirmed(String peer);
 
         /** Called when another peer has rejected this one's handshake. */
         void rejectedBy(String peer, HandshakeRejection rejection);

@@ -95,7 +95,7 @@ final class PeerServer {
 
     private void respond(FrameConnection frames, Handshake other) throws IOException {
         try {
-            HandshakePolicy.check(settings, positions, other, "");
+            HandshakePolicy.check(settings, positions.confirmed(other.from()), other, "");
         } catch (HandshakeRejectedException e) {
             Handshake.reject(frames.out(), e.rejection());
             throw e;

@@ -18,11 +18,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -49,7 +49,7 @@ class PeerNetworkTest {
         default -> new CompletableFuture<>();
     };
 
-    private final class KnownPositions implements PositionCheck {
+    private class KnownPositions implements PositionCheck {
         private final PeerPosition own;
         /** What all other peers have confirmed. */
         private final PeerPosition others;
@@ -65,10 +65,8 @@ class PeerNetworkTest {
         }
 
         @Override
-        public Optional<HandshakeRejection> check(String peer, PeerPosition position) {
-            return others.isAheadOf(position)
-                    ? Optional.of(new HandshakeRejection(Kind.OUTDATED, peer + " is outdated"))
-                    : Optional.empty();
+        public PeerPosition confirmed(String peer) {
+            return others;
         }
 
         @Override
@@ -184,12 +182,33 @@ class PeerNetworkTest {
                 network(Uuid.ONE_UUID, "b", new KnownPositions(new PeerPosition(3, 20), new PeerPosition(3, 11)));
         outdated.setConfiguredAddress("b", address(current));
         current.setConfiguredAddress("old", address(outdated));
-        assertThatThrownBy(() -> call(current, "old", ECHO, new byte[0])).hasMessageContaining("old is outdated");
+        assertThatThrownBy(() -> call(current, "old", ECHO, new byte[0]))
+                .hasMessageContaining("peer old is an older copy");
         assertThat(rejections)
                 .as("the peer that rejects is not rejected itself")
                 .isEmpty();
-        assertThatThrownBy(() -> call(outdated, "b", ECHO, new byte[0])).hasMessageContaining("old is outdated");
+        assertThatThrownBy(() -> call(outdated, "b", ECHO, new byte[0]))
+                .hasMessageContaining("peer old is an older copy");
         assertThat(rejections).extracting(HandshakeRejection::kind).containsExactly(Kind.OUTDATED);
+    }
+
+    /** The leader goes on sending entries over its own connection while a handshake is on its way. */
+    @Test
+    void connectsAPeerThatConfirmsEntriesDuringItsHandshake() throws Exception {
+        PeerNetwork caller =
+                network(Uuid.ONE_UUID, "a", new KnownPositions(new PeerPosition(3, 10), PeerPosition.NONE) {
+                    private final AtomicInteger index = new AtomicInteger(10);
+
+                    @Override
+                    public PeerPosition own() {
+                        return new PeerPosition(3, index.getAndSet(11));
+                    }
+                });
+        PeerNetwork leader =
+                network(Uuid.ONE_UUID, "b", new KnownPositions(new PeerPosition(3, 20), new PeerPosition(3, 11)));
+        caller.setConfiguredAddress("b", address(leader));
+        await().until(() -> caller.isConnected("b"));
+        assertThat(rejections).isEmpty();
     }
 
     @Test

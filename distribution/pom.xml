@@ -53,10 +53,31 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
-        </configuration>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.6.4</version>
+        <executions>
+          <execution>
+            <id>picocli</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <!-- Maven itself may run on an older Java -->
+              <executable>bash</executable>
+              <arguments>
+                <argument>-c</argument>
+                <argument>exec "$(../bin/find-jdk)/bin/java" "$0" "$@"</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>io.millrace.build.ClassFileUpgrade</argument>
+                <argument>picocli.CommandLine</argument>
+                <argument>${project.build.directory}/picocli-${picocli.version}-upgraded.jar</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>

@@ -10,6 +10,8 @@
       <excludes>
         <!-- see ratis-thirdparty.xml -->
         <exclude>org.apache.ratis:ratis-thirdparty-misc</exclude>
+        <!-- see ClassFileUpgrade -->
+        <exclude>info.picocli:picocli</exclude>
       </excludes>
     </dependencySet>
     <!-- Netty would copy its library to a temporary file at each start. -->
@@ -34,6 +36,10 @@
     </fileSet>
   </fileSets>
   <files>
+    <file>
+      <source>${project.build.directory}/picocli-${picocli.version}-upgraded.jar</source>
+      <outputDirectory>lib</outputDirectory>
+    </file>
     <file>
       <source>${project.build.directory}/ratis-thirdparty-trimmed.jar</source>
       <outputDirectory>lib</outputDirectory>

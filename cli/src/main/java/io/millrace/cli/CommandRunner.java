@@ -16,10 +16,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/**
- * Runs all commands except {@code start} with picocli, and prints their errors. No class of Millrace may throw or catch an exception of
- * picocli: the AOT cache links all classes at startup, and would have to load that exception, which opens every jar.
- */
+/** Runs all commands except {@code start} with picocli, and prints their errors. */
 final class CommandRunner {
     private CommandRunner() {}
 

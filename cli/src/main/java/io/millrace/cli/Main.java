@@ -1,7 +1,7 @@
 package io.millrace.cli;
 
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStreamWriter;
@@ -34,7 +34,7 @@ public final class Main {
         String command = args.length == 0 ? "" : args[0];
         List<String> arguments = List.of(args).subList(Math.min(1, args.length), args.length);
         int exitCode = switch (command) {
-            // without picocli: its classes take longer to load than the broker takes to start
+            // without picocli: reading its annotations would add a third to the start
             case "start" -> start(arguments, out, err);
             case "__complete" -> CommandRunner.complete(arguments, out, err);
             case "help" -> help(arguments, out, err);

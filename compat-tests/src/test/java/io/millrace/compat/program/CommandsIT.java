@@ -53,6 +53,25 @@ class CommandsIT {
         }
     }
 
+    /** Classes from jars would add a third to the time of a short command. */
+    @Test
+    void topicListLoadsItsLibrariesFromTheAotCache() {
+        var loaded = ForkedCommand.of(
+                        Checkout.root().resolve("millrace").toString(),
+                        "topic",
+                        "list",
+                        "--timeout",
+                        "60",
+                        "--bootstrap",
+                        BROKER.bootstrap())
+                .environment("MILLRACE_JAVA_OPTS", "-Xlog:class+load")
+                .run()
+                .assertSucceeded();
+        assertThat(loaded.out())
+                .contains(" picocli.CommandLine source: shared objects file")
+                .contains(" org.apache.kafka.clients.admin.KafkaAdminClient source: shared objects file");
+    }
+
     @Test
     void configShowsWhereAValueWasSet() {
         String topic = new JavaClients(BROKER.bootstrap()).createTopic("configured", 1);

@@ -268,7 +268,7 @@ final class RaftNode implements Closeable {
             return;
         }
         try {
-            DemotedVoter.becomeListener(division());
+            PeerRole.update(division());
         } catch (IOException e) {
             LOG.debug("The Raft group is closed", e);
         }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class LogSlice implements TransferableRecords {
     private static final Logger LOG = LoggerFactory.getLogger(LogSlice.class);
     private static final int LOAD_BYTES = 256 << 10;
-    private static final int PAGE_CHECK_INTERVAL_BYTES = 128 << 10;
+    private static final int PAGE_CHECK_INTERVAL_BYTES = 512 << 10;
     private static final LogSlice EMPTY = new LogSlice(null, 0, 0, 0, () -> {}, failure -> {});
 
     private final @Nullable FileChannel channel;

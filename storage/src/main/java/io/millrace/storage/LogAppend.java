@@ -1,6 +1,7 @@
 package io.millrace.storage;
 
 import java.nio.ByteBuffer;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -11,6 +12,7 @@ import java.util.function.Consumer;
  *     the topic uses it. The buffer belongs to the log until {@code completion} is called
  * @param leaderEpoch the leader epoch of this append
  * @param transaction the verification state of the batches' transaction
+ * @param writes runs the write at durability=memory. It may delay that until the caller has queued further appends
  * @param completion called once with the result. Records of a successful append can be read, but may not be durable yet. Runs on
  *     the appender thread, or with durability=memory on any thread that appends at the time, including the caller's
  */
@@ -19,7 +21,18 @@ public record LogAppend(
         int leaderEpoch,
         Origin origin,
         TransactionVerificationState transaction,
+        Executor writes,
         Consumer<AppendOutcome> completion) {
+    /** An append whose write starts at once. */
+    public LogAppend(
+            ByteBuffer batches,
+            int leaderEpoch,
+            Origin origin,
+            TransactionVerificationState transaction,
+            Consumer<AppendOutcome> completion) {
+        this(batches, leaderEpoch, origin, transaction, Runnable::run, completion);
+    }
+
     /** An append without a transaction. */
     public LogAppend(ByteBuffer batches, int leaderEpoch, Origin origin, Consumer<AppendOutcome> completion) {
         this(batches, leaderEpoch, origin, TransactionVerificationState.NONE, completion);

@@ -96,6 +96,11 @@ public interface RequestContext {
     /** The blocking pool, for work that must not run on an event loop. It has few threads, so tasks must not wait for the network. */
     Executor blocking();
 
+    /** Runs a write to a log: at once, or after the produce requests that have arrived with this one. Any thread may use it. */
+    default Executor writes() {
+        return Runnable::run;
+    }
+
     /** Wall-clock time in ms. */
     default long nowMs() {
         return System.currentTimeMillis();

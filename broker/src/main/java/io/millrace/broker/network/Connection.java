@@ -147,6 +147,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return listener.blocking();
     }
 
+    Executor writes() {
+        return requests.writes();
+    }
+
     ResponseMemory responseMemory() {
         return listener.responseMemory();
     }
@@ -312,6 +316,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (reader.takeProgress()) {
             lastProgressNanos = System.nanoTime();
         }
+        requests.finishWrites();
         reader.trim(channel.alloc());
         writeResponses();
     }

@@ -256,6 +256,11 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
     }
 
     @Override
+    public Executor writes() {
+        return connection.writes();
+    }
+
+    @Override
     public void retainBody() {
         if (references.getAndIncrement() <= 0) {
             throw new IllegalStateException("The bytes of the request have been released already");

@@ -3,14 +3,17 @@ package io.millrace.broker.network;
 import io.millrace.broker.network.ConnectionState.Client;
 import io.millrace.broker.network.ConnectionState.Serving;
 import io.millrace.broker.network.frame.FrameReader;
+import io.millrace.broker.network.frame.GroupedWrites;
 import io.millrace.broker.network.frame.ResponseMemory;
 import io.millrace.protocol.ApiRequest;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +47,7 @@ final class RequestIntake {
     private final Channel channel;
     private final FrameReader reader;
     private final ResponseQueue responses;
+    private final GroupedWrites writes;
     private final AtomicInteger queuedBytes = new AtomicInteger();
     private final MemoryWait requestMemory;
     private final MemoryWait responseMemory;
@@ -57,6 +61,7 @@ final class RequestIntake {
         this.channel = channel;
         this.reader = reader;
         this.responses = responses;
+        this.writes = new GroupedWrites(channel.eventLoop());
         this.requestMemory = new MemoryWait(listener.requestMemory()::await);
         this.responseMemory = new MemoryWait(listener.responseMemory()::await);
     }
@@ -73,6 +78,20 @@ final class RequestIntake {
         }
     }
 
+    Executor writes() {
+        return writes;
+    }
+
+    /** Writes the batches of the requests that were handled. Called when no more requests follow for now. */
+    void finishWrites() {
+        handling = true;
+        try {
+            writes.finish();
+        } finally {
+            handling = false;
+        }
+    }
+
     /** Continues after a pause, if the limits allow it again. */
     void resume() {
         State paused = state;
@@ -86,6 +105,7 @@ final class RequestIntake {
         }
         state = new Reading();
         handle(deferred);
+        finishWrites();
         if (state instanceof Reading && connection.isOpen()) {
             channel.config().setAutoRead(true);
         }
@@ -183,6 +203,11 @@ final class RequestIntake {
             }
             reservation.reserve();
         }
+        if (decoded.header().key() == ApiKeys.PRODUCE) {
+            writes.add(size);
+        } else {
+            writes.finish(); // the request may ask for those records
+        }
         InFlightRequest request = new InFlightRequest(connection, decoded, frame, size, reservation);
         responses.add(request);
         try {
@@ -226,6 +251,7 @@ final class RequestIntake {
 
     /** Releases the requests that have not been passed to a handler, when the connection ends. */
     void release() {
+        writes.finish();
         if (reader.isReceivingLargeFrame()) {
             listener.requestMemory().giveBack(reader.nextSize());
         }

@@ -223,7 +223,12 @@ public final class Partition implements LogListener {
         }
         append.started(requests, current.leaderEpoch());
         open.append(new LogAppend(
-                append.batches(), current.leaderEpoch(), append.origin(), append.transactionTerms(), append));
+                append.batches(),
+                current.leaderEpoch(),
+                append.origin(),
+                append.transactionTerms(),
+                append.writes(),
+                append));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.TransactionVerificationState;
 import java.nio.ByteBuffer;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,11 @@ public abstract class PartitionAppend implements Consumer<AppendOutcome> {
     /** Terms under which the transaction coordinator has admitted the batches; NONE outside of transactions. */
     protected TransactionVerificationState transactionTerms() {
         return TransactionVerificationState.NONE;
+    }
+
+    /** Starts the write after the log has queued the append. It may wait for further appends of the same thread. */
+    protected Executor writes() {
+        return Runnable::run;
     }
 
     /**

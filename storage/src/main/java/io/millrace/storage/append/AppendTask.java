@@ -104,6 +104,11 @@ public final class AppendTask extends LogTask {
         return STATUS.compareAndSet(this, QUEUED, TAKEN_BACK);
     }
 
+    /** Whether a writer has started the append, or it was cancelled. */
+    boolean isTaken() {
+        return status != QUEUED;
+    }
+
     private boolean tryToStart() {
         return status == STARTED || STATUS.compareAndSet(this, QUEUED, STARTED);
     }

@@ -4,6 +4,7 @@ import io.millrace.storage.log.LogState.Refusal;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.work.Inbox;
 import java.io.IOException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -42,13 +43,15 @@ public final class LogTasks {
     }
 
     /**
-     * Queues a task, and runs it on the calling thread if no other thread holds the writer role. The caller must hold no lock.
+     * Queues a task, and runs it on an executor's thread if no other thread holds the writer role. That thread must hold no lock.
      */
-    public void putAndRun(LogTask task) {
+    public void putAndRun(AppendTask task, Executor writes) {
         inbox.put(task);
-        if (takeRole()) {
-            runRound();
-        }
+        writes.execute(() -> {
+            if (!task.isTaken() && takeRole()) {
+                runRound();
+            }
+        });
     }
 
     /** Runs a round on the appender thread, which the writer role was passed to. */

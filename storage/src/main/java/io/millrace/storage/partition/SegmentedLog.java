@@ -128,7 +128,7 @@ public final class SegmentedLog {
         AppendTask task = new AppendTask(writer, append);
         if (append.origin() != LogAppend.Origin.COORDINATOR
                 && state.config().durability() == LogConfig.Durability.MEMORY) {
-            writer.tasks().putAndRun(task);
+            writer.tasks().putAndRun(task, append.writes());
         } else {
             writer.tasks().put(task);
         }

@@ -8,8 +8,11 @@ import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.SimStore;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
+import io.millrace.storage.TransactionVerificationState;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,6 +67,31 @@ class LogTasksTest {
                     Batches.batch(1, "a"), 0, Origin.CLIENT, outcome -> writer.complete(Thread.currentThread())));
             assertThat(writer).isCompletedWithValue(Thread.currentThread());
         }
+    }
+
+    @Test
+    void writesDelayedAppendsTogether() throws IOException {
+        SimStore store = new SimStore("/a");
+        PartitionLog log = store.log(0, TestConfigs.memory());
+        var _ = store.append(log, Batches.batch(1, "first"));
+        List<Runnable> writes = new ArrayList<>();
+        List<AppendOutcome> outcomes = new ArrayList<>();
+
+        for (String value : List.of("a", "b", "c")) {
+            log.append(new LogAppend(
+                    Batches.batch(1, value),
+                    0,
+                    Origin.CLIENT,
+                    TransactionVerificationState.NONE,
+                    writes::add,
+                    outcomes::add));
+        }
+        assertThat(outcomes).isEmpty();
+        writes.removeFirst().run();
+
+        assertThat(outcomes).hasSize(3);
+        writes.forEach(Runnable::run);
+        assertThat(TestStore.values(log, 0)).containsExactly("first", "a", "b", "c");
     }
 
     @Test

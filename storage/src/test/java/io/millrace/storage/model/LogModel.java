@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -43,6 +44,7 @@ final class LogModel {
     final LogConfig config;
     final Random random;
     final LongSupplier nowMs;
+    private final Executor writes;
     final List<ModelBatch> batches = new ArrayList<>();
 
     /** All records by offset, with a filler for each gap. */
@@ -84,7 +86,8 @@ final class LogModel {
     private int sent;
     private int compactedRecords;
 
-    LogModel(TopicIdPartition partition, LogConfig config, Random random, LongSupplier nowMs) {
+    LogModel(TopicIdPartition partition, LogConfig config, Random random, LongSupplier nowMs, Executor writes) {
+        this.writes = writes;
         this.partition = partition;
         this.config = config;
         this.random = random;
@@ -228,7 +231,12 @@ final class LogModel {
         pending.add(batch);
         ByteBuffer bytes = batch.bytes();
         log.append(new LogAppend(
-                bytes, epoch, origin, TestStore.verified(log, bytes), outcome -> appended(log, batch, outcome)));
+                bytes,
+                epoch,
+                origin,
+                TestStore.verified(log, bytes),
+                writes,
+                outcome -> appended(log, batch, outcome)));
     }
 
     private ModelBatch newBatch(long nowMs) {

@@ -83,7 +83,16 @@ final class ModelRun {
 
     private LogModel newModel(int index) {
         TopicIdPartition partition = new TopicIdPartition(new Uuid(1, ++topicIds), index, "t");
-        return new LogModel(partition, logConfig(), random, () -> nowMs);
+        return new LogModel(partition, logConfig(), random, () -> nowMs, this::startWrite);
+    }
+
+    /** An event loop delays some writes, while other threads go on. */
+    private void startWrite(Runnable write) {
+        if (random.nextInt(4) == 0) {
+            workers.later(write);
+        } else {
+            write.run();
+        }
     }
 
     private LogConfig logConfig() {

@@ -2,14 +2,42 @@ package io.millrace.storage.sim;
 
 import io.millrace.storage.work.Worker;
 import io.millrace.storage.work.Workers;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.Executor;
 
 /** Workers that run only when a test calls {@link #step} or {@link #drain}, on the thread of the test. */
 public final class ManualWorkers implements Workers {
-    private final List<Worker.Step> steps = new ArrayList<>();
+    private final DelayedTasks delayed = new DelayedTasks();
+    private final List<Worker.Step> steps = new ArrayList<>(List.of(delayed));
+
+    private static final class DelayedTasks implements Worker.Step {
+        private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+        @Override
+        public boolean run() {
+            tasks.remove().run();
+            return true;
+        }
+
+        @Override
+        public boolean isIdle() {
+            return tasks.isEmpty();
+        }
+
+        @Override
+        public void died(Throwable cause) {
+            throw new AssertionError(cause);
+        }
+    }
+
+    /** Runs a task as one of the next steps. */
+    public void later(Runnable task) {
+        delayed.tasks.add(task);
+    }
 
     @Override
     public Worker start(String name, Worker.Step step) {

@@ -19,6 +19,7 @@ import io.millrace.storage.PartitionLog;
 import io.millrace.storage.TransactionVerificationState;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -253,6 +254,11 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
         @Override
         protected TransactionVerificationState transactionTerms() {
             return terms;
+        }
+
+        @Override
+        protected Executor writes() {
+            return context.writes();
         }
 
         @Override

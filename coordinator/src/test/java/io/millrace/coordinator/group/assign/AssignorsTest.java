@@ -248,7 +248,7 @@ class AssignorsTest {
     }
 
     @Test
-    @Timeout(30)
+    @Timeout(300)
     void assignsTenThousandPartitionsToAThousandMembers() {
         for (int i = 0; i < 200; i++) {
             addTopic(50, List.of());

@@ -70,11 +70,9 @@ class AssignorsTest {
         assertThat(assignment.keySet()).as("seed %d", seed).isEqualTo(members.keySet());
         Map<AssignedPartition, String> owners = new HashMap<>();
         assignment.forEach((memberId, partitions) -> partitions.forEach(partition -> {
-            Set<Uuid> subscription =
-                    Objects.requireNonNull(members.get(memberId)).topics();
-            assertThat(subscription.contains(partition.topicId())) // AssertJ would compare each element
-                    .as("seed %d: %s subscribes to %s", seed, memberId, partition)
-                    .isTrue();
+            assertThat(Objects.requireNonNull(members.get(memberId)).topics())
+                    .as("seed %d", seed)
+                    .contains(partition.topicId());
             assertThat(owners.put(partition, memberId))
                     .as("seed %d: second owner of %s", seed, partition)
                     .isNull();

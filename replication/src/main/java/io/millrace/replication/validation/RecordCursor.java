@@ -13,7 +13,8 @@ import org.apache.kafka.common.InvalidRecordException;
  * headers: varint count, each  keyLength: varint  key  valueLength: varint (-1: null)  value
  * </pre>
  *
- * <p>Source: Kafka protocol guide, "Record". Varints are zigzag. Not thread-safe.
+ * <p>Source: Kafka protocol guide, "Record". Varints are zigzag. Not thread-safe. The methods stay below 100 bytes of bytecode, so that the
+ * broker's JVM inlines them (decision 0005).
  */
 final class RecordCursor {
     private final ByteBuffer buffer;
@@ -48,13 +49,7 @@ final class RecordCursor {
      * @throws InvalidRecordException if it is malformed
      */
     void next() {
-        recordEnd = limit;
-        int size = varint();
-        if (size < 0 || size > limit - position) {
-            throw new InvalidRecordException("A record has a size of " + size + " bytes, but only " + (limit - position)
-                    + " are left in the batch");
-        }
-        recordEnd = position + size;
+        readSize();
         skip(1);
         timestampDelta = varlong();
         varint();
@@ -64,6 +59,16 @@ final class RecordCursor {
         if (position != recordEnd) {
             throw new InvalidRecordException("A record has " + (recordEnd - position) + " more bytes than its fields");
         }
+    }
+
+    private void readSize() {
+        recordEnd = limit;
+        int size = varint();
+        if (size < 0 || size > limit - position) {
+            throw new InvalidRecordException("A record has a size of " + size + " bytes, but only " + (limit - position)
+                    + " are left in the batch");
+        }
+        recordEnd = position + size;
     }
 
     private void skipHeaders() {
@@ -100,13 +105,18 @@ final class RecordCursor {
     private int varint() {
         int at = position;
         if (recordEnd - at < Short.BYTES) {
-            return at < recordEnd && buffer.get(at) == 0 ? decoded(0, at + 1) : anyVarint();
+            return lastVarint();
         }
         int bytes = buffer.getShort(at);
         if (bytes >= 0) {
             return decoded(bytes >> 8, at + 1);
         }
         return (bytes & 0x80) == 0 ? decoded(((bytes >> 8) & 0x7f) | ((bytes & 0x7f) << 7), at + 2) : anyVarint();
+    }
+
+    /** A record usually ends with a header count of 0. */
+    private int lastVarint() {
+        return position < recordEnd && buffer.get(position) == 0 ? decoded(0, position + 1) : anyVarint();
     }
 
     private int decoded(int zigzag, int end) {

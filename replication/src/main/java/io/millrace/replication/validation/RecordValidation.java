@@ -34,6 +34,13 @@ final class RecordValidation {
 
     void check(int batchIndex, long timestamp, boolean hasKey) {
         maxTimestamp = Math.max(maxTimestamp, timestamp);
+        if (logAppendTime || (settings.compacted() && !hasKey) || !isInRange(settings, timestamp, nowMs)) {
+            checkUnusual(batchIndex, timestamp, hasKey);
+        }
+    }
+
+    /** Separate, so that {@link #check} is small enough to be inlined. */
+    private void checkUnusual(int batchIndex, long timestamp, boolean hasKey) {
         if (settings.compacted() && !hasKey) {
             reject(batchIndex, "Compacted topic cannot accept message without key.");
         } else if (!isInRange(settings, timestamp, nowMs)) {

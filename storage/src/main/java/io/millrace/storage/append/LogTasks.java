@@ -11,11 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queue of tasks for one log. They run in the order in which they were queued, on one thread at a time: the thread that holds
- * the log's writer role. A thread takes the role by changing {@link #role} from IDLE to BUSY. It runs one round of tasks, and
- * passes the role to the directory's appender if tasks are left.
+ * the log's writer role. A thread takes the role by changing {@link #role} from IDLE to BUSY. It runs rounds of tasks, and
+ * passes the role to the directory's appender if tasks are left after the last one.
  */
 public final class LogTasks {
     private static final int MAX_TASKS_PER_ROUND = 1024;
+
+    /** A further round costs less than waking the appender. But the other connections of an event loop wait meanwhile. */
+    private static final int MAX_ROUNDS_OF_CALLER = 4;
 
     private static final int IDLE = 0;
     private static final int BUSY = 1;
@@ -49,15 +52,14 @@ public final class LogTasks {
         inbox.put(task);
         writes.execute(() -> {
             if (!task.isTaken() && takeRole()) {
-                runRound();
+                runRounds(MAX_ROUNDS_OF_CALLER);
             }
         });
     }
 
     /** Runs a round on the appender thread, which the writer role was passed to. */
     void run() {
-        role.set(BUSY);
-        runRound();
+        runRounds(1);
     }
 
     /**
@@ -82,6 +84,22 @@ public final class LogTasks {
         }
     }
 
+    /** Ends without the role: it is free if no task is left, and passed to the appender otherwise. */
+    private void runRounds(int roundsMax) {
+        boolean returned = false;
+        try {
+            for (int round = 0; round < roundsMax && !returned; round++) {
+                role.set(BUSY);
+                runRound();
+                returned = inbox.isEmpty() && role.compareAndSet(BUSY, IDLE);
+            }
+        } finally {
+            if (!returned) {
+                appender.ready(this);
+            }
+        }
+    }
+
     private void runRound() {
         try {
             @Nullable LogTask task;
@@ -94,14 +112,6 @@ public final class LogTasks {
         } catch (Error e) {
             volume.fail(e);
             throw e;
-        } finally {
-            returnRole();
-        }
-    }
-
-    private void returnRole() {
-        if (!inbox.isEmpty() || !role.compareAndSet(BUSY, IDLE)) {
-            appender.ready(this);
         }
     }
 

@@ -26,6 +26,7 @@ public final class SegmentWriter {
     private final Disk disk;
     private final Segment segment;
     private final long createdMs;
+    private final long stableHash;
     private volatile @Nullable FileChannel channel;
     private final List<AbortedTransaction> aborted = new ArrayList<>();
     private int position;
@@ -51,6 +52,7 @@ public final class SegmentWriter {
         this.disk = disk;
         this.segment = segment;
         this.createdMs = createdMs;
+        this.stableHash = hashOf(segment);
         this.position = segment.sizeInBytes();
     }
 
@@ -93,6 +95,10 @@ public final class SegmentWriter {
 
     /** Returns a hash that stays the same for this segment and differs between logs with equal base offsets. */
     public long stableHash() {
+        return stableHash;
+    }
+
+    private static long hashOf(Segment segment) {
         long mixed = segment.baseOffset() * 31
                 + String.valueOf(segment.directory().getFileName()).hashCode();
         mixed = (mixed ^ (mixed >>> 33)) * 0xff51afd7ed558ccdL;

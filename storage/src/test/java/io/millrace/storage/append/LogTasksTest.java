@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -139,6 +140,33 @@ class LogTasksTest {
             assertThat(outcomes.offsets()).containsExactly(0L, 1L);
             assertThat(TestStore.values(log, 0)).containsExactly("first", "second");
         }
+    }
+
+    @Test
+    void runsFourRoundsOnTheCallingThreadAndLeavesTheRestToTheAppender() throws InterruptedException {
+        try (TestStore store = new TestStore(data)) {
+            PartitionLog log = store.log(TestConfigs.memory());
+            Outcomes outcomes = new Outcomes(6);
+            var writers = new ConcurrentLinkedQueue<Thread>();
+
+            appendOneAfterTheOther(log, 6, outcomes, writers);
+
+            assertThat(outcomes.offsets()).containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
+            assertThat(writers)
+                    .map(writer -> writer.equals(Thread.currentThread()))
+                    .containsExactly(true, true, true, true, false, false);
+        }
+    }
+
+    /** Each append is queued when the one before it is written, so it needs a round of its own. */
+    private static void appendOneAfterTheOther(PartitionLog log, int count, Outcomes outcomes, Queue<Thread> writers) {
+        log.append(new LogAppend(Batches.batch(1, "v"), 0, Origin.CLIENT, outcome -> {
+            writers.add(Thread.currentThread());
+            outcomes.add(outcome);
+            if (count > 1) {
+                appendOneAfterTheOther(log, count - 1, outcomes, writers);
+            }
+        }));
     }
 
     @Test

@@ -14,7 +14,7 @@ public final class GroupedWrites implements Executor {
 
     private final EventLoop eventLoop;
     private final ArrayDeque<Runnable> writes = new ArrayDeque<>(0);
-    private boolean collecting;
+    /** Size of the requests in the present group; 0 without one. */
     private int bytes;
 
     public GroupedWrites(EventLoop eventLoop) {
@@ -28,14 +28,13 @@ public final class GroupedWrites implements Executor {
         }
         if (requestBytes <= BYTES_MAX) {
             bytes += requestBytes;
-            collecting = true;
         }
     }
 
     /** Runs a write now, unless it comes from a request of the present group. Safe for any thread. */
     @Override
     public void execute(Runnable write) {
-        if (eventLoop.inEventLoop() && collecting) {
+        if (eventLoop.inEventLoop() && bytes > 0) {
             writes.add(write);
         } else {
             write.run();
@@ -44,7 +43,6 @@ public final class GroupedWrites implements Executor {
 
     /** Runs the delayed writes. */
     public void finish() {
-        collecting = false;
         bytes = 0;
         for (Runnable write = writes.poll(); write != null; write = writes.poll()) {
             write.run();

@@ -19,7 +19,8 @@ public final class Growth {
         void run(MeasuredCluster broker, int size, List<WireConnection> kept) throws Exception;
     }
 
-    private final ResultTable results = new ResultTable("n", "10 n");
+    private final ResultTable results =
+            new ResultTable(List.of("n", "10 n"), List.of(new ResultTable.Ratio("10 n", "n")));
     private final BrokerPrograms programs;
     private final Path work;
 

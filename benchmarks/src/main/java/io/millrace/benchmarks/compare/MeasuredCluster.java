@@ -31,6 +31,8 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 final class MeasuredCluster implements Contender {
     static final String KAFKA = "Kafka";
     static final String MILLRACE = "Millrace";
+    /** Another version of Millrace. */
+    static final String BASELINE = "Baseline";
 
     private final String name;
     private final int port;
@@ -56,7 +58,7 @@ final class MeasuredCluster implements Contender {
         for (int i = 0; i < brokers; i++) {
             processes.start(commands.get(i));
             int started = i + 1;
-            if (name.equals(MILLRACE) || started == brokers) {
+            if (!name.equals(KAFKA) || started == brokers) {
                 processes.await(
                         "the start of " + name,
                         () -> metadata(port, List.of()).brokers().size() == started);
@@ -82,7 +84,7 @@ final class MeasuredCluster implements Contender {
                 .setReplicationFactor((short) brokers);
         var configs =
                 new HashMap<>(Map.of("file.delete.delay.ms", "0", "min.insync.replicas", brokers > 1 ? "2" : "1"));
-        if (name.equals(MILLRACE)) {
+        if (!name.equals(KAFKA)) {
             configs.put("durability", durable ? "disk" : "memory");
         } else if (durable) {
             configs.put("flush.messages", "1");

@@ -7,14 +7,22 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
-/** Collects the values of all rounds, and prints their medians as a Markdown table with the ratio of the second column to the first. */
+/**
+ * Collects the values of all rounds, and prints their medians as a Markdown table. Ratios are taken within each round, because the speed of a
+ * shared machine changes between rounds. They are printed as a median with the range of the middle half.
+ */
 final class ResultTable {
+    record Ratio(String column, String toColumn) {}
+
     private final List<String> columns;
+    private final List<Ratio> ratios;
     private final Map<String, Map<String, List<Double>>> rows = new LinkedHashMap<>();
 
-    ResultTable(String... columns) {
-        this.columns = List.of(columns);
+    ResultTable(List<String> columns, List<Ratio> ratios) {
+        this.columns = columns;
+        this.ratios = ratios;
     }
 
     /** Also prints the value to stderr, as progress. */
@@ -26,27 +34,46 @@ final class ResultTable {
     }
 
     String markdown() {
-        var text = new StringBuilder(
-                "| | %s | %s ÷ %s |\n".formatted(String.join(" | ", columns), columns.get(1), columns.get(0)));
-        text.repeat("|---", columns.size() + 2).append("|\n");
+        var text = new StringBuilder("|");
+        columns.forEach(column -> text.append(" | ").append(column));
+        ratios.forEach(ratio -> text.append(" | %s ÷ %s".formatted(ratio.column, ratio.toColumn)));
+        text.append(" |\n").repeat("|---", 1 + columns.size() + ratios.size()).append("|\n");
         rows.forEach((row, cells) -> {
-            List<Double> medians = columns.stream()
-                    .map(column -> median(cells.getOrDefault(column, List.of())))
-                    .toList();
             text.append("| ").append(row);
-            medians.forEach(median -> text.append(" | ").append(rounded(median, 3)));
-            text.append(" | ")
-                    .append(rounded(medians.get(1) / medians.get(0), 2))
-                    .append(" |\n");
+            columns.forEach(column -> text.append(" | ").append(rounded(quantile(values(cells, column), 0.5), 3)));
+            ratios.forEach(ratio ->
+                    text.append(" | ").append(ratio(values(cells, ratio.column), values(cells, ratio.toColumn))));
+            text.append(" |\n");
         });
         return text.toString();
     }
 
-    private static double median(List<Double> values) {
+    private static List<Double> values(Map<String, List<Double>> cells, String column) {
+        return cells.getOrDefault(column, List.of());
+    }
+
+    private static String ratio(List<Double> values, List<Double> others) {
+        List<Double> byRound = IntStream.range(0, Math.min(values.size(), others.size()))
+                .mapToObj(round -> values.get(round) / others.get(round))
+                .toList();
+        return byRound.isEmpty()
+                ? ""
+                : "%s (%s–%s)"
+                        .formatted(
+                                rounded(quantile(byRound, 0.5), 2),
+                                rounded(quantile(byRound, 0.25), 2),
+                                rounded(quantile(byRound, 0.75), 2));
+    }
+
+    /** Interpolates between the two nearest values. */
+    private static double quantile(List<Double> values, double share) {
+        if (values.isEmpty()) {
+            return Double.NaN;
+        }
         List<Double> sorted = values.stream().sorted().toList();
-        return sorted.isEmpty()
-                ? Double.NaN
-                : (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
+        double rank = share * (sorted.size() - 1);
+        double below = sorted.get((int) rank);
+        return below + (rank % 1) * (sorted.get((int) Math.ceil(rank)) - below);
     }
 
     private static String rounded(double value, int digits) {

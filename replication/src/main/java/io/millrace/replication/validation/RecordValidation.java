@@ -32,28 +32,29 @@ final class RecordValidation {
         this.logAppendTime = logAppendTime;
     }
 
+    /** Stays below 100 bytes of bytecode, like the methods of {@link RecordCursor}. */
     void check(int batchIndex, long timestamp, boolean hasKey) {
         maxTimestamp = Math.max(maxTimestamp, timestamp);
-        if (logAppendTime || (settings.compacted() && !hasKey) || !isInRange(settings, timestamp, nowMs)) {
-            checkUnusual(batchIndex, timestamp, hasKey);
-        }
-    }
-
-    /** Separate, so that {@link #check} is small enough to be inlined. */
-    private void checkUnusual(int batchIndex, long timestamp, boolean hasKey) {
         if (settings.compacted() && !hasKey) {
             reject(batchIndex, "Compacted topic cannot accept message without key.");
         } else if (!isInRange(settings, timestamp, nowMs)) {
-            invalidTimestamp = true;
-            long oldest = nowMs - settings.timestampBeforeMaxMs();
-            long newest = nowMs + settings.timestampAfterMaxMs();
-            reject(batchIndex, "Timestamp " + timestamp + " is out of range [" + oldest + ", " + newest + "].");
+            rejectTimestamp(batchIndex, outOfRange(timestamp));
         } else if (logAppendTime && !isRangeChecked(settings, timestamp)) {
             // Like Kafka, accept this type where the timestamp itself was checked: the broker then resets it to
             // CreateTime.
-            invalidTimestamp = true;
-            reject(batchIndex, "A producer cannot set the timestamp type LogAppendTime.");
+            rejectTimestamp(batchIndex, "A producer cannot set the timestamp type LogAppendTime.");
         }
+    }
+
+    private String outOfRange(long timestamp) {
+        long oldest = nowMs - settings.timestampBeforeMaxMs();
+        long newest = nowMs + settings.timestampAfterMaxMs();
+        return "Timestamp " + timestamp + " is out of range [" + oldest + ", " + newest + "].";
+    }
+
+    private void rejectTimestamp(int batchIndex, String message) {
+        invalidTimestamp = true;
+        reject(batchIndex, message);
     }
 
     /** Whether message.timestamp.before.max.ms and message.timestamp.after.max.ms allow this timestamp. */

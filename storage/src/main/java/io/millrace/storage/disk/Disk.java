@@ -16,6 +16,12 @@ public interface Disk {
     /** Opens a file for writing and reading, at position 0. Creates it if it is missing. */
     FileChannel openToWrite(Path file) throws IOException;
 
+    /**
+     * Opens a file whose contents are not read soon, and creates it if it is missing. Writes bypass the page cache if the file system allows
+     * that. They need a flush all the same.
+     */
+    BlockFile openToWriteBlocks(Path file) throws IOException;
+
     /** Creates a directory and its missing parents. */
     void createDirectories(Path directory) throws IOException;
 

@@ -6,6 +6,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -14,10 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The file system of the operating system. */
 public final class FileDisk implements Disk {
-    /** One for each log directory. To find it, Java reads the table of all mounts. */
+    private static final Logger LOG = LoggerFactory.getLogger(FileDisk.class);
+
+    /** One for each log directory and its journal. To find it, Java reads the table of all mounts. */
     private final Map<Path, FileStore> fileStores = new ConcurrentHashMap<>();
 
     @Override
@@ -28,6 +33,29 @@ public final class FileDisk implements Disk {
     @Override
     public FileChannel openToWrite(Path file) throws IOException {
         return FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+    }
+
+    @Override
+    public BlockFile openToWriteBlocks(Path file) throws IOException {
+        try {
+            long blockBytes =
+                    fileStore(file.toAbsolutePath().resolveSibling("")).getBlockSize();
+            if (blockBytes > 0 && BlockFile.BLOCK_BYTES_MAX % blockBytes == 0) {
+                return new BlockFile(
+                        FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.CREATE, directIo()),
+                        (int) blockBytes);
+            }
+        } catch (IOException | UnsupportedOperationException | ReflectiveOperationException e) {
+            LOG.debug("{} is written through the page cache: {}", file, e.toString());
+        }
+        return new BlockFile(openToWrite(file), 1);
+    }
+
+    /** The option is in the module jdk.unsupported, which an application that embeds the broker may lack. */
+    private static OpenOption directIo() throws ReflectiveOperationException {
+        return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption")
+                .getField("DIRECT")
+                .get(null);
     }
 
     @Override

@@ -22,6 +22,11 @@ public record PatientDisk(Disk disk) implements Disk {
     }
 
     @Override
+    public BlockFile openToWriteBlocks(Path file) throws IOException {
+        return OsError.whenFilesCanBeOpened(() -> disk.openToWriteBlocks(file));
+    }
+
+    @Override
     public void createDirectories(Path directory) throws IOException {
         disk.createDirectories(directory);
     }

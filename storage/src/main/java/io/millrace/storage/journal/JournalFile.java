@@ -1,5 +1,6 @@
 package io.millrace.storage.journal;
 
+import io.millrace.storage.disk.BlockFile;
 import io.millrace.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,25 +21,36 @@ public final class JournalFile implements AutoCloseable {
 
     private static final int FRAME_BYTES_MAX = 512 << 10;
     private static final int NAME_BYTES_MAX = 1 << 10;
+    private static final byte[] ZEROS = new byte[BlockFile.BLOCK_BYTES_MAX];
 
     private final FileChannel channel;
-    private final ByteBuffer frame;
+    private final int blockBytes;
+
+    /** Has the start of the file's last block, and behind it the frame that is being filled. */
+    private final ByteBuffer buffer;
+
+    /** The start of the file's last block. It is written again with the next frame. */
+    private final byte[] lastBlock;
+
+    private boolean hasFrame;
     private long generation;
     private long size;
 
-    private JournalFile(FileChannel channel, ByteBuffer frame) {
-        this.channel = channel;
-        this.frame = frame;
+    private JournalFile(BlockFile file, ByteBuffer buffer) {
+        this.channel = file.channel();
+        this.blockBytes = file.blockBytes();
+        this.lastBlock = new byte[blockBytes];
+        this.buffer = buffer;
     }
 
     /** Allocates a buffer, which all files of a journal can use one after the other. */
     public static ByteBuffer buffer() {
-        return ByteBuffer.allocateDirect(FRAME_BYTES_MAX + ENTRY_BYTES_MAX + NAME_BYTES_MAX);
+        return BlockFile.buffer(FRAME_BYTES_MAX + NAME_BYTES_MAX + ENTRY_BYTES_MAX + BlockFile.BLOCK_BYTES_MAX);
     }
 
     /** Creates a file. Its name is durable when this returns. */
     public static JournalFile create(Disk disk, Path file, long generation, ByteBuffer buffer) throws IOException {
-        JournalFile journal = new JournalFile(disk.openToWrite(file), buffer);
+        JournalFile journal = new JournalFile(disk.openToWriteBlocks(file), buffer);
         journal.begin(generation);
         Path parent = file.getParent();
         if (parent != null) {
@@ -49,8 +61,10 @@ public final class JournalFile implements AutoCloseable {
 
     private void begin(long newGeneration) throws IOException {
         generation = newGeneration;
-        writeAll(JournalFormatV2.head(newGeneration));
-        beginFrame();
+        size = 0;
+        hasFrame = false;
+        buffer.clear().put(JournalFormatV2.head(newGeneration));
+        writeBuffer();
     }
 
     /** Removes all entries durably, and writes the next ones from the start of the file. */
@@ -58,8 +72,6 @@ public final class JournalFile implements AutoCloseable {
         if (newGeneration <= generation) {
             throw new IllegalArgumentException("generation " + newGeneration + " does not follow " + generation);
         }
-        channel.position(0);
-        size = 0;
         begin(newGeneration);
         channel.force(false);
     }
@@ -72,9 +84,13 @@ public final class JournalFile implements AutoCloseable {
 
     /** Adds an entry of at most {@link #ENTRY_BYTES_MAX}. {@link #force} makes it durable. */
     public void add(JournalEntry place, int bytes, Source source) throws IOException {
+        if (!hasFrame) {
+            buffer.clear().put(lastBlock, 0, frameStart()).position(frameStart() + JournalFormatV1.FRAME_HEAD_BYTES);
+            hasFrame = true;
+        }
         TopicIdPartition log = place.partition();
         byte[] name = log.topic().getBytes(StandardCharsets.UTF_8);
-        frame.putLong(log.topicId().getMostSignificantBits())
+        buffer.putLong(log.topicId().getMostSignificantBits())
                 .putLong(log.topicId().getLeastSignificantBits())
                 .putInt(log.partition())
                 .putLong(place.segmentBaseOffset())
@@ -83,33 +99,40 @@ public final class JournalFile implements AutoCloseable {
                 .putShort((short) name.length)
                 .putInt(bytes)
                 .put(name);
-        source.read(frame.slice(frame.position(), bytes), place.position());
-        frame.position(frame.position() + bytes);
-        if (frame.position() >= FRAME_BYTES_MAX) {
+        source.read(buffer.slice(buffer.position(), bytes), place.position());
+        buffer.position(buffer.position() + bytes);
+        if (buffer.position() >= FRAME_BYTES_MAX) {
             writeFrame();
         }
     }
 
-    private void beginFrame() {
-        frame.clear().position(JournalFormatV1.FRAME_HEAD_BYTES);
+    /** Where the next frame starts in its block, and in the buffer. */
+    private int frameStart() {
+        return (int) (size % blockBytes);
     }
 
     /** Writes the entries that are only in memory. */
     public void writeFrame() throws IOException {
-        frame.flip();
-        int bytes = frame.limit() - JournalFormatV1.FRAME_HEAD_BYTES;
-        if (bytes > 0) {
-            ByteBuffer entries = frame.slice(JournalFormatV1.FRAME_HEAD_BYTES, bytes);
-            frame.putInt(0, bytes).putInt(JournalFormatV1.FRAME_CRC, JournalFormatV2.crc(generation, entries));
-            writeAll(frame);
+        if (hasFrame) {
+            hasFrame = false;
+            int start = frameStart();
+            int entriesStart = start + JournalFormatV1.FRAME_HEAD_BYTES;
+            ByteBuffer entries = buffer.slice(entriesStart, buffer.position() - entriesStart);
+            buffer.putInt(start, entries.remaining())
+                    .putInt(start + JournalFormatV1.FRAME_CRC, JournalFormatV2.crc(generation, entries));
+            writeBuffer();
         }
-        beginFrame();
     }
 
-    private void writeAll(ByteBuffer bytes) throws IOException {
-        size += bytes.remaining();
-        while (bytes.hasRemaining()) {
-            channel.write(bytes);
+    /** Writes the buffer up to its position, and zeros to the end of the block. They are no valid frame. */
+    private void writeBuffer() throws IOException {
+        long at = size - frameStart();
+        size = at + buffer.position();
+        int inLastBlock = frameStart();
+        buffer.get(buffer.position() - inLastBlock, lastBlock, 0, inLastBlock);
+        buffer.put(ZEROS, 0, (blockBytes - inLastBlock) % blockBytes).flip();
+        while (buffer.hasRemaining()) {
+            at += channel.write(buffer, at);
         }
     }
 

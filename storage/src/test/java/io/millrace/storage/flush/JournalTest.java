@@ -52,16 +52,18 @@ class JournalTest {
     @Test
     void readsTheEntriesBeforeATornFrame() throws IOException {
         Path file = directory.resolve("1.journal");
+        long end;
         try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
             add(journal, 0);
             journal.force();
             add(journal, 1);
             add(journal, 2);
             journal.force();
+            end = journal.size();
         }
         assertThat(positions(file)).containsExactly(0, 1, 2);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.truncate(channel.size() - 1);
+            channel.truncate(end - 1);
         }
         assertThat(positions(file)).containsExactly(0);
     }
@@ -69,12 +71,14 @@ class JournalTest {
     @Test
     void ignoresADamagedFrame() throws IOException {
         Path file = directory.resolve("1.journal");
+        long end;
         try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
             add(journal, 0);
             journal.force();
+            end = journal.size();
         }
         byte[] bytes = Files.readAllBytes(file);
-        bytes[bytes.length - 1] ^= 1;
+        bytes[(int) end - 1] ^= 1;
         Files.write(file, bytes);
         assertThat(positions(file)).isEmpty();
     }

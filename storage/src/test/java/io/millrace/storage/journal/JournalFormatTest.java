@@ -2,20 +2,30 @@ package io.millrace.storage.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.storage.disk.BlockFile;
 import io.millrace.storage.disk.FileDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class JournalFormatTest {
+    /** The heads of a frame and of its only entry, and the topic's name. */
+    private static final int FRAME_OVERHEAD = 8 + 46 + 5;
+
+    private final Random random = new Random(1);
+
     @TempDir
     private Path directory;
 
@@ -23,13 +33,56 @@ class JournalFormatTest {
     void framesOfAnEarlierGenerationAreIgnored() throws IOException {
         Path file = directory.resolve("1.journal");
         try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
-            for (int position = 0; position < 3; position++) {
-                add(journal, position);
-            }
+            add(journal, 0, bytesToEndOfBlock(journal));
+            assertThat(journal.size()).isEqualTo(BlockFile.BLOCK_BYTES_MAX);
+            add(journal, 1, 10);
             journal.restart(2);
             assertThat(positions(file)).isEmpty();
-            add(journal, 10); // as long as the first frame, so the second one of generation 1 follows
+            add(journal, 10, bytesToEndOfBlock(journal)); // without zeros behind it: a frame of generation 1 follows
             assertThat(positions(file)).containsExactly(10);
+        }
+    }
+
+    @Test
+    void framesSurviveTheRewritingOfTheirLastBlock() throws IOException {
+        Path file = directory.resolve("1.journal");
+        List<ByteBuffer> added = new ArrayList<>();
+        try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
+            for (int missing = -9; missing <= 9; missing++) {
+                added.add(add(journal, 0, bytesToEndOfBlock(journal) + BlockFile.BLOCK_BYTES_MAX + missing));
+                added.add(add(journal, 0, 1));
+            }
+        }
+
+        assertThat(contents(file)).isEqualTo(added);
+    }
+
+    @Test
+    void theLargestFrameFitsIntoTheBuffer() throws IOException {
+        Path file = directory.resolve("1.journal");
+        List<ByteBuffer> added = new ArrayList<>();
+        try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
+            int max = JournalFile.ENTRY_BYTES_MAX;
+            for (int bytes : new int[] {max, max - 200, max, max}) {
+                added.add(addUnflushed(journal, 0, bytes));
+            }
+            journal.force();
+        }
+
+        assertThat(contents(file)).isEqualTo(added);
+    }
+
+    /** A zip file system has neither blocks nor direct I/O. */
+    @Test
+    void worksWithoutDirectIo() throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(directory.resolve("disk.zip"), Map.of("create", "true"))) {
+            Path file = zip.getPath("1.journal");
+            try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
+                add(journal, 4, 10);
+                add(journal, 5, 10);
+            }
+
+            assertThat(positions(file)).containsExactly(4, 5);
         }
     }
 
@@ -48,11 +101,35 @@ class JournalFormatTest {
         assertThat(positions(file)).containsExactly(7);
     }
 
-    private static void add(JournalFile journal, int position) throws IOException {
+    /** Size of an entry whose frame ends at a multiple of every block size. */
+    private static int bytesToEndOfBlock(JournalFile journal) {
+        return Math.floorMod(-journal.size() - FRAME_OVERHEAD, BlockFile.BLOCK_BYTES_MAX);
+    }
+
+    private ByteBuffer add(JournalFile journal, int position, int bytes) throws IOException {
+        ByteBuffer added = addUnflushed(journal, position, bytes);
+        journal.force();
+        return added;
+    }
+
+    private ByteBuffer addUnflushed(JournalFile journal, int position, int bytes) throws IOException {
+        byte[] content = new byte[bytes];
+        random.nextBytes(content);
         JournalEntry entry = new JournalEntry(
                 new TopicIdPartition(new Uuid(1, 2), 3, "topic"), 5, position, 9, ByteBuffer.allocate(0));
-        journal.add(entry, 10, (into, from) -> into.put(new byte[10]));
-        journal.force();
+        journal.add(entry, bytes, (into, from) -> into.put(content));
+        return ByteBuffer.wrap(content);
+    }
+
+    private static List<ByteBuffer> contents(Path file) throws IOException {
+        List<ByteBuffer> contents = new ArrayList<>();
+        JournalReader.read(
+                new FileDisk(),
+                file,
+                entry -> contents.add(ByteBuffer.allocate(entry.bytes().remaining())
+                        .put(entry.bytes())
+                        .flip()));
+        return contents;
     }
 
     private static List<Integer> positions(Path file) throws IOException {

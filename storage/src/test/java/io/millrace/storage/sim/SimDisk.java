@@ -1,5 +1,6 @@
 package io.millrace.storage.sim;
 
+import io.millrace.storage.disk.BlockFile;
 import io.millrace.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -222,6 +223,11 @@ public final class SimDisk implements Disk {
             operate(SimOp.OPEN, file);
         }
         return new SimChannel(this, file, file(file));
+    }
+
+    @Override
+    public BlockFile openToWriteBlocks(Path file) throws IOException {
+        return new BlockFile(openToWrite(file), SimFile.SECTOR);
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.util.Random;
 
 /** A file with its present contents, those that are certain to survive a crash, and the changes between the two. */
 final class SimFile implements SimNode {
-    private static final int SECTOR = 512;
+    static final int SECTOR = 512;
 
     private byte[] seen = new byte[64];
     private int size;

@@ -200,11 +200,10 @@ public final class RecordBatchValidation {
         RecordCursor cursor = new RecordCursor(records, at + RecordBatchFormat.RECORDS, end);
         RecordValidation validation = new RecordValidation(settings, nowMs, logAppendTime);
         try {
-            for (int index = 0; index < count; index++) {
-                cursor.next();
-                long timestamp = logAppendTime ? appendTime : baseTimestamp + cursor.timestampDelta();
-                validation.check(index, timestamp, cursor.hasKey());
-            }
+            cursor.read(
+                    count,
+                    (index, timestampDelta, hasKey) -> validation.check(
+                            index, logAppendTime ? appendTime : baseTimestamp + timestampDelta, hasKey));
         } catch (InvalidRecordException malformed) {
             return RejectedBatch.of(Errors.INVALID_RECORD, String.valueOf(malformed.getMessage()));
         }

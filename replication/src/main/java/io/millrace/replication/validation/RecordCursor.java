@@ -13,16 +13,20 @@ import org.apache.kafka.common.InvalidRecordException;
  * headers: varint count, each  keyLength: varint  key  valueLength: varint (-1: null)  value
  * </pre>
  *
- * <p>Source: Kafka protocol guide, "Record". Varints are zigzag. Not thread-safe. The methods stay below 100 bytes of bytecode, so that the
- * broker's JVM inlines them (decision 0005).
+ * <p>Source: Kafka protocol guide, "Record". Varints are zigzag. Not thread-safe.
  */
 final class RecordCursor {
+    /** Where the key starts in a record if each field before it has one byte. */
+    private static final int KEY_POSITION_MIN = 5;
+
     private final ByteBuffer buffer;
     private final int limit;
     private int position;
     private int recordEnd;
-    private long timestampDelta;
-    private boolean hasKey;
+
+    interface Visitor {
+        void visit(int index, long timestampDelta, boolean hasKey);
+    }
 
     /** @param position of the first record */
     RecordCursor(ByteBuffer buffer, int position, int limit) {
@@ -35,30 +39,120 @@ final class RecordCursor {
         return position == limit;
     }
 
-    long timestampDelta() {
-        return timestampDelta;
-    }
-
-    boolean hasKey() {
-        return hasKey;
+    /**
+     * Moves past so many records.
+     *
+     * @throws InvalidRecordException if one is malformed
+     */
+    void read(int count, Visitor visitor) {
+        for (int index = readSmall(0, count, visitor); index < count; index = readSmall(index + 1, count, visitor)) {
+            readAny(index, visitor);
+        }
     }
 
     /**
-     * Moves past the next record.
-     *
-     * @throws InvalidRecordException if it is malformed
+     * Reads records whose varints have at most two bytes and whose keys have at most 63, and returns the index of the first other one. One long
+     * holds all their fields before the key, which halves the time per record. It is one method because the broker's JVM would not inline its parts
+     * (decision 0005).
      */
-    void next() {
+    private int readSmall(int first, int count, Visitor visitor) {
+        int index = first;
+        int start = position;
+        for (; index < count && limit - start >= Long.BYTES; index++) {
+            long ahead = buffer.getLong(start);
+            int at = start + KEY_POSITION_MIN;
+            int end;
+            if (hasOneByte(ahead)) {
+                end = start + 1 + ofOneByte(ahead);
+                ahead <<= 16; // with the attributes
+            } else if (hasTwoBytes(ahead)) {
+                end = start + 2 + ofTwoBytes(ahead);
+                ahead <<= 24;
+                at++;
+            } else {
+                break;
+            }
+            int timestampDelta;
+            if (hasOneByte(ahead)) {
+                timestampDelta = ofOneByte(ahead);
+                ahead <<= 8;
+            } else if (hasTwoBytes(ahead)) {
+                timestampDelta = ofTwoBytes(ahead);
+                ahead <<= 16;
+                at++;
+            } else {
+                break;
+            }
+            if (hasOneByte(ahead)) { // the offset delta
+                ahead <<= 8;
+            } else if (hasTwoBytes(ahead)) {
+                ahead <<= 16;
+                at++;
+            } else {
+                break;
+            }
+            int keySize = ofOneByte(ahead);
+            if (keySize > 0) {
+                at += keySize;
+            }
+            if (!hasOneByte(ahead) || end > limit || end - at < Short.BYTES) {
+                break;
+            }
+            at = behindValue((long) buffer.getShort(at) << 48, at);
+            if (at >= end) {
+                break;
+            }
+            if (at != end - 1 || buffer.get(at) != 0) {
+                position = at;
+                recordEnd = end;
+                skipHeaders();
+            }
+            visitor.visit(index, timestampDelta, keySize >= 0);
+            start = end;
+        }
+        position = start;
+        return index;
+    }
+
+    /** Returns the largest int if the value's length has more than two bytes. */
+    private static int behindValue(long ahead, int at) {
+        if (hasOneByte(ahead)) {
+            return at + 1 + Math.max(0, ofOneByte(ahead));
+        }
+        return hasTwoBytes(ahead) ? at + 2 + Math.max(0, ofTwoBytes(ahead)) : Integer.MAX_VALUE;
+    }
+
+    /** @param ahead has a varint in its highest bytes */
+    private static boolean hasOneByte(long ahead) {
+        return ahead >= 0;
+    }
+
+    /** For a varint that has more than one byte. */
+    private static boolean hasTwoBytes(long ahead) {
+        return ahead << 8 >= 0;
+    }
+
+    private static int ofOneByte(long ahead) {
+        return unzigzag((int) (ahead >>> 56));
+    }
+
+    private static int ofTwoBytes(long ahead) {
+        return unzigzag(((int) (ahead >>> 56) & 0x7f) | ((int) (ahead >>> 41) & 0x3f80));
+    }
+
+    private static int unzigzag(int raw) {
+        return (raw >>> 1) ^ -(raw & 1);
+    }
+
+    private void readAny(int index, Visitor visitor) {
         readSize();
         skip(1);
-        timestampDelta = varlong();
+        long timestampDelta = varlong();
         varint();
-        hasKey = skipNullable();
+        boolean hasKey = skipNullable();
         skipNullable();
         skipHeaders();
-        if (position != recordEnd) {
-            throw new InvalidRecordException("A record has " + (recordEnd - position) + " more bytes than its fields");
-        }
+        visitor.visit(index, timestampDelta, hasKey);
     }
 
     private void readSize() {
@@ -71,6 +165,7 @@ final class RecordCursor {
         recordEnd = position + size;
     }
 
+    /** The headers are a record's last field. */
     private void skipHeaders() {
         int count = varint();
         if (count < 0 || count > recordEnd - position) {
@@ -83,6 +178,9 @@ final class RecordCursor {
             }
             skip(keySize);
             skipNullable();
+        }
+        if (position != recordEnd) {
+            throw new InvalidRecordException("A record has " + (recordEnd - position) + " more bytes than its fields");
         }
     }
 
@@ -101,36 +199,13 @@ final class RecordCursor {
         position += bytes;
     }
 
-    /** Most varints have one or two bytes. They take one read and no loop. */
     private int varint() {
-        int at = position;
-        if (recordEnd - at < Short.BYTES) {
-            return lastVarint();
-        }
-        int bytes = buffer.getShort(at);
-        if (bytes >= 0) {
-            return decoded(bytes >> 8, at + 1);
-        }
-        return (bytes & 0x80) == 0 ? decoded(((bytes >> 8) & 0x7f) | ((bytes & 0x7f) << 7), at + 2) : anyVarint();
-    }
-
-    /** A record usually ends with a header count of 0. */
-    private int lastVarint() {
-        return position < recordEnd && buffer.get(position) == 0 ? decoded(0, position + 1) : anyVarint();
-    }
-
-    private int decoded(int zigzag, int end) {
-        position = end;
-        return (zigzag >>> 1) ^ -(zigzag & 1);
-    }
-
-    private int anyVarint() {
         int raw = 0;
         for (int shift = 0; shift <= 28; shift += 7) {
             byte next = nextByte();
             raw |= (next & 0x7f) << shift;
             if (next >= 0) {
-                return (raw >>> 1) ^ -(raw & 1);
+                return unzigzag(raw);
             }
         }
         throw new InvalidRecordException("A varint has more than 5 bytes");

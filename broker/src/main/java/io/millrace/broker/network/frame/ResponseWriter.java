@@ -23,7 +23,8 @@ public class ResponseWriter implements Writable {
     /** Log slices up to this size are copied. */
     static final int COPIED_SLICE_BYTES_MAX = 16 << 10;
 
-    private static final int BUFFER_BYTES_MIN = 256;
+    /** Enough for the responses to a producer's five requests in flight, so that the buffer does not have to grow. */
+    private static final int BUFFER_BYTES_MIN = 512;
 
     private final Channel channel;
     private final NetworkTraffic traffic;

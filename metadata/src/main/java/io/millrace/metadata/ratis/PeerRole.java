@@ -20,13 +20,10 @@ final class PeerRole {
     /** To be called before Ratis acts on the configuration. Does nothing for a leader or a candidate. */
     static void update(RaftServer.Division division) {
         synchronized (division) { // the lock under which Ratis changes roles
-            boolean isChanging = !division.getRaftConf()
-                    .getPreviousPeers(RaftPeerRole.FOLLOWER)
-                    .isEmpty();
             if (division.getInfo().isFollower() && isConfiguredAs(division, RaftPeerRole.LISTENER)) {
                 setRole(division, RaftPeerRole.LISTENER);
             } else if (division.getInfo().isListener()
-                    && !isChanging
+                    && !QuorumMembership.isChanging(division.getRaftConf())
                     && isConfiguredAs(division, RaftPeerRole.FOLLOWER)) {
                 setRole(division, RaftPeerRole.FOLLOWER);
             }

@@ -47,7 +47,11 @@ public final class QuorumMembership {
 
     /** Whether a change of the members is not committed yet. {@link #members()} shows its result already, but the earlier voters must agree. */
     public boolean isChanging() throws IOException {
-        return !node.configuration().getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty();
+        return isChanging(node.configuration());
+    }
+
+    static boolean isChanging(RaftConfiguration configuration) {
+        return !configuration.getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty();
     }
 
     private static void add(List<QuorumMember> members, Collection<RaftPeer> peers, QuorumMember.Role role) {

@@ -46,12 +46,12 @@ final class Floor implements Contender {
                 Collections.nCopies(partitions, (replicated ? FloorServer.Mode.REPLICATED : single).port(port)));
     }
 
-    /** The server deletes the file of a connection when that ends. */
+    /** The server deletes the files of a connection when that ends. */
     @Override
     public void deleteTopic(LoadTopic topic) throws Exception {
         processes.await("the deletion of the floor's files", () -> {
             try (Stream<Path> files = Files.list(processes.directory())) {
-                return files.noneMatch(file -> file.toString().endsWith(FloorServer.LOG_SUFFIX));
+                return files.noneMatch(file -> file.toString().endsWith(FloorLogs.SUFFIX));
             }
         });
     }

@@ -27,10 +27,11 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * </ul>
  */
 public final class FloorServer {
-    static final String LOG_SUFFIX = ".log";
+    /** With more than one, each batch at durability=memory takes a write to the next of so many files, as with Kafka's log layout. */
+    private static final int FILES = Integer.parseInt(Comparison.setting("FLOOR_FILES", "1"));
 
     private static final int BUFFER_BYTES = 2 << 20;
-    private static final int WRITE_BYTES_MAX = 128 << 10;
+    private static final int READ_BYTES = 128 << 10;
     private static final int BATCHES_PER_FETCH = 1024;
     private static final int FETCHES_IN_FILE = 60;
 
@@ -107,7 +108,7 @@ public final class FloorServer {
         while (!hasFrame(in, 0)) {
             // A large frame is read exactly to its end, so that no bytes have to be moved afterwards.
             int frameBytes = in.position() < Integer.BYTES ? 0 : Integer.BYTES + in.getInt(0);
-            if (socket.read(in.limit(Math.max(frameBytes, WRITE_BYTES_MAX))) < 0) {
+            if (socket.read(in.limit(Math.max(frameBytes, READ_BYTES))) < 0) {
                 return false;
             }
         }
@@ -122,11 +123,11 @@ public final class FloorServer {
     private void serveProduces(SocketChannel socket, ByteBuffer in, boolean flush, List<WireConnection> followers)
             throws IOException {
         ByteBuffer response = WireConnection.response(new ProduceResponseData(), ProduceLoad.VERSION);
-        ByteBuffer out = ByteBuffer.allocateDirect(WRITE_BYTES_MAX);
+        ByteBuffer out = ByteBuffer.allocateDirect(READ_BYTES);
         CRC32C crc = new CRC32C();
-        Path file = Files.createTempFile(directory, "", LOG_SUFFIX);
-        try (FileChannel log = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            for (long size = 0; awaitFrame(socket, in); ) {
+        boolean byBatch = FILES > 1 && !flush && followers.isEmpty();
+        try (var logs = new FloorLogs(directory, byBatch ? FILES : 1)) {
+            while (awaitFrame(socket, in)) {
                 int end = 0;
                 int frames = 0;
                 for (out.clear(); hasFrame(in, end); frames++) {
@@ -135,26 +136,23 @@ public final class FloorServer {
                 }
                 crc.update(in.slice(0, end));
                 for (int at = 0; at < end; ) {
-                    at += log.write(in.slice(
-                            at, Math.min(end - at, WRITE_BYTES_MAX - (int) ((size + at) % WRITE_BYTES_MAX))));
+                    int bytes = byBatch ? Integer.BYTES + in.getInt(at) : end;
+                    logs.append(in.slice(at, bytes));
+                    at += bytes;
                 }
                 if (flush) {
-                    log.force(false);
+                    logs.last().force(false);
                 }
                 for (WireConnection follower : followers) {
-                    follower.send(log, size, end);
+                    follower.send(logs.last(), logs.lastSize() - end, end);
                 }
                 for (int i = 0; i < frames * followers.size(); i++) {
                     followers.get(i / frames).receiveFrame();
                 }
                 socket.write(out.putInt(Integer.BYTES, (int) crc.getValue())
                         .flip()); // as correlation id: the checksum must be used
-                size += end;
                 in.flip().position(end).compact();
             }
-            log.truncate(0); // frees the pages before the name disappears
-        } finally {
-            Files.delete(file);
         }
     }
 

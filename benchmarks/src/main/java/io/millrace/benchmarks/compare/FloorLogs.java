@@ -1,0 +1,61 @@
+package io.millrace.benchmarks.compare;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** The files that the {@link FloorServer} appends to for one connection. Closing deletes them. */
+final class FloorLogs implements AutoCloseable {
+    static final String SUFFIX = ".log";
+
+    private static final int WRITE_BYTES_MAX = 128 << 10;
+
+    private final Path[] paths;
+    private final FileChannel[] files;
+    private final long[] sizes;
+    private int last;
+
+    FloorLogs(Path directory, int count) throws IOException {
+        paths = new Path[count];
+        files = new FileChannel[count];
+        sizes = new long[count];
+        for (int i = 0; i < count; i++) {
+            paths[i] = Files.createTempFile(directory, "", SUFFIX);
+            files[i] = FileChannel.open(paths[i], StandardOpenOption.READ, StandardOpenOption.WRITE);
+        }
+    }
+
+    /** Appends to the files in turn. */
+    void append(ByteBuffer bytes) throws IOException {
+        last = (last + 1) % files.length;
+        for (int at = 0; at < bytes.limit(); ) {
+            int piece = Math.min(bytes.limit() - at, WRITE_BYTES_MAX - (int) (sizes[last] % WRITE_BYTES_MAX));
+            int written = files[last].write(bytes.slice(at, piece));
+            at += written;
+            sizes[last] += written;
+        }
+    }
+
+    /** The file of the last append. */
+    FileChannel last() {
+        return files[last];
+    }
+
+    long lastSize() {
+        return sizes[last];
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (int i = 0; i < files.length; i++) {
+            try (FileChannel file = files[i]) {
+                file.truncate(0); // frees the pages before the name disappears
+            } finally {
+                Files.delete(paths[i]);
+            }
+        }
+    }
+}

@@ -61,9 +61,10 @@ public final class Comparison {
         if (points.test(START)) {
             measureStarts();
         }
-        try (var pageCache = new PageCacheFiller(work)) {
+        boolean fills = setting("FILL_CACHE", "yes").equals("yes");
+        try (var pageCache = new PageCacheFiller(work, fills)) {
             pageCache.fill();
-            if (!pageCache.staysFull()) {
+            if (fills && !pageCache.staysFull()) {
                 System.out.println("This machine does not keep a full page cache, so producers meet free memory.\n");
             }
             var measurements =

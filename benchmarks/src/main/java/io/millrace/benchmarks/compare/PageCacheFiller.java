@@ -17,9 +17,11 @@ final class PageCacheFiller implements AutoCloseable {
 
     private final FileChannel file;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(256 << 10);
-    private boolean staysFull = true;
+    private boolean staysFull;
 
-    PageCacheFiller(Path directory) throws IOException {
+    /** @param enabled false to leave the page cache as it is */
+    PageCacheFiller(Path directory, boolean enabled) throws IOException {
+        staysFull = enabled;
         file = FileChannel.open(
                 Files.createTempFile(Files.createDirectories(directory), "filler", ""),
                 StandardOpenOption.READ,

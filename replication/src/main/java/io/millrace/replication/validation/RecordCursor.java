@@ -51,9 +51,8 @@ final class RecordCursor {
     }
 
     /**
-     * Reads records whose varints have at most two bytes and whose keys have at most 63, and returns the index of the first other one. One long
-     * holds all their fields before the key, which halves the time per record. It is one method because the broker's JVM would not inline its parts
-     * (decision 0005).
+     * Reads records whose varints have at most two bytes, and returns the index of the first other one. One long holds their fields before the
+     * key, which saves a third of the time. It is one method because the broker's JVM would not inline its parts (decision 0005).
      */
     private int readSmall(int first, int count, Visitor visitor) {
         int index = first;
@@ -91,14 +90,19 @@ final class RecordCursor {
             } else {
                 break;
             }
-            int keySize = ofOneByte(ahead);
-            if (keySize > 0) {
-                at += keySize;
-            }
-            if (!hasOneByte(ahead) || end > limit || end - at < Short.BYTES) {
+            if (end > limit || at >= end) {
                 break;
             }
-            at = behindValue((long) buffer.getShort(at) << 48, at);
+            int keySize = ofOneByte(ahead); // has the right sign also if a second byte follows
+            if (!hasOneByte(ahead)) {
+                at = behindField((long) buffer.getShort(at - 1) << 48, at - 1);
+            } else if (keySize > 0) {
+                at += keySize;
+            }
+            if (end - at < Short.BYTES) {
+                break;
+            }
+            at = behindField((long) buffer.getShort(at) << 48, at);
             if (at >= end) {
                 break;
             }
@@ -114,8 +118,8 @@ final class RecordCursor {
         return index;
     }
 
-    /** Returns the largest int if the value's length has more than two bytes. */
-    private static int behindValue(long ahead, int at) {
+    /** Returns the largest int if the length of the key or value has more than two bytes. */
+    private static int behindField(long ahead, int at) {
         if (hasOneByte(ahead)) {
             return at + 1 + Math.max(0, ofOneByte(ahead));
         }

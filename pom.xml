@@ -53,6 +53,7 @@
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.22.4</jackson.version>
     <micrometer.version>1.18.0</micrometer.version>
+    <jna.version>5.19.1</jna.version>
     <jose4j.version>0.9.6</jose4j.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
@@ -176,6 +177,11 @@
         <groupId>org.bitbucket.b_c</groupId>
         <artifactId>jose4j</artifactId>
         <version>${jose4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>org.pcollections</groupId>

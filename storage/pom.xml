@@ -21,6 +21,10 @@
       <groupId>io.millrace</groupId>
       <artifactId>millrace-protocol</artifactId>
     </dependency>
+    <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+    </dependency>
 
     <!-- The oracle: Kafka's own code, for tests alone. -->
     <dependency>

@@ -14,17 +14,20 @@
         <exclude>info.picocli:picocli</exclude>
       </excludes>
     </dependencySet>
-    <!-- Netty would copy its library to a temporary file at each start. -->
+    <!-- Netty and JNA would copy their libraries to temporary files at each start. -->
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>io.netty:netty-transport-native-epoll</include>
+        <include>net.java.dev.jna:jna</include>
       </includes>
       <unpack>true</unpack>
       <unpackOptions>
         <includes>
           <include>META-INF/native/*.so</include>
+          <include>com/sun/jna/linux-x86-64/*.so</include>
+          <include>com/sun/jna/linux-aarch64/*.so</include>
         </includes>
       </unpackOptions>
     </dependencySet>

@@ -22,6 +22,7 @@ import org.apache.kafka.common.TopicIdPartition;
  * @param journalFromLogs number of logs from which a flush of small appends uses the journal
  * @param reserveBytes {@code log.dir.reserve.bytes}: with less free space on its volume, a directory rejects appends of clients.
  *     {@link #SHARE_OF_VOLUME} for 1 % of the volume, at most 1 GiB
+ * @param preallocates {@code log.preallocate.busy.enable}
  * @param cleaner the configuration of log compaction
  */
 public record LogStoreConfig(
@@ -36,6 +37,7 @@ public record LogStoreConfig(
         OpenFileLimits openFiles,
         int journalFromLogs,
         long reserveBytes,
+        boolean preallocates,
         CleanerConfig cleaner) {
     /** The default of {@link #reserveBytes}. */
     public static final long SHARE_OF_VOLUME = -1;
@@ -61,6 +63,7 @@ public record LogStoreConfig(
                 OpenFileLimits.DEFAULTS,
                 2,
                 SHARE_OF_VOLUME,
+                true,
                 CleanerConfig.DEFAULTS);
     }
 
@@ -90,6 +93,7 @@ public record LogStoreConfig(
                 openFiles,
                 journalFromLogs,
                 reserveBytes,
+                preallocates,
                 cleaning);
     }
 }

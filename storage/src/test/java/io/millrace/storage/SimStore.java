@@ -8,6 +8,7 @@ import io.millrace.storage.store.DiskLogStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,13 +30,17 @@ public final class SimStore {
 
     /** @param seed determines the order of the workers and what a crash loses */
     public SimStore(long seed, String... directories) throws IOException {
+        this(seed, InstantSource.system(), directories);
+    }
+
+    public SimStore(long seed, InstantSource clock, String... directories) throws IOException {
         random = new Random(seed);
         disk = new SimDisk(() -> 0, random);
         LogStoreConfig defaults =
                 LogStoreConfig.of(Arrays.stream(directories).map(Path::of).toArray(Path[]::new));
         config = new LogStoreConfig(
                 defaults.directories(),
-                defaults.clock(),
+                clock,
                 defaults.configs(),
                 defaults.retentionCheckIntervalMs(),
                 defaults.checkpointIntervalMs(),
@@ -45,6 +50,7 @@ public final class SimStore {
                 defaults.openFiles(),
                 defaults.journalFromLogs(),
                 0,
+                true,
                 CleanerConfig.DEFAULTS);
         store = DiskLogStore.open(config, disk, workers);
     }

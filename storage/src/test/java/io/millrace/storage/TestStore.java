@@ -50,6 +50,7 @@ public final class TestStore implements AutoCloseable {
                 limits,
                 config.journalFromLogs(),
                 config.reserveBytes(),
+                config.preallocates(),
                 config.cleaner());
     }
 

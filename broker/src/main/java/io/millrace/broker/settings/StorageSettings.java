@@ -35,6 +35,7 @@ public final class StorageSettings {
                 openFiles,
                 defaults.journalFromLogs(),
                 values.longValue(BrokerConfigs.LOG_DIR_RESERVE_BYTES),
+                values.bool(BrokerConfigs.LOG_PREALLOCATE_BUSY_ENABLE),
                 cleaner(values));
     }
 

@@ -153,6 +153,7 @@ public final class BrokerComponents {
                 OpenFileLimits.keeping(32),
                 2,
                 0,
+                host.id() % 2 == 0,
                 new CleanerConfig(1, Double.MAX_VALUE, 1 << 16, 0.9, 0));
     }
 

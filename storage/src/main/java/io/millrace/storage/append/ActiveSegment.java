@@ -4,6 +4,7 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogPosition;
+import io.millrace.storage.disk.Preallocator;
 import io.millrace.storage.flush.LogFlush;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.PartitionMetadata;
@@ -21,7 +22,10 @@ final class ActiveSegment {
     private final Volume volume;
     private final LogFlush flush;
     private final LogState state;
-    private @Nullable SegmentWriter writer;
+    private final BusyPeriod busy;
+    private final @Nullable Preallocator preallocator;
+    private long bytesSinceStep;
+    private volatile @Nullable SegmentWriter writer;
 
     /** @param writer null for a log without files */
     ActiveSegment(LogWriter log, LogDirWorkers directory, LogFlush flush, @Nullable SegmentWriter writer) {
@@ -30,6 +34,8 @@ final class ActiveSegment {
         this.volume = directory.volume();
         this.flush = flush;
         this.state = flush.state();
+        this.busy = new BusyPeriod(volume.nowMs());
+        this.preallocator = volume.preallocator().orElse(null);
         this.writer = writer;
     }
 
@@ -61,6 +67,42 @@ final class ActiveSegment {
         state.segments(state.segments().with(segment));
         state.rolledTo(new LogPosition(baseOffset, baseOffset, 0));
         return started;
+    }
+
+    /** Called before the staged batches are written. Preallocates space if the log is busy and has little of it left. */
+    void preallocateFor(SegmentWriter segment) {
+        bytesSinceStep += segment.position() - segment.segment().sizeInBytes();
+        if (preallocator == null || bytesSinceStep < preallocator.stepBytes()) {
+            return;
+        }
+        long nextCheck = segment.position() + 2 * bytesSinceStep;
+        long ahead = busy.grewBy(bytesSinceStep, volume.nowMs());
+        bytesSinceStep = 0;
+        long from = Math.max(segment.preallocatedEnd(), segment.position());
+        long to = Math.min(segment.position() + ahead, state.config().segmentBytes());
+        if (from < nextCheck && to > from && volume.mayPreallocate(to - from)) {
+            segment.preallocate(preallocator, to);
+        }
+    }
+
+    /** Safe for any thread. */
+    boolean isPreallocated() {
+        SegmentWriter segment = writer;
+        return segment != null && segment.preallocatedEnd() > 0;
+    }
+
+    /** Gives preallocated space back. The flusher does that for a sealed segment. */
+    void trim() throws IOException {
+        SegmentWriter segment = writer;
+        if (segment != null && !segment.segment().isSealed()) {
+            segment.trim();
+        }
+    }
+
+    void trimUnlessBusy() throws IOException {
+        if (busy.isOver(volume.nowMs())) {
+            trim();
+        }
     }
 
     /** Whether an append needs a new segment: by size, by age, or because an index is full. */

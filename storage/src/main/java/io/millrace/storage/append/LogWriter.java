@@ -136,6 +136,7 @@ public final class LogWriter {
             return true;
         }
         boolean opens = !segment.isOpen();
+        active.preallocateFor(segment);
         boolean written = appends.write(segment);
         if (opens && segment.isOpen()) {
             directory.openWriters().opened(segment, this);
@@ -186,6 +187,16 @@ public final class LogWriter {
         return volume.nowMs() - producersExpiredMs >= volume.producerIdExpirationMs() / 144;
     }
 
+    /** Whether the active segment has preallocated space, which {@link #checkpoint} gives back when the log is no longer busy. Safe for any thread. */
+    public boolean isPreallocated() {
+        return active.isPreallocated();
+    }
+
+    /** Gives preallocated space back. */
+    void trim() throws IOException {
+        active.trim();
+    }
+
     public void expireProducers() {
         producersExpiredMs = volume.nowMs();
         producers.expire(producersExpiredMs, volume.producerIdExpirationMs());
@@ -204,6 +215,7 @@ public final class LogWriter {
         if (appends.bytesSinceSnapshot() >= snapshotBytes && appends.bytesSinceSnapshot() > 0) {
             saveProducers();
         }
+        active.trimUnlessBusy();
         if (appends.bytesSinceFlush() >= MAX_UNFLUSHED_BYTES) {
             appends.requestedFlush();
             requestFlush();
@@ -255,6 +267,7 @@ public final class LogWriter {
     /** Stops the writer until {@link #resume}. Tasks meanwhile are rejected, or taken back by those who queued them. */
     public void pause() throws IOException {
         write();
+        active.trim();
         paused = true;
     }
 
@@ -310,6 +323,7 @@ public final class LogWriter {
     public void finish() throws IOException {
         SegmentWriter segment = active.writer();
         if (segment != null) {
+            active.trim();
             segment.writeLongIndexTails();
         }
         if (appends.bytesSinceSnapshot() >= MIN_FINAL_SNAPSHOT_BYTES) {

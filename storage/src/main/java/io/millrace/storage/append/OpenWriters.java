@@ -80,6 +80,7 @@ public final class OpenWriters {
             if (state.durable().offset() < state.end().offset()) {
                 log().requestFlush(); // the journal may still read the last appends from this file
             } else {
+                log().trim();
                 var _ = writer.closeIfFlushed();
             }
         }

@@ -3,6 +3,7 @@ package io.millrace.storage.check;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.EntryCursor;
+import io.millrace.storage.segment.PreallocatedTail;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 
@@ -55,7 +56,7 @@ public final class SegmentCheck {
             TimeIndexCheck timeIndex = new TimeIndexCheck(files, times, report);
             TransactionIndexCheck transactions =
                     new TransactionIndexCheck(files, aborted, open, rules.finished(), report);
-            int size = Math.toIntExact(log.size());
+            int size = PreallocatedTail.writtenBytes(log, 0);
             BatchCursor cursor = new BatchCursor(log, 0, size, BatchCursor.SCAN_BYTES);
             boolean allValid = true;
             while (cursor.next()) {

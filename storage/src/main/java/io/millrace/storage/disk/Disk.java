@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The file system operations that storage uses. Safe for any thread. Written bytes survive a crash only after
@@ -21,6 +22,9 @@ public interface Disk {
      * that. They need a flush all the same.
      */
     BlockFile openToWriteBlocks(Path file) throws IOException;
+
+    /** Returns the preallocator for the files below a directory, if their file system gains from one. */
+    Optional<Preallocator> preallocator(Path directory) throws IOException;
 
     /** Creates a directory and its missing parents. */
     void createDirectories(Path directory) throws IOException;

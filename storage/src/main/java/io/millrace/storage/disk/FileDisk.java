@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,6 +57,14 @@ public final class FileDisk implements Disk {
         return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption")
                 .getField("DIRECT")
                 .get(null);
+    }
+
+    @Override
+    public Optional<Preallocator> preallocator(Path directory) throws IOException {
+        return LinuxPreallocator.of(
+                System.getProperty("os.name"),
+                System.getProperty("os.version"),
+                fileStore(directory).type());
     }
 
     @Override

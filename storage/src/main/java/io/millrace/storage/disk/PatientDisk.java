@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A disk for background threads. If the process has too many open files, they wait until they can open theirs. Requests are rejected
@@ -24,6 +25,11 @@ public record PatientDisk(Disk disk) implements Disk {
     @Override
     public BlockFile openToWriteBlocks(Path file) throws IOException {
         return OsError.whenFilesCanBeOpened(() -> disk.openToWriteBlocks(file));
+    }
+
+    @Override
+    public Optional<Preallocator> preallocator(Path directory) throws IOException {
+        return disk.preallocator(directory);
     }
 
     @Override

@@ -86,7 +86,7 @@ public final class LogFlush {
                 hasNewNames = true;
             }
             if (finished) {
-                writer.forceIndexes();
+                writer.forceSealed();
                 writer.close();
                 each.remove();
             }

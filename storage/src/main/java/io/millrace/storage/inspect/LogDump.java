@@ -10,6 +10,7 @@ import io.millrace.storage.log.PartitionMetadata;
 import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.EntryCursor;
+import io.millrace.storage.segment.PreallocatedTail;
 import io.millrace.storage.segment.SegmentName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -89,7 +90,7 @@ public final class LogDump {
 
     private void batches(Path file) throws IOException {
         try (FileChannel channel = disk.openToRead(file)) {
-            int size = Math.toIntExact(channel.size());
+            int size = PreallocatedTail.writtenBytes(channel, 0);
             BatchCursor cursor = new BatchCursor(channel, 0, size, BatchCursor.SCAN_BYTES);
             while (cursor.next()) {
                 if (cursor.lastOffset() >= selection.fromOffset() && cursor.baseOffset() <= selection.toOffset()) {

@@ -2,6 +2,7 @@ package io.millrace.storage.inspect;
 
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.segment.BatchCursor;
+import io.millrace.storage.segment.PreallocatedTail;
 import io.millrace.storage.segment.SegmentName;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -34,8 +35,8 @@ public final class LogFollower {
         for (Map.Entry<Long, Path> segment : segments().descendingMap().entrySet()) {
             ArrayDeque<Integer> boundaries = new ArrayDeque<>(List.of(0));
             try (FileChannel channel = disk.openToRead(segment.getValue())) {
-                BatchCursor cursor =
-                        new BatchCursor(channel, 0, Math.toIntExact(channel.size()), BatchCursor.LOOKUP_BYTES);
+                BatchCursor cursor = new BatchCursor(
+                        channel, 0, PreallocatedTail.writtenBytes(channel, 0), BatchCursor.LOOKUP_BYTES);
                 while (cursor.next()) {
                     boundaries.add(cursor.endPosition());
                     if (boundaries.size() - 1 > wanted) {
@@ -65,8 +66,8 @@ public final class LogFollower {
                 if (channel.size() < from) {
                     throw new IOException(segment.getValue() + " was truncated or compacted. Run the command again");
                 }
-                BatchCursor cursor =
-                        new BatchCursor(channel, from, Math.toIntExact(channel.size()), BatchCursor.SCAN_BYTES);
+                BatchCursor cursor = new BatchCursor(
+                        channel, from, PreallocatedTail.writtenBytes(channel, from), BatchCursor.SCAN_BYTES);
                 while (cursor.next()) {
                     dump.batch(cursor);
                     next = new Place(base, cursor.endPosition());

@@ -6,11 +6,13 @@ import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.OpenFiles;
+import io.millrace.storage.disk.Preallocator;
 import io.millrace.storage.log.LogState.Refusal;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -49,6 +51,7 @@ public final class Volume {
     private final LogStoreConfig config;
     private final Executor helpers;
     private final CleanedOffsets cleanedOffsets;
+    private final Optional<Preallocator> preallocator;
     private final Map<String, TopicIdPartition> assigned = new ConcurrentHashMap<>();
     private volatile long producerIdExpirationMs;
 
@@ -61,6 +64,7 @@ public final class Volume {
     private final Set<TopicPartition> corruptLogs = ConcurrentHashMap.newKeySet();
 
     private volatile boolean shortOfSpace;
+    private volatile long totalBytes;
     /** Free bytes above the reserve at the last check, less the bytes written since. */
     private final AtomicLong remainingSpace = new AtomicLong();
 
@@ -75,6 +79,7 @@ public final class Volume {
         disk.createDirectories(journal());
         syncNames();
         this.cleanedOffsets = CleanedOffsets.in(disk, path);
+        this.preallocator = config.preallocates() ? disk.preallocator(path) : Optional.empty();
     }
 
     /** Opens a log directory that the caller has locked. */
@@ -270,6 +275,16 @@ public final class Volume {
         return !shortOfSpace;
     }
 
+    public Optional<Preallocator> preallocator() {
+        return preallocator;
+    }
+
+    /** Whether a tenth of the volume, besides the reserve, stays free if this much is preallocated. */
+    public boolean mayPreallocate(long bytes) {
+        checkSpace();
+        return remainingSpace.get() - bytes >= totalBytes / 10;
+    }
+
     /** Bytes of the volume that appends must leave free. */
     public long reserveBytes() throws IOException {
         return reserveBytes(config, disk.totalBytes(path));
@@ -285,7 +300,8 @@ public final class Volume {
     /** Reads the free space of the volume. */
     public void checkSpace() {
         try {
-            long left = disk.usableBytes(path) - reserveBytes();
+            totalBytes = disk.totalBytes(path);
+            long left = disk.usableBytes(path) - reserveBytes(config, totalBytes);
             remainingSpace.set(left);
             boolean isShort = left < 0;
             if (isShort != shortOfSpace) {

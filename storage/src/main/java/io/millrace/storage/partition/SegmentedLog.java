@@ -315,7 +315,7 @@ public final class SegmentedLog {
         Progress now = new Progress(state.flushed(), state.end(), state.committed());
         boolean changed = !now.equals(checkpointed) && !state.segments().isEmpty();
         checkpointed = now;
-        if (changed) {
+        if (changed || writer.isPreallocated()) {
             checkpoint(snapshotBytes);
         } else if (writer.mayHaveExpiredProducers()) {
             var _ = withWriter(log -> {

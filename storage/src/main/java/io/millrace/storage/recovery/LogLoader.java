@@ -199,14 +199,16 @@ public final class LogLoader {
                         : Trusted.NOTHING,
                 this::add);
         endOffset = recovered.nextOffset();
-        if (next != null && recovered.truncatedBytes() == 0) {
+        // Only a preallocated tail was removed if the next segment continues at the end.
+        boolean complete = recovered.truncatedBytes() == 0 || (next != null && next == endOffset);
+        if (next != null && complete) {
             SegmentWriter writer = SegmentWriter.resume(disk, segment, 0);
             writer.seal();
-            writer.forceIndexes();
+            writer.forceSealed();
             disk.syncDirectory(path);
         }
         segments.add(segment);
-        return recovered.truncatedBytes() == 0;
+        return complete;
     }
 
     /** Compaction can leave a gap before a segment. Any other gap shows that the end of the previous segment was lost. */

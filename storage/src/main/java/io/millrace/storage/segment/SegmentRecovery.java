@@ -86,7 +86,7 @@ public final class SegmentRecovery {
         } else {
             segment.markCheckedFrom(from);
         }
-        if (end < fileSize) {
+        if (end < fileSize && !isPreallocatedFrom(end)) {
             LOG.warn(
                     "Truncated {} from {} to {} bytes: there is no valid batch at offset {}",
                     segment.log().path(),
@@ -113,6 +113,10 @@ public final class SegmentRecovery {
         }
         segment.resizeTo(end);
         return new Recovered(nextOffset, fileSize - end);
+    }
+
+    private boolean isPreallocatedFrom(int position) throws IOException {
+        return segment.log().using(channel -> PreallocatedTail.startsAt(channel, position));
     }
 
     private int scan(int from, Observer observer) throws IOException {

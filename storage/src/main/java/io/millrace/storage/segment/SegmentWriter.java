@@ -5,22 +5,27 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.PatientDisk;
+import io.millrace.storage.disk.Preallocator;
 import io.millrace.storage.disk.Reads;
 import io.millrace.storage.disk.Writes;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Appends batches to a segment. One thread at a time writes. The flusher thread calls {@link #force}, and {@link #close} when the
  * segment is finished and flushed.
  */
 public final class SegmentWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentWriter.class);
     private static final long UNKNOWN = -1;
 
     private final Disk disk;
@@ -29,6 +34,7 @@ public final class SegmentWriter {
     private final long stableHash;
     private volatile @Nullable FileChannel channel;
     private final List<AbortedTransaction> aborted = new ArrayList<>();
+    private final PreallocatedTail tail = new PreallocatedTail();
     private int position;
     private long firstTimestampMs = UNKNOWN;
     private volatile boolean dirty;
@@ -153,6 +159,7 @@ public final class SegmentWriter {
     /** Writes the staged batches. They can be read when this returns. */
     public void write(ByteBuffer[] buffers, int count) throws IOException {
         FileChannel file = openChannel();
+        tail.prepareWrite(file, segment.sizeInBytes(), position);
         Writes.fully(file, buffers, count, segment.sizeInBytes());
         if (!aborted.isEmpty()) {
             writeAborted();
@@ -162,6 +169,26 @@ public final class SegmentWriter {
         recentlyUsed = true;
         segment.resizeTo(position);
         writeLongIndexTails();
+    }
+
+    /** End of the preallocated tail, 0 without one. Safe for any thread. */
+    public long preallocatedEnd() {
+        return tail.end();
+    }
+
+    /** Extends the file with zeros, if it is open. They are removed by {@link #trim}, or by the flush of the sealed segment. */
+    public void preallocate(Preallocator preallocator, long to) {
+        if (channel != null) {
+            tail.extend(preallocator, segment.log().path(), segment.sizeInBytes(), to);
+        }
+    }
+
+    /** Removes the preallocated tail. Called by the writing thread until the segment is sealed. */
+    public void trim() throws IOException {
+        if (tail.end() > 0) {
+            openChannel().truncate(segment.sizeInBytes());
+            tail.removed();
+        }
     }
 
     private void writeAborted() throws IOException {
@@ -199,6 +226,7 @@ public final class SegmentWriter {
             if (channel != null) {
                 FileChannel file = openChannel();
                 file.truncate(segment.sizeInBytes());
+                tail.removed();
                 file.force(true);
                 file.position(segment.sizeInBytes());
             }
@@ -305,9 +333,9 @@ public final class SegmentWriter {
         return wasUsed;
     }
 
-    /** Closes the file if everything in it is flushed. The next {@link #write} opens it again. Called by the writing thread. */
+    /** Closes the file if everything in it is flushed and it has no preallocated tail. The next {@link #write} opens it again. Called by the writing thread. */
     public boolean closeIfFlushed() throws IOException {
-        if (dirty || !forcing.tryLock()) {
+        if (dirty || tail.end() > 0 || !forcing.tryLock()) {
             return false;
         }
         try {
@@ -321,6 +349,20 @@ public final class SegmentWriter {
     /** Whether the transaction index was created since the last call. The caller then has to flush the directory. */
     public boolean takeNewName() {
         return segment.transactions().takeNewName();
+    }
+
+    /**
+     * Flushes what a sealed segment needs besides its batches: its indexes, and the size of its file. Recovery trusts that size, which a
+     * preallocated tail may have changed, also in an earlier process.
+     */
+    public void forceSealed() throws IOException {
+        trim();
+        try (FileChannel file = new PatientDisk(disk).openToRead(segment.log().path())) {
+            file.force(false);
+        } catch (NoSuchFileException e) {
+            LOG.debug("{} was deleted before it was flushed", segment.log().path(), e);
+        }
+        forceIndexes();
     }
 
     /** Flushes the index files. The caller makes their names durable. */

@@ -133,6 +133,7 @@ class CleanerOracleTest {
                 defaults.openFiles(),
                 defaults.journalFromLogs(),
                 defaults.reserveBytes(),
+                false,
                 defaults.cleaner());
         return DiskLogStore.open(config, disk, workers);
     }

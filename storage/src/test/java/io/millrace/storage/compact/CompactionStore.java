@@ -101,6 +101,7 @@ public final class CompactionStore {
                 defaults.openFiles(),
                 defaults.journalFromLogs(),
                 0,
+                true,
                 cleaner);
         return DiskLogStore.open(storeConfig, disk, workers);
     }

@@ -235,6 +235,7 @@ class JournalTest {
                 defaults.openFiles(),
                 defaults.journalFromLogs(),
                 bytes,
+                true,
                 defaults.cleaner());
     }
 

@@ -44,6 +44,7 @@ final class ModelRun {
 
     final Random random;
     private final int actions;
+    private final boolean preallocates;
     private final Random diskRandom;
     private final Consumer<SimDisk> defects;
     private final List<LogModel> models = new ArrayList<>();
@@ -73,6 +74,7 @@ final class ModelRun {
         diskRandom = new Random(~seed);
         disk = new SimDisk(() -> nowMs, diskRandom);
         disk.shortWrites(random.nextBoolean());
+        preallocates = seed % 3 != 0;
         defects.accept(disk);
         store = open();
         for (int i = 0; i < 3; i++) {
@@ -137,6 +139,7 @@ final class ModelRun {
                 OpenFileLimits.keeping(1 + random.nextInt(6)),
                 1 + random.nextInt(3),
                 0,
+                preallocates,
                 new CleanerConfig(
                         1 + random.nextInt(2),
                         Double.MAX_VALUE,

@@ -2,6 +2,7 @@ package io.millrace.storage.sim;
 
 import io.millrace.storage.disk.BlockFile;
 import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.Preallocator;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
@@ -10,6 +11,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.LongSupplier;
 
@@ -167,6 +169,15 @@ public final class SimDisk implements Disk {
         return (int) Math.max(0, Math.min(length, file.size() + growth - at));
     }
 
+    /** Appends zeros up to a size. A full volume, a crash or a failure leaves a part of them. */
+    void extend(Path path, long to) throws IOException {
+        operate(SimOp.PREALLOCATE, path);
+        SimFile file = file(path);
+        while (file.size() < to) {
+            write(path, file, file.size(), new byte[Math.toIntExact(to - file.size())]);
+        }
+    }
+
     void force(Path path, SimFile file) throws IOException {
         boolean done;
         try {
@@ -228,6 +239,11 @@ public final class SimDisk implements Disk {
     @Override
     public BlockFile openToWriteBlocks(Path file) throws IOException {
         return new BlockFile(openToWrite(file), SimFile.SECTOR);
+    }
+
+    @Override
+    public Optional<Preallocator> preallocator(Path directory) {
+        return Optional.of(new SimPreallocator(this));
     }
 
     @Override

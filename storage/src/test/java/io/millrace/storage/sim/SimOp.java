@@ -5,6 +5,7 @@ public enum SimOp {
     READ,
     OPEN,
     WRITE,
+    PREALLOCATE,
     TRUNCATE,
     FORCE,
     RENAME,

@@ -21,6 +21,8 @@ import io.millrace.storage.TestStore;
 import io.millrace.storage.disk.DirectoryInUseException;
 import io.millrace.storage.sim.ManualWorkers;
 import io.millrace.storage.sim.SimDisk;
+import io.millrace.storage.sim.SimFault;
+import io.millrace.storage.sim.SimOp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -318,7 +320,7 @@ class DiskLogStoreTest {
         log.listen(new Failures(failures));
         append(log, outcomes);
         workers.drain(random);
-        disk.failAtChange(2);
+        disk.add(SimFault.failing(Set.of(SimOp.FORCE), _ -> true, 1));
 
         append(log, outcomes);
         workers.drain(random);

@@ -1,6 +1,7 @@
 package io.millrace.metadata.config.keys;
 
 import static io.millrace.metadata.config.keys.ConfigKey.broker;
+import static org.apache.kafka.common.config.ConfigDef.Type.BOOLEAN;
 import static org.apache.kafka.common.config.ConfigDef.Type.INT;
 import static org.apache.kafka.common.config.ConfigDef.Type.LIST;
 import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
@@ -36,7 +37,11 @@ final class BrokerNodeKeys {
                 broker(BrokerConfigs.LOG_DIR_RESERVE_BYTES, LONG, "-1", ValidValues.atLeast(-1))
                         .doc("Free space in bytes below which a data directory rejects records of producers; -1"
                                 + " means 1 % of the volume, at most 1 GiB. Raise it if other programs write to"
-                                + " the same volume."));
+                                + " the same volume."),
+                broker(BrokerConfigs.LOG_PREALLOCATE_BUSY_ENABLE, BOOLEAN, "true", ValidValues.any())
+                        .doc("Extends the active segment of a busy partition with zeros ahead of its records, which"
+                                + " makes appends faster on ext4 and XFS. Disable it if other programs read the"
+                                + " segment files of a running broker."));
     }
 
     static List<ConfigKey> network() {

@@ -93,7 +93,8 @@ public final class TopicConfigs {
                                 + " offsets faster, at the cost of larger indexes.")
                         .from("log.index.interval.bytes"),
                 key(TopicConfig.PREALLOCATE_CONFIG, BOOLEAN, "false", ValidValues.any())
-                        .doc("In Kafka, allocates the full size of a segment file when it is created.")
+                        .doc("In Kafka, allocates the full size of a segment file when it is created. See"
+                                + " log.preallocate.busy.enable.")
                         .from("log.preallocate")
                         .withoutEffect(),
                 key(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, LONG, "9223372036854775807", ValidValues.atLeast(1))

@@ -1,0 +1,105 @@
+package io.millrace.storage.disk;
+
+import com.sun.jna.Library;
+import com.sun.jna.Native;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Preallocates with fallocate(2), which Java does not offer. */
+record LinuxPreallocator(int cacheBlockBytes) implements Preallocator {
+    private static final Logger LOG = LoggerFactory.getLogger(LinuxPreallocator.class);
+    private static final int STEP_BYTES = 1 << 20;
+    private static final int CACHE_BLOCK_BYTES = 64 << 10;
+    private static final int O_WRONLY = 1;
+    private static final int O_CLOEXEC = 0x80000;
+
+    /**
+     * The file systems that gain, each with the first version of Linux in which its writes create large blocks of page cache (large
+     * folios). Copy-on-write file systems cannot use preallocated space well.
+     */
+    private static final Map<String, Integer> LARGE_BLOCKS_SINCE = Map.of("ext4", version(6, 16), "xfs", version(6, 6));
+
+    /** The functions of the C library. JNA implements them. */
+    public interface Libc extends Library {
+        int open(String path, int flags);
+
+        int fallocate(int file, int mode, long offset, long length);
+
+        int close(int file);
+
+        String strerror(int error);
+    }
+
+    /** Loads JNA at the first use and on a thread of its own, because no append should wait for that. */
+    private static final class Loading {
+        static final CompletableFuture<Optional<Libc>> LIBC = CompletableFuture.supplyAsync(
+                Loading::load,
+                task -> Thread.ofPlatform().daemon().name("libc-loader").start(task));
+
+        private static Optional<Libc> load() {
+            try {
+                return Optional.of(Native.load(Libc.class));
+            } catch (LinkageError | RuntimeException e) {
+                LOG.warn("Segments are not preallocated, so appends take longer: cannot load JNA: {}", e.toString());
+                return Optional.empty();
+            }
+        }
+    }
+
+    /**
+     * Returns the preallocator for a file system, if it gains from one.
+     *
+     * @param osVersion such as "6.12.48+deb13-amd64"
+     */
+    static Optional<Preallocator> of(String osName, String osVersion, String fileSystem) {
+        Integer largeBlocksSince = LARGE_BLOCKS_SINCE.get(fileSystem);
+        if (!osName.equals("Linux") || largeBlocksSince == null) {
+            return Optional.empty();
+        }
+        Matcher numbers = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})").matcher(osVersion);
+        boolean hasLargeBlocks = numbers.lookingAt()
+                && version(Integer.parseInt(numbers.group(1)), Integer.parseInt(numbers.group(2))) >= largeBlocksSince;
+        return Optional.of(new LinuxPreallocator(hasLargeBlocks ? CACHE_BLOCK_BYTES : 0));
+    }
+
+    private static int version(int major, int minor) {
+        return major * 1000 + minor;
+    }
+
+    @Override
+    public int stepBytes() {
+        return STEP_BYTES;
+    }
+
+    @Override
+    public boolean extend(Path file, long from, long to) throws IOException {
+        Optional<Libc> loaded = Loading.LIBC.getNow(Optional.empty());
+        if (loaded.isEmpty()) {
+            return false;
+        }
+        Libc libc = loaded.get();
+        int descriptor = libc.open(file.toString(), O_WRONLY | O_CLOEXEC);
+        if (descriptor < 0) {
+            throw lastError(libc, file);
+        }
+        try {
+            if (libc.fallocate(descriptor, 0, from, to - from) < 0) {
+                throw lastError(libc, file);
+            }
+            return true;
+        } finally {
+            libc.close(descriptor);
+        }
+    }
+
+    private static IOException lastError(Libc libc, Path file) {
+        return new IOException(file + ": " + libc.strerror(Native.getLastError()));
+    }
+}

@@ -1,0 +1,203 @@
+package io.millrace.storage.segment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.storage.AppendOutcome;
+import io.millrace.storage.Batches;
+import io.millrace.storage.LogAppend;
+import io.millrace.storage.LogConfig;
+import io.millrace.storage.PartitionLog;
+import io.millrace.storage.SimStore;
+import io.millrace.storage.TestConfigs;
+import io.millrace.storage.TestStore;
+import io.millrace.storage.TransactionVerificationState;
+import io.millrace.storage.inspect.LogFollower;
+import io.millrace.storage.inspect.LogInspection;
+import io.millrace.storage.inspect.LogInspection.CheckOptions;
+import io.millrace.storage.inspect.LogItem;
+import io.millrace.storage.sim.SimFault;
+import io.millrace.storage.sim.SimOp;
+import io.millrace.storage.sim.SimulatedCrash;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The active segment of a busy log has zeros behind its batches. The model test adds random faults to that. */
+class PreallocationTest {
+    private static final Path DATA = Path.of("/a/data");
+    private static final int BATCHES = 5;
+    private static final int SEEDS = 30;
+
+    private long nowMs = 1_000;
+    private SimStore sim;
+
+    PreallocationTest() throws IOException {
+        sim = start(1);
+    }
+
+    private SimStore start(long seed) throws IOException {
+        return new SimStore(seed, () -> Instant.ofEpochMilli(nowMs), DATA.toString());
+    }
+
+    private static ByteBuffer batch() {
+        return Batches.batch(1_000, "v".repeat(100));
+    }
+
+    private PartitionLog busyLog(LogConfig config) {
+        PartitionLog log = sim.log(0, config);
+        for (int i = 0; i < BATCHES; i++) {
+            assertThat(sim.append(log, batch())).isInstanceOf(AppendOutcome.Appended.class);
+        }
+        return log;
+    }
+
+    private static Path firstFile(PartitionLog log) {
+        return SimStore.file(log, 0, SegmentName.LOG);
+    }
+
+    private long tailBytes(PartitionLog log) throws IOException {
+        return sim.disk().size(firstFile(log)) - (long) BATCHES * batch().remaining();
+    }
+
+    private void checkpoint() {
+        sim.store().checkpoint();
+        sim.runWorkers();
+    }
+
+    @Test
+    void givesTheSpaceBackWhenTheLogIsNoLongerBusy() throws IOException {
+        PartitionLog log = busyLog(LogConfig.DEFAULTS);
+        checkpoint();
+        checkpoint();
+        assertThat(tailBytes(log)).isPositive();
+        assertThat(log.sizeInBytes()).isEqualTo(BATCHES * batch().remaining());
+
+        nowMs += 5_000;
+        checkpoint();
+
+        assertThat(tailBytes(log)).isZero();
+        sim.append(log, batch());
+        assertThat(TestStore.values(log, 0)).hasSize(BATCHES + 1);
+    }
+
+    @Test
+    void givesTheSpaceBackAtAStop() throws IOException {
+        PartitionLog log = busyLog(TestConfigs.memory());
+        sim.restart();
+
+        assertThat(tailBytes(log)).isZero();
+    }
+
+    @Test
+    void givesTheSpaceBackInTheRecoveryAfterAKill() throws IOException {
+        assertThat(tailBytes(busyLog(TestConfigs.memory()))).isPositive();
+        sim.kill();
+        PartitionLog log = sim.log(0, TestConfigs.memory());
+
+        assertThat(TestStore.values(log, 0)).hasSize(BATCHES);
+        assertThat(tailBytes(log)).isZero();
+    }
+
+    @Test
+    void leavesTheLastTenthOfTheVolumeFree() throws IOException {
+        sim.disk().usableBytes(sim.disk().totalBytes(DATA) / 10);
+
+        assertThat(tailBytes(busyLog(LogConfig.DEFAULTS))).isZero();
+    }
+
+    @Test
+    void appendsIfPreallocationFails() throws IOException {
+        sim.disk().add(SimFault.failing(Set.of(SimOp.PREALLOCATE), _ -> true, 1));
+        PartitionLog log = busyLog(LogConfig.DEFAULTS);
+
+        assertThat(tailBytes(log)).isZero();
+        assertThat(TestStore.values(log, 0)).hasSize(BATCHES);
+    }
+
+    /** Later starts trust the size of a sealed segment, so its tail must be gone for good. */
+    @Test
+    void sealedSegmentHasNoTailAfterAKillAtAnyChangeAndAPowerFailure() throws IOException {
+        LogConfig config = TestConfigs.segmentBytes(BATCHES * batch().remaining() + 100);
+        for (int seed = 1; seed <= SEEDS; seed++) {
+            boolean killed = true;
+            for (int change = 1; killed; change++) {
+                sim = start(seed);
+                PartitionLog before = busyLog(config);
+                assertThat(tailBytes(before)).isPositive();
+                List<AppendOutcome> written = new ArrayList<>();
+                killed = isKilledDuringAppend(before, change, written);
+                sim.kill();
+
+                PartitionLog log = sim.log(0, config);
+                assertThat(log.end().offset()).isGreaterThanOrEqualTo(BATCHES + written.size());
+                sim.append(log, batch());
+                long end = log.end().offset();
+                checkpoint();
+                sim.losePower();
+
+                assertThat(tailBytes(log))
+                        .as("seed %d, change %d", seed, change)
+                        .isZero();
+                assertThat(TestStore.values(sim.log(0, config), 0)).hasSize((int) end);
+            }
+        }
+    }
+
+    private boolean isKilledDuringAppend(PartitionLog log, int change, List<AppendOutcome> written) {
+        sim.disk().crashAtChange(change);
+        try {
+            log.append(new LogAppend(
+                    batch(), 0, LogAppend.Origin.CLIENT, TransactionVerificationState.NONE, written::add));
+            sim.runWorkers();
+        } catch (SimulatedCrash e) {
+            return true;
+        }
+        return sim.disk().hasCrashed();
+    }
+
+    @Test
+    void toolsStopAtTheTailAndBeforeABatchThatIsBeingWritten() throws IOException {
+        PartitionLog log = busyLog(LogConfig.DEFAULTS);
+        List<LogItem> followed = new ArrayList<>();
+        LogFollower follower = LogInspection.of(DATA, sim.disk())
+                .follower(false, followed::add)
+                .orElseThrow();
+        ByteBuffer next = batch().putLong(0, BATCHES);
+        int half = next.remaining() / 2;
+
+        write(log, log.sizeInBytes(), next.slice(0, half));
+        follower.reportNew();
+        assertThat(followed).hasSize(BATCHES);
+        assertThat(verify()).isEmpty();
+
+        write(log, log.sizeInBytes(), next);
+        follower.reportNew();
+        assertThat(followed).hasSize(BATCHES + 1);
+    }
+
+    @Test
+    void verifyFindsDamageBeforeTheTail() throws IOException {
+        PartitionLog log = busyLog(LogConfig.DEFAULTS);
+        write(log, batch().remaining(), ByteBuffer.allocate(batch().remaining()));
+
+        assertThat(verify()).isNotEmpty();
+    }
+
+    private void write(PartitionLog log, long position, ByteBuffer bytes) throws IOException {
+        try (FileChannel file = sim.disk().openToWrite(firstFile(log))) {
+            file.write(bytes, position);
+        }
+    }
+
+    private List<LogItem.Finding> verify() throws IOException {
+        List<LogItem.Finding> findings = new ArrayList<>();
+        LogInspection.of(DATA, sim.disk()).verify(new CheckOptions(false, true), findings::add);
+        return findings;
+    }
+}

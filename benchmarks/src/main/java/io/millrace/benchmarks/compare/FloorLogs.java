@@ -1,27 +1,38 @@
 package io.millrace.benchmarks.compare;
 
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.FileDisk;
+import io.millrace.storage.disk.Preallocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 
 /** The files that the {@link FloorServer} appends to for one connection. Closing deletes them. */
 final class FloorLogs implements AutoCloseable {
     static final String SUFFIX = ".log";
 
     private static final int WRITE_BYTES_MAX = 128 << 10;
+    private static final long PREALLOCATED_BYTES = 1L << 30;
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(WRITE_BYTES_MAX);
+    private static final Disk DISK = new FileDisk();
 
     private final Path[] paths;
     private final FileChannel[] files;
     private final long[] sizes;
+    private final Optional<Preallocator> preallocator;
+    private final long[] preallocated;
     private int last;
 
     FloorLogs(Path directory, int count) throws IOException {
         paths = new Path[count];
         files = new FileChannel[count];
         sizes = new long[count];
+        preallocator = DISK.preallocator(directory);
+        preallocated = new long[count];
         for (int i = 0; i < count; i++) {
             paths[i] = Files.createTempFile(directory, "", SUFFIX);
             files[i] = FileChannel.open(paths[i], StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -31,11 +42,26 @@ final class FloorLogs implements AutoCloseable {
     /** Appends to the files in turn. */
     void append(ByteBuffer bytes) throws IOException {
         last = (last + 1) % files.length;
+        if (preallocator.isPresent()) {
+            preallocate(preallocator.get(), sizes[last] + bytes.limit());
+        }
         for (int at = 0; at < bytes.limit(); ) {
             int piece = Math.min(bytes.limit() - at, WRITE_BYTES_MAX - (int) (sizes[last] % WRITE_BYTES_MAX));
             int written = files[last].write(bytes.slice(at, piece));
             at += written;
             sizes[last] += written;
+        }
+    }
+
+    /** Does what makes Millrace's appends cheaper: allocates space ahead, and creates the last block of page cache as one piece. */
+    private void preallocate(Preallocator ahead, long end) throws IOException {
+        long to = end + PREALLOCATED_BYTES / files.length;
+        if (end > preallocated[last] && ahead.extend(paths[last], sizes[last], to)) {
+            preallocated[last] = to;
+        }
+        int blockBytes = ahead.cacheBlockBytes();
+        if (blockBytes > 0 && end - end % blockBytes >= sizes[last]) {
+            files[last].write(ZEROS.slice(0, blockBytes), end - end % blockBytes);
         }
     }
 

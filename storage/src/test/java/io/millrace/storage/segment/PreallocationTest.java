@@ -76,7 +76,7 @@ class PreallocationTest {
         checkpoint();
         checkpoint();
         assertThat(tailBytes(log)).isPositive();
-        assertThat(log.sizeInBytes()).isEqualTo(BATCHES * batch().remaining());
+        assertThat(log.sizeInBytes()).isEqualTo((long) BATCHES * batch().remaining());
 
         nowMs += 5_000;
         checkpoint();
@@ -129,6 +129,7 @@ class PreallocationTest {
             for (int change = 1; killed; change++) {
                 sim = start(seed);
                 PartitionLog before = busyLog(config);
+                checkpoint();
                 assertThat(tailBytes(before)).isPositive();
                 List<AppendOutcome> written = new ArrayList<>();
                 killed = isKilledDuringAppend(before, change, written);

@@ -187,7 +187,7 @@ public final class LogWriter {
         return volume.nowMs() - producersExpiredMs >= volume.producerIdExpirationMs() / 144;
     }
 
-    /** Whether the active segment has preallocated space, which {@link #checkpoint} gives back when the log is no longer busy. Safe for any thread. */
+    /** Whether there is preallocated space, which {@link #checkpoint} gives back when the log is no longer busy. Safe for any thread. */
     public boolean isPreallocated() {
         return active.isPreallocated();
     }

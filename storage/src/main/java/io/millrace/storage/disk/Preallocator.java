@@ -9,8 +9,8 @@ public interface Preallocator {
     int stepBytes();
 
     /**
-     * Size of a block of the page cache that is cheaper to create at once than by several small writes. Returns 0 if the page cache has
-     * single pages only.
+     * Size of a block of the page cache that is cheaper to create at once than by several small writes, at most 64 KB. Returns 0 if the
+     * page cache has single pages only.
      */
     int cacheBlockBytes();
 

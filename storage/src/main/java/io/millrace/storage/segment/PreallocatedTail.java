@@ -57,9 +57,8 @@ public final class PreallocatedTail {
         int inBlock = to % cacheBlockBytes;
         long block = to - inBlock;
         if (inBlock > 0 && block >= from && block + cacheBlockBytes <= end) {
-            file.write(
-                    Zeros.BLOCK.slice(0, cacheBlockBytes),
-                    block); // the bytes are zeros already, so a short write is enough
+            // The file has zeros there already, so a short write does no harm.
+            file.write(Zeros.BLOCK.slice(0, cacheBlockBytes), block);
         }
     }
 

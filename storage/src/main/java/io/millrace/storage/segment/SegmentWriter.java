@@ -333,7 +333,10 @@ public final class SegmentWriter {
         return wasUsed;
     }
 
-    /** Closes the file if everything in it is flushed and it has no preallocated tail. The next {@link #write} opens it again. Called by the writing thread. */
+    /**
+     * Closes the file if everything in it is flushed and it has no preallocated tail. The next {@link #write} opens it again. Called by the
+     * writing thread.
+     */
     public boolean closeIfFlushed() throws IOException {
         if (dirty || tail.end() > 0 || !forcing.tryLock()) {
             return false;

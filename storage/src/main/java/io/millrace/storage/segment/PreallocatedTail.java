@@ -55,7 +55,7 @@ public final class PreallocatedTail {
             return;
         }
         int inBlock = to % cacheBlockBytes;
-        long block = to - inBlock;
+        long block = (long) to - inBlock;
         if (inBlock > 0 && block >= from && block + cacheBlockBytes <= end) {
             // The file has zeros there already, so a short write does no harm.
             file.write(Zeros.BLOCK.slice(0, cacheBlockBytes), block);

@@ -74,8 +74,7 @@ class FailingDiskIT {
         try (var good = MountedVolume.inMemory(100);
                 var bad = MountedVolume.thin(256, 100)) {
             Path badData = bad.path().resolve("data");
-            var broker = StartedBroker.start(
-                    "FailingDiskIT", Map.of("log.dirs", good.path().resolve("data") + "," + badData));
+            var broker = startWithoutPreallocation(good.path().resolve("data"), badData);
             try {
                 var clients = new JavaClients(broker.bootstrap());
                 var topic = clients.createTopic("read", 2);
@@ -103,6 +102,12 @@ class FailingDiskIT {
         }
     }
 
+    /** The middle of a segment file is then the middle of its records. */
+    private static StartedBroker startWithoutPreallocation(Path good, Path bad) {
+        return StartedBroker.start(
+                "FailingDiskIT", Map.of("log.dirs", good + "," + bad, "log.preallocate.busy.enable", "false"));
+    }
+
     /** Waits until the checkpoints have ended. A write to the truncated disk could take the log directory offline before the first read. */
     private static void awaitLastCheckpoint(Path checkpoint) {
         Instant start = Instant.now();
@@ -124,8 +129,7 @@ class FailingDiskIT {
         try (var good = MountedVolume.inMemory(100);
                 var bad = MountedVolume.thin(256, 100)) {
             Path badData = bad.path().resolve("data");
-            var broker = StartedBroker.start(
-                    "FailingDiskIT", Map.of("log.dirs", good.path().resolve("data") + "," + badData));
+            var broker = startWithoutPreallocation(good.path().resolve("data"), badData);
             try {
                 var clients = new JavaClients(broker.bootstrap());
                 var topic = clients.createTopic("sent", 2, Map.of("max.message.bytes", "9000000"));

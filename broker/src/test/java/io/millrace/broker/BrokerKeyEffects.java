@@ -89,6 +89,7 @@ final class BrokerKeyEffects {
         add("log.dir", "/a", BrokerConfig::directories, List.of(Path.of("/a")));
         add("log.dirs", "/a,/b", BrokerConfig::directories, List.of(Path.of("/a"), Path.of("/b")));
         add("log.dir.reserve.bytes", "5", config -> store(config).reserveBytes(), 5L);
+        add("log.preallocate.busy.enable", "false", config -> store(config).preallocates(), false);
         addValue("cordoned.log.dirs", "/a", values -> CordonedLogDirs.of(values).contains(Path.of("/a")), true);
         add("broker.heartbeat.interval.ms", "5", config -> config.node().heartbeatMs(), 5L);
         add("broker.session.timeout.ms", "5", config -> controller(config).sessionNanos(), 5_000_000L);

@@ -37,7 +37,10 @@ final class PreallocationIT {
             broker.kill();
             assertThat(hasTail(segment, records)).isTrue();
             var verify = ForkedCommand.of(
-                    Checkout.root().resolve("millrace").toString(), "log", "verify", segment.toString());
+                    Checkout.root().resolve("millrace").toString(),
+                    "log",
+                    "verify",
+                    broker.home().resolve("data").toString());
             assertThat(verify.run().assertSucceeded().out()).contains("no damage found");
 
             broker.startAgain();

@@ -47,7 +47,7 @@ record LinuxPreallocator(int cacheBlockBytes) implements Preallocator {
             try {
                 return Optional.of(Native.load(Libc.class));
             } catch (LinkageError | RuntimeException e) {
-                LOG.warn("Segments are not preallocated, so appends take longer: cannot load JNA: {}", e.toString());
+                LOG.warn("Segments are not preallocated, so appends take longer: cannot load JNA: {}", e.getMessage());
                 return Optional.empty();
             }
         }

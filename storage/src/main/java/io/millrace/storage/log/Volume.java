@@ -281,7 +281,14 @@ public final class Volume {
 
     /** Whether a tenth of the volume, besides the reserve, stays free if this much is preallocated. */
     public boolean mayPreallocate(long bytes) {
+        if (!leavesATenth(bytes)) {
+            return false; // busy logs ask often, and the periodic check finds space that has become free
+        }
         checkSpace();
+        return leavesATenth(bytes);
+    }
+
+    private boolean leavesATenth(long bytes) {
         return remainingSpace.get() - bytes >= totalBytes / 10;
     }
 

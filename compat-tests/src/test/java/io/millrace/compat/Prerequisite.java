@@ -3,9 +3,11 @@ package io.millrace.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Checks for programs and files that the build does not provide. If one is missing, JUnit skips the test. With
@@ -32,6 +34,11 @@ public final class Prerequisite {
     public static void probe(String description, String... command) {
         command(Path.of(command[0]).getFileName().toString());
         require(ForkedCommand.of(command).run().exitCode() == 0, description);
+    }
+
+    /** Requires that a path is on a file system of one of these types. */
+    public static void fileSystem(Path path, String... types) throws IOException {
+        require(List.of(types).contains(Files.getFileStore(path).type()), String.join(" or ", types) + " for " + path);
     }
 
     private static void require(boolean present, String description) {

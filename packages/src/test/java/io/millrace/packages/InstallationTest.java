@@ -1,17 +1,24 @@
 package io.millrace.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installs the archive and the Debian package in a throwaway system without Java. */
 class InstallationTest {
+    private static final String UNPACK =
+            "tar xf /packages/*.tar.gz -C /tmp; ln -sf /tmp/millrace-*/bin/millrace /usr/bin";
     private static final String INSTALL = "apt install -y /packages/*.deb";
 
     /** Installs the package with a lower version, and with a jar that the upgrade has to remove. */
@@ -41,27 +48,51 @@ class InstallationTest {
         """;
 
     private final Path root;
+    private final Path disk;
 
     @AutoClose
     private final ChildProcess system;
 
-    InstallationTest(@TempDir Path root) throws IOException {
+    InstallationTest(@TempDir Path root, @TempDir Path disk) throws IOException {
         this.root = root;
-        system = new ChildProcess(
-                List.of("src/test/sh/run-system", root.toString(), BuiltPackages.DIRECTORY.toString()));
+        this.disk = disk;
+        system = new ChildProcess(List.of(
+                "src/test/sh/run-system", root.toString(), BuiltPackages.DIRECTORY.toString(), disk.toString()));
         system.awaitOutput("ready\n");
     }
 
     @Test
     void archiveRunsWithItsOwnRuntimeAndAotCache() throws Exception {
         assertThat(Files.size(BuiltPackages.endingWith(".tar.gz"))).isLessThan(100_000_000);
-        run("tar xf /packages/*.tar.gz -C /tmp; ln -sf /tmp/millrace-*/bin/millrace /usr/bin");
+        run(UNPACK);
 
         try (var broker = start("exec millrace start")) {
             broker.awaitOutput("Console: http");
 
             assertThat(run(ImageTest.FIRST_RECORD)).contains("hello\n");
             assertThat(broker.terminate()).doesNotContain("preparing fast starts");
+        }
+    }
+
+    /** Preallocation needs a native library, and Java modules that the runtime may lack. */
+    @Test
+    void archivePreallocatesSegments() throws Exception {
+        assumeTrue(
+                Set.of("ext4", "xfs").contains(Files.getFileStore(disk).type()),
+                "the temporary directory is on ext4 or XFS");
+        run(UNPACK);
+        Path segment = disk.resolve("topics/busy-0/00000000000000000000.log");
+
+        try (var broker = start("exec millrace start --data /disk")) {
+            broker.awaitOutput("is ready");
+            var producedBytes = new AtomicLong();
+            await("a file that is larger than its records")
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> {
+                        run("head -c 3000000 /dev/zero | base64 -w 100000 | kcat -b 127.0.0.1 -P -t busy -p 0");
+                        return Files.size(segment) > 2 * producedBytes.addAndGet(4_000_000);
+                    });
+            broker.terminate();
         }
     }
 

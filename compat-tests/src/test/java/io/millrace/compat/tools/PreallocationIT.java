@@ -3,32 +3,33 @@ package io.millrace.compat.tools;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
+import io.millrace.compat.Host;
 import io.millrace.compat.JavaClients;
+import io.millrace.compat.Prerequisite;
 import io.millrace.compat.StartedBroker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
 
 /** The installed program preallocates the active segment of a busy partition, and its files stay usable. */
 final class PreallocationIT {
     private static final String VALUE = "v".repeat(500_000);
-    private static final int RECORDS_MAX = 200;
+    /** Many times what makes a partition busy. */
+    private static final int RECORDS = 200;
 
     @Test
     void keepsRecordsOverAKillAndGivesTheSpaceBack() throws Exception {
         try (var broker = StartedBroker.start("preallocation", Map.of())) {
-            assumeTrue(
-                    Set.of("ext4", "xfs")
-                            .contains(Files.getFileStore(broker.home()).type()),
-                    "the data directory is on ext4 or XFS");
+            Prerequisite.fileSystem(broker.home(), "ext4", "xfs");
             var clients = new JavaClients(broker.bootstrap());
             var topic = clients.createTopic("busy", 1, Map.of("durability", "memory"));
             Path segment = segment(broker, topic);
@@ -50,7 +51,6 @@ final class PreallocationIT {
             assertThat(broker.log()).doesNotContain("Truncated");
 
             int all = produceUntilPreallocated(clients, topic, segment, records);
-            assertThat(all).isLessThan(RECORDS_MAX);
             await("the end of the tail").atMost(JavaClients.LIMIT).until(() -> !hasTail(segment, all));
         }
     }
@@ -58,11 +58,32 @@ final class PreallocationIT {
     @Test
     void canBeDisabled() throws Exception {
         try (var broker = StartedBroker.start("no-preallocation", Map.of("log.preallocate.busy.enable", "false"))) {
-            var clients = new JavaClients(broker.bootstrap());
-            var topic = clients.createTopic("busy", 1, Map.of("durability", "memory"));
+            Prerequisite.fileSystem(broker.home(), "ext4", "xfs");
+            assertAppendsWithoutATail(broker);
+        }
+    }
 
-            assertThat(produceUntilPreallocated(clients, topic, segment(broker, topic), 0))
-                    .isEqualTo(RECORDS_MAX);
+    @Test
+    void warnsAndAppendsIfItsNativeLibraryIsMissing() throws Exception {
+        var options = "MILLRACE_JAVA_OPTS=-Djna.boot.library.name=missing -Djna.noclasspath=true";
+        try (var broker =
+                StartedBroker.start(new Host(Host.LOCAL.address(), List.of("env", options)), "no-jna", Map.of())) {
+            Prerequisite.fileSystem(broker.home(), "ext4", "xfs");
+            assertAppendsWithoutATail(broker);
+            await("the warning")
+                    .atMost(JavaClients.LIMIT)
+                    .until(() -> broker.log().contains("Segments are not preallocated"));
+        }
+    }
+
+    private static void assertAppendsWithoutATail(StartedBroker broker) throws Exception {
+        var clients = new JavaClients(broker.bootstrap());
+        var topic = clients.createTopic("busy", 1, Map.of("durability", "memory"));
+        try (var producer = clients.producer()) {
+            for (int records = 1; records <= RECORDS; records++) {
+                producer.send(new ProducerRecord<>(topic, VALUE)).get(JavaClients.LIMIT.toSeconds(), SECONDS);
+                assertThat(hasTail(segment(broker, topic), records)).isFalse();
+            }
         }
     }
 
@@ -73,14 +94,17 @@ final class PreallocationIT {
     /** Returns the number of records in the partition. */
     private static int produceUntilPreallocated(JavaClients clients, String topic, Path segment, int before)
             throws Exception {
-        int records = before;
+        var records = new AtomicInteger(before);
         try (var producer = clients.producer()) {
-            do {
-                producer.send(new ProducerRecord<>(topic, VALUE)).get(JavaClients.LIMIT.toSeconds(), SECONDS);
-                records++;
-            } while (records < RECORDS_MAX && !hasTail(segment, records));
+            await("a preallocated tail")
+                    .atMost(JavaClients.LIMIT)
+                    .pollInterval(Duration.ofMillis(50))
+                    .until(() -> {
+                        producer.send(new ProducerRecord<>(topic, VALUE)).get();
+                        return hasTail(segment, records.incrementAndGet());
+                    });
         }
-        return records;
+        return records.get();
     }
 
     private static boolean hasTail(Path segment, int records) throws IOException {

@@ -22,6 +22,9 @@ public final class Comparison {
     private static final String START = "Start to the first answer, ms";
     private static final Duration IDLE = Duration.ofSeconds(3);
 
+    /** The compilers of three brokers share the cores with each other and the load, and need this long for the code of a new load. */
+    private static final int UNCOUNTED_ROUNDS_OF_CLUSTER = 12;
+
     private final int rounds = Integer.parseInt(setting("ROUNDS", "7"));
     private final int port = Integer.parseInt(setting("PORT", "19400"));
     private final Predicate<String> points =
@@ -117,7 +120,7 @@ public final class Comparison {
                 contenders.add(floor);
             }
             for (Measurements.Point point : chosen) {
-                measure(point, contenders);
+                measure(point, contenders, brokers == 1 ? 1 : UNCOUNTED_ROUNDS_OF_CLUSTER);
             }
         }
     }
@@ -128,12 +131,14 @@ public final class Comparison {
     }
 
     /**
-     * Round 0 does not count: the servers compile the code that is new for this point. The order changes with each round, because a server gets the
+     * The first rounds do not count: the servers compile the code that is new for this point. The order changes with each round, because a server gets the
      * memory that the one before it has freed, and shares the cores with its compiler.
      */
-    private void measure(Measurements.Point point, List<Contender> contenders) throws Exception {
-        for (Contender contender : contenders) {
-            point.measure(contender, (_, _) -> {});
+    private void measure(Measurements.Point point, List<Contender> contenders, int uncountedRounds) throws Exception {
+        for (int round = 0; round < uncountedRounds; round++) {
+            for (Contender contender : contenders) {
+                point.measure(contender, (_, _) -> {});
+            }
         }
         for (int round = 1; round <= rounds; round++) {
             List<Contender> shuffled = new ArrayList<>(contenders);

@@ -99,8 +99,8 @@ final class ActiveSegment {
         }
     }
 
-    void trimUnlessBusy() throws IOException {
-        if (busy.isOver(volume.nowMs())) {
+    void trimIfDue() throws IOException {
+        if (busy.isOver(volume.nowMs()) || volume.needsPreallocatedSpace()) {
             trim();
         }
     }

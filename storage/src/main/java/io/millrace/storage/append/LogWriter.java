@@ -187,7 +187,7 @@ public final class LogWriter {
         return volume.nowMs() - producersExpiredMs >= volume.producerIdExpirationMs() / 144;
     }
 
-    /** Whether there is preallocated space, which {@link #checkpoint} gives back when the log is no longer busy. Safe for any thread. */
+    /** Whether there is preallocated space, which {@link #checkpoint} gives back in time. Safe for any thread. */
     public boolean isPreallocated() {
         return active.isPreallocated();
     }
@@ -215,7 +215,7 @@ public final class LogWriter {
         if (appends.bytesSinceSnapshot() >= snapshotBytes && appends.bytesSinceSnapshot() > 0) {
             saveProducers();
         }
-        active.trimUnlessBusy();
+        active.trimIfDue();
         if (appends.bytesSinceFlush() >= MAX_UNFLUSHED_BYTES) {
             appends.requestedFlush();
             requestFlush();
@@ -314,6 +314,7 @@ public final class LogWriter {
      */
     public void retire(CompletableFuture<Void> closed) throws IOException {
         write();
+        active.trim();
         state.refuse(Errors.UNKNOWN_TOPIC_OR_PARTITION, "the log has been deleted");
         flush.closeThen(() -> closed.complete(null));
         requestFlush();

@@ -292,6 +292,11 @@ public final class Volume {
         return remainingSpace.get() - bytes >= totalBytes / 10;
     }
 
+    /** Whether so little is free that other logs may soon need the preallocated space. The distance to a tenth keeps logs from alternating. */
+    public boolean needsPreallocatedSpace() {
+        return remainingSpace.get() < totalBytes / 20;
+    }
+
     /** Bytes of the volume that appends must leave free. */
     public long reserveBytes() throws IOException {
         return reserveBytes(config, disk.totalBytes(path));

@@ -104,6 +104,40 @@ class PreallocationTest {
         assertThat(tailBytes(log)).isZero();
     }
 
+    /** The files of a deleted log stay for file.delete.delay.ms. */
+    @Test
+    void givesTheSpaceBackWhenTheLogIsDeleted() throws IOException {
+        PartitionLog log = busyLog(LogConfig.DEFAULTS);
+        assertThat(tailBytes(log)).isPositive();
+
+        var deleted = sim.store().delete(log.partition());
+        sim.runWorkers();
+
+        assertThat(deleted).isCompleted();
+        Path topics = DATA.resolve("topics");
+        Path renamed = topics.resolve(sim.disk().list(topics).getFirst());
+        assertThat(sim.disk().size(SegmentName.path(renamed, 0, SegmentName.LOG)))
+                .isEqualTo((long) BATCHES * batch().remaining());
+    }
+
+    @Test
+    void givesTheSpaceOfABusyLogBackBeforeTheVolumeIsFull() throws IOException {
+        PartitionLog log = busyLog(LogConfig.DEFAULTS);
+        checkpointWithFreeSpace(0.09);
+        assertThat(tailBytes(log)).isPositive();
+
+        checkpointWithFreeSpace(0.04);
+
+        assertThat(tailBytes(log)).isZero();
+        assertThat(sim.append(log, batch())).isInstanceOf(AppendOutcome.Appended.class);
+    }
+
+    private void checkpointWithFreeSpace(double share) {
+        sim.disk().usableBytes((long) (sim.disk().totalBytes(DATA) * share));
+        sim.store().tick();
+        checkpoint();
+    }
+
     @Test
     void leavesTheLastTenthOfTheVolumeFree() throws IOException {
         sim.disk().usableBytes(sim.disk().totalBytes(DATA) / 10);

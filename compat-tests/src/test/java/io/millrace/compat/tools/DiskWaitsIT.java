@@ -7,7 +7,6 @@ import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedBroker;
-import java.nio.file.Path;
 import java.util.Map;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
@@ -23,8 +22,7 @@ final class DiskWaitsIT {
                 var record = new ProducerRecord<String, String>(topic, "value");
                 producer.send(record).get(JavaClients.LIMIT.toSeconds(), SECONDS);
                 var trace = ForkedCommand.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java")
-                                        .toString(),
+                                Checkout.java(),
                                 "-XX:TieredStopAtLevel=1",
                                 Checkout.root()
                                         .resolve("benchmarks/DiskWaits.java")

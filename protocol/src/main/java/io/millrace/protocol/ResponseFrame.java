@@ -14,38 +14,73 @@ import org.apache.kafka.common.protocol.Writable;
 public final class ResponseFrame {
     private static final int SIZE_FIELD = 4;
 
-    private final ResponseHeaderData header;
-    private final short headerVersion;
-    private final ApiMessage body;
-    private final short version;
-    private final ObjectSerializationCache cache = new ObjectSerializationCache();
-    private final MessageSizeAccumulator size = new FrameSize();
+    private final Encoding encoding;
+
+    /** The bytes of one response. Sizes are without the size field. */
+    interface Encoding {
+        int size();
+
+        int sizeExcludingZeroCopy();
+
+        /** Writes the size field, the header and the body. */
+        void writeFrame(Writable target);
+    }
 
     /** @throws InvalidRequestException if the response is too large for a frame */
     public ResponseFrame(RequestHeader request, ApiMessage body) {
-        this.version = request.responseVersion();
-        this.headerVersion = request.key().responseHeaderVersion(version);
-        this.header = new ResponseHeaderData().setCorrelationId(request.correlationId());
-        this.body = body;
-        header.addSize(size, cache, headerVersion);
-        body.addSize(size, cache, version);
+        Encoding acknowledgement = ProduceAcknowledgement.of(request, body);
+        this.encoding = acknowledgement == null ? new GeneratedEncoding(request, body) : acknowledgement;
     }
 
     /** Size in bytes, including the size field. */
     public int totalSize() {
-        return SIZE_FIELD + size.totalSize();
+        return SIZE_FIELD + encoding.size();
     }
 
     /** Size in bytes without records and other zero-copy fields. */
     public int sizeExcludingZeroCopy() {
-        return SIZE_FIELD + size.sizeExcludingZeroCopy();
+        return SIZE_FIELD + encoding.sizeExcludingZeroCopy();
     }
 
     /** Writes the frame. To be called once. */
     public void writeTo(Writable target) {
-        target.writeInt(size.totalSize());
-        header.write(target, cache, headerVersion);
-        body.write(target, cache, version);
+        encoding.writeFrame(target);
+    }
+
+    /** Encodes any response with Kafka's generated code. */
+    private static final class GeneratedEncoding implements Encoding {
+        private final ResponseHeaderData header;
+        private final short headerVersion;
+        private final ApiMessage body;
+        private final short version;
+        private final ObjectSerializationCache cache = new ObjectSerializationCache();
+        private final MessageSizeAccumulator size = new FrameSize();
+
+        GeneratedEncoding(RequestHeader request, ApiMessage body) {
+            this.version = request.responseVersion();
+            this.headerVersion = request.key().responseHeaderVersion(version);
+            this.header = new ResponseHeaderData().setCorrelationId(request.correlationId());
+            this.body = body;
+            header.addSize(size, cache, headerVersion);
+            body.addSize(size, cache, version);
+        }
+
+        @Override
+        public int size() {
+            return size.totalSize();
+        }
+
+        @Override
+        public int sizeExcludingZeroCopy() {
+            return size.sizeExcludingZeroCopy();
+        }
+
+        @Override
+        public void writeFrame(Writable target) {
+            target.writeInt(size.totalSize());
+            header.write(target, cache, headerVersion);
+            body.write(target, cache, version);
+        }
     }
 
     /** Rejects responses that are too large for the size field. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 public final class FrameReader {
-    /** Size of a shared chunk, and the most that one read from the socket can return. */
+    /** Size of a shared chunk, unless the connection is {@link #busy}. */
     static final int CHUNK_BYTES = 64 << 10;
     /** Least free space to read into. */
     private static final int READ_BYTES_MIN = 4 << 10;
@@ -46,6 +46,12 @@ public final class FrameReader {
     /** Whether the last frame was larger than a chunk. The next read is short then, because its bytes will probably have to be copied. */
     private boolean expectsLargeFrame;
 
+    /**
+     * Whether the connection sends more than a chunk at once, and gets the larger {@link ReusedChunk}. One that sends little or slowly must not
+     * hold so much memory.
+     */
+    private boolean busy;
+
     public FrameReader(int frameBytesMax) {
         this(frameBytesMax, INITIAL_FRAME_BYTES_MAX);
     }
@@ -75,15 +81,23 @@ public final class FrameReader {
             return largeFrame.retain();
         }
         if (chunk == null) {
-            int bytes = expectsLargeFrame ? READ_BYTES_MIN : CHUNK_BYTES;
-            chunk = allocator.directBuffer(bytes, bytes);
+            chunk = expectsLargeFrame ? allocator.directBuffer(READ_BYTES_MIN, READ_BYTES_MIN) : newChunk(allocator);
         } else if (chunk.writableBytes() < READ_BYTES_MIN && chunk.readableBytes() < SIZE_FIELD_BYTES) {
             // With a whole size field, the rest of the frame is known to fit into the chunk.
             ByteBuf full = chunk;
-            chunk = allocator.directBuffer(CHUNK_BYTES, CHUNK_BYTES).writeBytes(full);
+            overflowed(full);
+            chunk = newChunk(allocator).writeBytes(full);
             full.release();
         }
         return chunk.retain();
+    }
+
+    private ByteBuf newChunk(ByteBufAllocator allocator) {
+        return busy ? ReusedChunk.take(allocator) : allocator.directBuffer(CHUNK_BYTES, CHUNK_BYTES);
+    }
+
+    private void overflowed(ByteBuf full) {
+        busy = full.readerIndex() >= CHUNK_BYTES / 2 && frameBytesMax >= CHUNK_BYTES;
     }
 
     private void growIfFull(ByteBuf frame) {
@@ -155,7 +169,7 @@ public final class FrameReader {
         expectsLargeFrame = size > CHUNK_BYTES;
         if (from.readableBytes() - SIZE_FIELD_BYTES >= size) {
             from.skipBytes(SIZE_FIELD_BYTES);
-            return from.readRetainedSlice(size);
+            return from.retain().readSlice(size); // cheaper than a pooled slice with its own count
         }
         if (from.writableBytes() < SIZE_FIELD_BYTES + size - from.readableBytes()) {
             beginLargeFrame(from, size, allocator);
@@ -169,6 +183,7 @@ public final class FrameReader {
     }
 
     private void beginLargeFrame(ByteBuf from, int size, ByteBufAllocator allocator) {
+        overflowed(from);
         from.skipBytes(SIZE_FIELD_BYTES);
         int capacity = Math.min(size, Math.max(initialFrameBytesMax, from.readableBytes()));
         largeFrame = allocator.directBuffer(capacity, size).writeBytes(from);
@@ -185,7 +200,11 @@ public final class FrameReader {
      */
     public void trim(ByteBufAllocator allocator) {
         ByteBuf present = chunk;
-        if (present == null || (present.readableBytes() > TRIMMED_BYTES_MAX && frameBytesMax >= CHUNK_BYTES)) {
+        if (present == null) {
+            return;
+        }
+        busy &= !present.isReadable() && (present.writerIndex() == 0 || present.writerIndex() >= READ_BYTES_MIN);
+        if (present.readableBytes() > TRIMMED_BYTES_MAX && frameBytesMax >= CHUNK_BYTES) {
             return;
         }
         int needed = present.isReadable() ? trimmedBytes(present) : 0;
@@ -199,7 +218,7 @@ public final class FrameReader {
     private int trimmedBytes(ByteBuf present) {
         int size = present.readableBytes() < SIZE_FIELD_BYTES ? 0 : present.getInt(present.readerIndex());
         long frameBytes = SIZE_FIELD_BYTES + (long) Math.max(TRIMMED_BYTES_MAX, Math.min(size, frameBytesMax));
-        return (int) Math.min(CHUNK_BYTES, Math.max(present.readableBytes(), frameBytes));
+        return (int) Math.max(present.readableBytes(), Math.min(CHUNK_BYTES, frameBytes));
     }
 
     /** Releases all buffers. Bytes that are read afterwards are discarded. */

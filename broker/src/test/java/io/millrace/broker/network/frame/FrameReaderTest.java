@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.util.concurrent.FastThreadLocal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +29,7 @@ class FrameReaderTest {
     @AfterEach
     void releasesAllMemory() {
         reader.release();
+        FastThreadLocal.removeAll(); // as at the end of an event loop
         assertThat(allocator.metric().usedDirectMemory()).as("seed %s", seed).isZero();
     }
 
@@ -49,6 +54,52 @@ class FrameReaderTest {
         for (int i = 0; i < sent.size(); i++) {
             assertThat(received.get(i)).as("frame %s, seed %s", i, seed).isEqualTo(sent.get(i));
         }
+    }
+
+    @Test
+    void readsAllRequestsOfBusyProducerAtOnceAndIntoTheSameChunk() {
+        assertThat(receive(5, 16_000)).isGreaterThan(1);
+        assertThat(receive(5, 16_000)).isOne();
+        ByteBuf chunk = nextReadBuffer();
+        reader.trim(allocator);
+
+        assertThat(receive(5, 16_000)).isOne();
+        assertThat(nextReadBuffer()).isSameAs(chunk);
+    }
+
+    @Test
+    void doesNotOverwriteFrameThatIsStillInUse() {
+        receive(5, 16_000);
+        byte[] sent = bytes(16_000);
+        new Stream(List.of(sent)).readAtMost(Integer.MAX_VALUE);
+        ByteBuf held = Objects.requireNonNull(reader.next(reader.nextSize(), allocator));
+        reader.trim(allocator);
+
+        assertThat(receive(5, 16_000)).isOne();
+
+        assertThat(ByteBufUtil.getBytes(held)).isEqualTo(sent);
+        held.release();
+    }
+
+    @Test
+    void usesTheSmallerChunkAgainWhenRequestsAreSmall() {
+        receive(5, 16_000);
+        receive(1, 100);
+
+        assertThat(nextReadBuffer().capacity()).isEqualTo(FrameReader.CHUNK_BYTES);
+    }
+
+    @Test
+    void usesTheSmallerChunkAgainWhenRequestsArriveSlowly() {
+        receive(5, 16_000);
+        Stream stream = new Stream(List.of(bytes(16_000)));
+        stream.readAtMost(8_000);
+        reader.trim(allocator);
+        stream.readAtMost(Integer.MAX_VALUE);
+        assertThat(next()).isNotNull();
+        reader.trim(allocator);
+
+        assertThat(nextReadBuffer().capacity()).isEqualTo(FrameReader.CHUNK_BYTES);
     }
 
     @Test
@@ -152,6 +203,28 @@ class FrameReaderTest {
         reader.received(target);
 
         assertThat(reader.nextSize()).isEqualTo(-1);
+    }
+
+    /** Receives frames that have arrived together. Returns the number of reads. */
+    private int receive(int count, int size) {
+        List<byte[]> sent = IntStream.range(0, count).mapToObj(_ -> bytes(size)).toList();
+        Stream stream = new Stream(sent);
+        List<byte[]> received = new ArrayList<>();
+        int reads = 0;
+        for (; received.size() < count && stream.readAtMost(Integer.MAX_VALUE); reads++) {
+            for (byte[] frame = next(); frame != null; frame = next()) {
+                received.add(frame);
+            }
+        }
+        reader.trim(allocator);
+        assertThat(received).containsExactlyElementsOf(sent);
+        return reads;
+    }
+
+    private ByteBuf nextReadBuffer() {
+        ByteBuf buffer = reader.readBuffer(allocator);
+        reader.received(buffer);
+        return buffer;
     }
 
     private byte @Nullable [] next() {

@@ -77,9 +77,10 @@ public interface RequestContext {
     /**
      * Counts an acknowledged batch for the client. Any thread may call this.
      *
+     * @param receivedMs the {@link #nowMs} when the batch was received
      * @param replicated whether the batch has waited for followers
      */
-    default void wrote(Uuid topic, int bytes, int records, boolean replicated) {}
+    default void wrote(Uuid topic, int bytes, int records, long receivedMs, boolean replicated) {}
 
     /** Listener that received the request. Responses contain the addresses that brokers advertise for it. */
     String listenerName();
@@ -109,6 +110,11 @@ public interface RequestContext {
     /** Monotonic time in ns. Timers of {@link #eventLoop} use the same clock. */
     default long nanoTime() {
         return System.nanoTime();
+    }
+
+    /** The {@link #nanoTime} at which the handling of the request began. To be called by {@link ApiHandler#handle}. */
+    default long startedNanos() {
+        return nanoTime();
     }
 
     /**

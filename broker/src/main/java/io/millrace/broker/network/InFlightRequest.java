@@ -109,10 +109,10 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
     }
 
     @Override
-    public void wrote(Uuid topic, int bytes, int records, boolean replicated) {
+    public void wrote(Uuid topic, int bytes, int records, long receivedMs, boolean replicated) {
         waitedForFollowers |= replicated;
         if (usage != null) {
-            usage.wrote(topic, bytes, records, nowMs());
+            usage.wrote(topic, bytes, records, receivedMs);
         }
     }
 
@@ -258,6 +258,11 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
     @Override
     public Executor writes() {
         return connection.writes();
+    }
+
+    @Override
+    public long startedNanos() {
+        return startedNanos;
     }
 
     @Override

@@ -73,23 +73,23 @@ final class AppendGroup {
     }
 
     /** Adds an append that was checked. It belongs into the given segment, behind those added before. */
-    void add(AppendTask task, SegmentWriter segment) throws IOException {
+    void add(AppendTask task, SegmentWriter segment, long nowMs) throws IOException {
         if (count == 0) {
             offsetBefore = nextOffset;
             epochsBefore = state.epochs();
         }
-        assignOffsets(task, segment);
+        assignOffsets(task, segment, nowMs);
         tasks[count] = task;
         buffers[count] = task.batches();
         count++;
         bytes += task.sizeInBytes();
     }
 
-    private void assignOffsets(AppendTask task, SegmentWriter segment) throws IOException {
+    private void assignOffsets(AppendTask task, SegmentWriter segment, long nowMs) throws IOException {
         ByteBuffer batches = task.batches();
         boolean assigns = task.append().origin() != Origin.REPLICATION;
         boolean stamps = task.getsAppendTime(state.config());
-        long appendTimeMs = stamps ? volume.nowMs() : AppendTask.NO_APPEND_TIME;
+        long appendTimeMs = stamps ? nowMs : AppendTask.NO_APPEND_TIME;
         long first = assigns ? nextOffset : RecordBatchFormat.baseOffset(batches, task.start());
         for (int at = task.start(); at < task.limit(); at += RecordBatchFormat.sizeInBytes(batches, at)) {
             if (assigns) {
@@ -99,7 +99,7 @@ final class AppendGroup {
                 RecordBatchFormat.stampAppendTime(batches, at, appendTimeMs);
             }
             addEpoch(batches, at);
-            TransactionChange change = producers.apply(batches, at, volume.nowMs());
+            TransactionChange change = producers.apply(batches, at, nowMs);
             if (change != null) {
                 apply(change, segment);
             }

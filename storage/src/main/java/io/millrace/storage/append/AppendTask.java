@@ -20,6 +20,7 @@ public final class AppendTask extends LogTask {
 
     static final long NO_APPEND_TIME = -1;
 
+    private static final LogPosition NOT_ASSIGNED = new LogPosition(0, 0, 0);
     private static final AtomicIntegerFieldUpdater<AppendTask> STATUS =
             AtomicIntegerFieldUpdater.newUpdater(AppendTask.class, "status");
     private static final int QUEUED = 0;
@@ -32,7 +33,7 @@ public final class AppendTask extends LogTask {
     private final int limit;
     private long baseOffset;
     private long appendTimeMs = NO_APPEND_TIME;
-    private LogPosition end = new LogPosition(0, 0, 0);
+    private LogPosition end = NOT_ASSIGNED;
 
     public AppendTask(LogWriter log, LogAppend append) {
         super(log);

@@ -95,10 +95,11 @@ public final class LogWriter {
             task.complete(outcome);
             return;
         }
+        long nowMs = volume.nowMs();
         SegmentWriter segment = active.writer();
         if (segment == null) {
             segment = startSegment(firstOffset(task));
-        } else if (ActiveSegment.isFullFor(segment, task, appends.nextOffset(), config, volume.nowMs())) {
+        } else if (ActiveSegment.isFullFor(segment, task, appends.nextOffset(), config, nowMs)) {
             if (!write()) {
                 // the check assumed that the appends before this one are in the log
                 task.refuse(Errors.KAFKA_STORAGE_ERROR, "an append before this one could not be written");
@@ -108,7 +109,7 @@ public final class LogWriter {
             segment = startSegment(firstOffset(task));
             requestFlush();
         }
-        appends.add(task, segment);
+        appends.add(task, segment, nowMs);
         if (appends.isFull()) {
             write();
         }

@@ -45,6 +45,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
     private final RequestContext context;
     private final short acks;
     private final Origin origin;
+    private final long nowMs;
     private final long deadlineNanos;
     private final Supplier<ClusterImage> image;
     private final Semaphore conversionPermits;
@@ -67,7 +68,8 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
         this.context = context;
         this.origin = request.acks() == RecordImport.ACKS ? Origin.IMPORT : Origin.CLIENT;
         this.acks = origin == Origin.IMPORT ? PartitionAppend.ACKS_ALL : request.acks();
-        this.deadlineNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
+        this.nowMs = context.nowMs();
+        this.deadlineNanos = context.startedNanos() + TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
         this.image = image;
         this.conversionPermits = conversionPermits;
     }
@@ -94,7 +96,6 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
         }
         ByteBuffer batch = records.buffer();
         TopicSettings settings = partition.settings();
-        long nowMs = context.nowMs();
         RejectedBatch rejected = origin == Origin.IMPORT
                 ? ImportValidation.check(batch)
                 : RecordBatchValidation.check(batch, settings, context.apiVersion(), nowMs);
@@ -110,7 +111,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
             verifier.verify(new TransactionalBatch(context, partition, transaction, batch) {
                 @Override
                 public void proceed(TransactionVerificationState terms) {
-                    append(new Append(partition, result, batch, terms), batch, nowMs);
+                    append(new Append(partition, result, batch, terms), batch);
                 }
 
                 @Override
@@ -120,11 +121,11 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
                 }
             });
         } else {
-            append(new Append(partition, result, batch, TransactionVerificationState.NONE), batch, nowMs);
+            append(new Append(partition, result, batch, TransactionVerificationState.NONE), batch);
         }
     }
 
-    private void append(Append append, ByteBuffer batch, long nowMs) {
+    private void append(Append append, ByteBuffer batch) {
         Partition partition = append.partition;
         TopicSettings settings = partition.settings();
         boolean convert = RecordBatchValidation.needsDecompression(batch, settings, nowMs);
@@ -277,7 +278,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
                 partition.traffic().received(bytes, records);
                 boolean replicated = acks == ACKS_ALL
                         && partition.leaderAndEpoch().image().inSync().size() > 1;
-                context.wrote(partition.id().topicId(), bytes, records, replicated);
+                context.wrote(partition.id().topicId(), bytes, records, nowMs, replicated);
                 result.setBaseOffset(baseOffset)
                         .setLogAppendTimeMs(appendTimeMs)
                         .setLogStartOffset(logStartOffset(partition));

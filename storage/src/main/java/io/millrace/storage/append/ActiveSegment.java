@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The last segment of a log, which appends go to. Used by the thread that holds the log's writer role. */
 final class ActiveSegment {
+    private static final int DISK_STEPS_AHEAD = 32;
+
     private final LogWriter log;
     private final LogDirWorkers directory;
     private final Volume volume;
@@ -76,13 +78,24 @@ final class ActiveSegment {
             return;
         }
         long nextCheck = segment.position() + 2 * bytesSinceStep;
-        long ahead = busy.grewBy(bytesSinceStep, volume.nowMs());
+        long ahead = Math.min(busy.grewBy(bytesSinceStep, volume.nowMs()), aheadMax(segment, preallocator));
         bytesSinceStep = 0;
         long from = Math.max(segment.preallocatedEnd(), segment.position());
         long to = Math.min(segment.position() + ahead, state.config().segmentBytes());
         if (from < nextCheck && to > from && volume.mayPreallocate(to - from)) {
             segment.preallocate(preallocator, to);
         }
+    }
+
+    /**
+     * At durability=disk the appends of all logs wait while one allocates space. So it takes little at a time, and an amount that differs between
+     * logs, because those of one topic would otherwise all allocate at the same moment.
+     */
+    private long aheadMax(SegmentWriter segment, Preallocator steps) {
+        long least = (long) DISK_STEPS_AHEAD * steps.stepBytes();
+        return state.config().durability() == LogConfig.Durability.DISK
+                ? least + Long.remainderUnsigned(segment.stableHash(), least)
+                : Long.MAX_VALUE;
     }
 
     /** Safe for any thread. */

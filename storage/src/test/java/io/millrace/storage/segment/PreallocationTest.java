@@ -34,6 +34,9 @@ class PreallocationTest {
     private static final int BATCHES = 5;
     private static final int SEEDS = 30;
 
+    /** 64 steps of the simulated disk. */
+    private static final long DISK_TAIL_BYTES_MAX = 64 * 128;
+
     private long nowMs = 1_000;
     private SimStore sim;
 
@@ -84,6 +87,25 @@ class PreallocationTest {
         assertThat(tailBytes(log)).isZero();
         sim.append(log, batch());
         assertThat(TestStore.values(log, 0)).hasSize(BATCHES + 1);
+    }
+
+    /** The appends of all logs wait for an allocation at durability=disk. */
+    @Test
+    void takesLittleAtATimeAndNotForAllLogsAtOnceAtDurabilityDisk() throws IOException {
+        List<Long> tails = new ArrayList<>();
+        for (int partition = 0; partition < 4; partition++) {
+            tails.add(tailBytesAfterLongBurst(sim.log(partition, LogConfig.DEFAULTS)));
+        }
+
+        assertThat(tails).doesNotHaveDuplicates().allMatch(bytes -> bytes > 0 && bytes < DISK_TAIL_BYTES_MAX);
+        assertThat(tailBytesAfterLongBurst(sim.log(4, TestConfigs.memory()))).isGreaterThan(DISK_TAIL_BYTES_MAX);
+    }
+
+    private long tailBytesAfterLongBurst(PartitionLog log) throws IOException {
+        for (int i = 0; i < 100; i++) {
+            sim.append(log, batch());
+        }
+        return sim.disk().size(firstFile(log)) - log.sizeInBytes();
     }
 
     @Test

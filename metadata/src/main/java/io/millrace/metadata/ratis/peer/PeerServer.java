@@ -84,13 +84,22 @@ final class PeerServer {
             socket.setSoTimeout(0);
             frames.start("peer-" + other.from() + "-served", new ServedPeer(other.from(), socket, frames));
         } catch (IOException e) {
-            LOG.info("Rejected a connection from {}: {}", socket.getRemoteSocketAddress(), e.getMessage());
+            LOG.info("Rejected a connection from {}: {}", socket.getRemoteSocketAddress(), reason(e));
             sockets.remove(socket);
             close(socket);
         }
         if (closed) {
             close(socket);
         }
+    }
+
+    /** Only the other peer knows whether it is outdated: it may have confirmed further entries since it stated its position. */
+    private static String reason(IOException failure) {
+        return failure instanceof HandshakeRejectedException rejected
+                        && rejected.rejection().kind() == HandshakeRejection.Kind.OUTDATED
+                ? "it has stated less metadata than it has confirmed. If the rest arrived during the handshake, it connects"
+                        + " again. Otherwise its data directory is an older copy, and it stops"
+                : String.valueOf(failure.getMessage());
     }
 
     private void respond(FrameConnection frames, Handshake other) throws IOException {

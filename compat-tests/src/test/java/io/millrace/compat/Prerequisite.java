@@ -38,11 +38,17 @@ public final class Prerequisite {
 
     /** Requires that a path is on a file system of one of these types. */
     public static void fileSystem(Path path, String... types) throws IOException {
-        require(List.of(types).contains(Files.getFileStore(path).type()), String.join(" or ", types) + " for " + path);
+        skipUnless(
+                List.of(types).contains(Files.getFileStore(path).type()),
+                path + " is not on " + String.join(" or ", types));
     }
 
     private static void require(boolean present, String description) {
-        var message = "skipped: " + description + " is not installed";
+        skipUnless(present, description + " is not installed");
+    }
+
+    private static void skipUnless(boolean present, String reason) {
+        var message = "skipped: " + reason;
         if ("1".equals(System.getenv("CHECK_STRICT"))) {
             assertThat(present).as(message).isTrue();
         }

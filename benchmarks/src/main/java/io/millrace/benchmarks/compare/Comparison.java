@@ -22,7 +22,7 @@ public final class Comparison {
     private static final String START = "Start to the first answer, ms";
     private static final Duration IDLE = Duration.ofSeconds(3);
 
-    /** The compilers of three brokers share the cores with each other and the load, and need this long for the code of a new load. */
+    /** The compilers of three brokers share the cores with each other and the load, so the first rounds of a load measure mostly them. */
     private static final int UNCOUNTED_ROUNDS_OF_CLUSTER = 12;
 
     private final int rounds = Integer.parseInt(setting("ROUNDS", "7"));

@@ -13,7 +13,7 @@ import org.HdrHistogram.Histogram;
  * pause of the server delays all batches behind it (no coordinated omission). For the floor it ends with the acknowledgement.
  */
 final class DeliveryLoad {
-    private static final ProduceLoad BATCHES = new ProduceLoad(10, 1024, 1);
+    private static final ProduceLoad BATCHES = new ProduceLoad(10, 1024, 1, true);
     private static final long INTERVAL_NANOS = 1_000_000;
     /** The first batches create the logs' files. */
     private static final int UNMEASURED_BATCHES = 1000;

@@ -71,7 +71,7 @@ public final class Growth {
 
     private static void partitions(MeasuredCluster broker, int size, List<WireConnection> kept) throws Exception {
         kept.add(broker.connect());
-        for (ByteBuffer request : new ProduceLoad(1, 100, 1).requests(broker.createTopic(size, false))) {
+        for (ByteBuffer request : new ProduceLoad(1, 100, 1, true).requests(broker.createTopic(size, false))) {
             kept.getFirst().send(request);
             ProduceLoad.awaitAcknowledgement(kept.getFirst());
         }

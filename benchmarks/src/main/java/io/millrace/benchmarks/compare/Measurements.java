@@ -48,6 +48,11 @@ final class Measurements {
                         PARTITIONS,
                         false,
                         produce(ProduceLoad.SMALL_RECORDS)),
+                new Point(
+                        "16 KB batches, shared partitions, `memory`",
+                        PARTITIONS,
+                        false,
+                        produce(ProduceLoad.SHARED_PARTITIONS)),
                 new Point("16 KB batches, one partition, `memory`", 1, false, produce(ProduceLoad.USUAL)),
                 new Point("1 MB batches, `memory`", PARTITIONS, false, produce(ProduceLoad.LARGE_BATCHES)),
                 new Point("Fetch from the page cache", PARTITIONS, false, this::fetch));
@@ -66,7 +71,7 @@ final class Measurements {
     /** Sends many small requests, so that the servers' code is compiled. */
     static Point warmUp(Duration time) {
         return new Point("Warm-up", PARTITIONS, false, (servers, topic, _) -> {
-            try (LoadThreads threads = new ProduceLoad(2, 1024, 5).start(topic, new Recorder(1))) {
+            try (LoadThreads threads = new ProduceLoad(2, 1024, 5, true).start(topic, new Recorder(1))) {
                 threads.measure(servers.processes(), time);
             }
         });

@@ -23,12 +23,14 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * connections, each of three brokers two.
  *
  * @param inFlight requests per connection
+ * @param sharesPartitions whether each connection writes to all partitions. Otherwise each has its own, if there are enough
  */
-record ProduceLoad(int recordsPerBatch, int recordBytes, int inFlight) {
+record ProduceLoad(int recordsPerBatch, int recordBytes, int inFlight, boolean sharesPartitions) {
     static final short VERSION = 11;
-    static final ProduceLoad USUAL = new ProduceLoad(15, 1024, 5);
-    static final ProduceLoad SMALL_RECORDS = new ProduceLoad(148, 100, 5);
-    static final ProduceLoad LARGE_BATCHES = new ProduceLoad(1000, 1024, 2);
+    static final ProduceLoad USUAL = new ProduceLoad(15, 1024, 5, false);
+    static final ProduceLoad SHARED_PARTITIONS = new ProduceLoad(15, 1024, 5, true);
+    static final ProduceLoad SMALL_RECORDS = new ProduceLoad(148, 100, 5, false);
+    static final ProduceLoad LARGE_BATCHES = new ProduceLoad(1000, 1024, 2, false);
 
     MemoryRecords batch() {
         Random random = new Random(1);
@@ -75,12 +77,19 @@ record ProduceLoad(int recordsPerBatch, int recordBytes, int inFlight) {
                     .mapToObj(requests::get)
                     .toList();
             for (int i = 0; i < connections; i++) {
-                List<ByteBuffer> rotated = new ArrayList<>(led);
-                Collections.rotate(rotated, i * led.size() / connections);
-                threads.start(() -> produce(leader, rotated, batchBytes, threads, latenciesNanos));
+                List<ByteBuffer> sent = ofConnection(led, i, connections);
+                threads.start(() -> produce(leader, sent, batchBytes, threads, latenciesNanos));
             }
         }
         return threads;
+    }
+
+    private List<ByteBuffer> ofConnection(List<ByteBuffer> requests, int connection, int connections) {
+        List<ByteBuffer> rotated = new ArrayList<>(requests);
+        int first = connection * requests.size() / connections;
+        int next = (connection + 1) * requests.size() / connections;
+        Collections.rotate(rotated, -first);
+        return sharesPartitions || first == next ? rotated : rotated.subList(0, next - first);
     }
 
     private void produce(

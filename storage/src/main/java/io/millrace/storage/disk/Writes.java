@@ -17,16 +17,14 @@ public final class Writes {
     /**
      * Writes the first {@code count} buffers completely.
      *
-     * @param from where in the file. The position of the channel is undefined before and after the call
+     * @param from the present position of the channel
      */
     public static void fully(FileChannel channel, ByteBuffer[] buffers, int count, long from) throws IOException {
         long at = from;
         int first = 0;
         while (first < count) {
             int gathered = gatherable(buffers, first, count);
-            at += gathered > 1
-                    ? channel.position(at).write(buffers, first, gathered)
-                    : writePiece(channel, buffers[first], at);
+            at += gathered > 1 ? channel.write(buffers, first, gathered) : writePiece(channel, buffers[first], at);
             while (first < count && !buffers[first].hasRemaining()) {
                 first++;
             }
@@ -51,7 +49,7 @@ public final class Writes {
             buffer.limit(buffer.position() + PIECE_BYTES - (int) (at % PIECE_BYTES));
         }
         try {
-            return channel.write(buffer, at);
+            return channel.write(buffer);
         } finally {
             buffer.limit(limit);
         }

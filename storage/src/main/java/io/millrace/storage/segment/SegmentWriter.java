@@ -228,6 +228,7 @@ public final class SegmentWriter {
                 file.truncate(segment.sizeInBytes());
                 tail.removed();
                 file.force(true);
+                file.position(segment.sizeInBytes());
             }
             if (beforeStaged != null) {
                 segment.transactions().revertTo(beforeStaged.transactions);
@@ -248,6 +249,7 @@ public final class SegmentWriter {
     private FileChannel open() throws IOException {
         FileChannel opened =
                 disk.openToWrite(SegmentName.path(segment.directory(), segment.baseOffset(), SegmentName.LOG));
+        opened.position(segment.sizeInBytes());
         channel = opened;
         return opened;
     }

@@ -21,6 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the command of the source tree and that of the package. */
 class ProgramIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    /** The first command of an installation creates the AOT caches, which takes minutes while other tests use the processors. */
+    private static final Duration FIRST_COMMAND_TIMEOUT = Duration.ofMinutes(8);
+
     private static final String LINE = "hello\n";
 
     /** The server socket stands for a broker that accepts connections but never answers. */
@@ -56,6 +59,10 @@ class ProgramIT {
                 .run()
                 .assertSucceeded();
         String millrace = onlyFolder(directory).resolve("bin/millrace").toString();
+        ForkedCommand.of(millrace, "--version")
+                .timeout(FIRST_COMMAND_TIMEOUT)
+                .run()
+                .assertSucceeded();
         String address = "127.0.0.1:" + FreePort.next();
         var broker = ForkedCommand.of(
                         millrace,
@@ -77,9 +84,10 @@ class ProgramIT {
                     .run()
                     .assertSucceeded();
             assertThat(consumed.lines()).isEqualTo(List.of("hello"));
-        } finally {
             assertThat(broker.process().toHandle().destroy()).isTrue();
-            assertThat(broker.result(TIMEOUT).exitCode()).isZero();
+            broker.result(TIMEOUT).assertSucceeded();
+        } finally {
+            broker.process().destroyForcibly();
         }
     }
 

@@ -142,6 +142,7 @@ class FailingDiskIT {
                     int lost = partitionsIn(admin, badData.toString(), topic)
                             .iterator()
                             .next();
+                    awaitLastCheckpoint(badData.resolve("checkpoint"));
                     bad.loseSecondHalfOf(badData.resolve("topics/" + topic + "-" + lost + "/00000000000000000000.log"));
 
                     assertThat(readUntilOffline(clients, admin, badData.toString(), new TopicPartition(topic, lost)))

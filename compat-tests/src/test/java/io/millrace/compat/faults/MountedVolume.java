@@ -25,6 +25,7 @@ final class MountedVolume implements AutoCloseable {
     static void prerequisite() {
         Prerequisite.command("mkfs.ext4");
         Prerequisite.command("filefrag");
+        Prerequisite.command("fsfreeze");
         Prerequisite.probe(
                 "permission to mount file systems (root)",
                 "sh",
@@ -106,15 +107,25 @@ final class MountedVolume implements AutoCloseable {
             highest = Math.max(highest, begin);
         }
         assertThat(block).as("first half below the second: %s", extents).isGreaterThan(highest);
-        String device = device();
-        run(
-                "truncate",
-                "-s",
-                Long.toString(block * 4096),
-                mounted.getFirst().resolve("image").toString());
-        // Otherwise a later write enlarges the disk again, and lost blocks read as zeros.
-        run("losetup", "--set-capacity", device);
+        shrinkDisk(block * 4096);
         run("dd", "if=" + file, "iflag=nocache", "count=0", "status=none"); // drops the file from the page cache
+    }
+
+    /**
+     * A write behind the new end enlarges the image again until the loop device knows its new size. The lost blocks would then read as zeros
+     * instead of failing, so the file system is frozen meanwhile.
+     */
+    private void shrinkDisk(long bytes) {
+        Path image = mounted.getFirst().resolve("image");
+        String device = device();
+        run("fsfreeze", "--freeze", path.toString());
+        try {
+            run("truncate", "-s", Long.toString(bytes), image.toString());
+            run("losetup", "--set-capacity", device);
+        } finally {
+            run("fsfreeze", "--unfreeze", path.toString());
+        }
+        assertThat(image).hasSize(bytes);
     }
 
     Path path() {

@@ -17,7 +17,6 @@ final class FloorLogs implements AutoCloseable {
 
     private static final int WRITE_BYTES_MAX = 128 << 10;
     private static final long PREALLOCATED_BYTES = 1L << 30;
-    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(WRITE_BYTES_MAX);
     private static final Disk DISK = new FileDisk();
 
     private final Path[] paths;
@@ -42,7 +41,7 @@ final class FloorLogs implements AutoCloseable {
     /** Appends to the files in turn. */
     void append(ByteBuffer bytes) throws IOException {
         last = (last + 1) % files.length;
-        if (preallocator.isPresent()) {
+        if (preallocator.isPresent() && preallocator.get().isReady()) {
             preallocate(preallocator.get(), sizes[last] + bytes.limit());
         }
         for (int at = 0; at < bytes.limit(); ) {
@@ -56,12 +55,13 @@ final class FloorLogs implements AutoCloseable {
     /** Does what makes Millrace's appends cheaper: allocates space ahead, and creates the last block of page cache as one piece. */
     private void preallocate(Preallocator ahead, long end) throws IOException {
         long to = end + PREALLOCATED_BYTES / files.length;
-        if (end > preallocated[last] && ahead.extend(paths[last], sizes[last], to)) {
+        if (end > preallocated[last]) {
+            ahead.extend(paths[last], sizes[last], to);
             preallocated[last] = to;
         }
         int blockBytes = ahead.cacheBlockBytes();
         if (blockBytes > 0 && end - end % blockBytes >= sizes[last]) {
-            files[last].write(ZEROS.slice(0, blockBytes), end - end % blockBytes);
+            files[last].write(ahead.zeroBlock(), end - end % blockBytes);
         }
     }
 

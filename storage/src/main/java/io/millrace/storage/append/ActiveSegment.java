@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The last segment of a log, which appends go to. Used by the thread that holds the log's writer role. */
 final class ActiveSegment {
     private static final int DISK_STEPS_AHEAD = 32;
+    private static final long CONGESTION_BACKOFF_MS = 200;
 
     private final LogWriter log;
     private final LogDirWorkers directory;
@@ -27,6 +28,13 @@ final class ActiveSegment {
     private final BusyPeriod busy;
     private final @Nullable Preallocator preallocator;
     private long bytesSinceStep;
+
+    /** The size that {@link #preallocate} gives the file. 0 if no preallocation is due. */
+    private long plannedEnd;
+
+    /** The last time that a congested disk prevented a preallocation. */
+    private long congestedMs = -CONGESTION_BACKOFF_MS;
+
     private volatile @Nullable SegmentWriter writer;
 
     /** @param writer null for a log without files */
@@ -64,6 +72,7 @@ final class ActiveSegment {
                 state.config().indexIntervalBytes());
         SegmentWriter started = SegmentWriter.create(volume.disk(), segment, volume.nowMs());
         writer = started;
+        plannedEnd = 0;
         flush.started(started);
         directory.openWriters().opened(started, log);
         state.segments(state.segments().with(segment));
@@ -71,20 +80,48 @@ final class ActiveSegment {
         return started;
     }
 
-    /** Called before the staged batches are written. Preallocates space if the log is busy and has little of it left. */
-    void preallocateFor(SegmentWriter segment) {
+    /** Called before the staged batches are written. Plans a preallocation if the log is busy and has little space left. */
+    void planPreallocation(SegmentWriter segment) {
         bytesSinceStep += segment.position() - segment.segment().sizeInBytes();
         if (preallocator == null || bytesSinceStep < preallocator.stepBytes()) {
             return;
         }
-        long nextCheck = segment.position() + 2 * bytesSinceStep;
-        long ahead = Math.min(busy.grewBy(bytesSinceStep, volume.nowMs()), aheadMax(segment, preallocator));
+        long nowMs = volume.nowMs();
+        long ahead = Math.min(busy.grewBy(bytesSinceStep, nowMs), aheadMax(segment, preallocator));
+        // Write-back can congest the disk for seconds, so a log that relies on it asks early.
+        long leftMin = Math.max(2 * bytesSinceStep, flushesEachAppend() ? 0 : ahead / 2);
         bytesSinceStep = 0;
-        long from = Math.max(segment.preallocatedEnd(), segment.position());
+        long from = allocatedEnd(segment);
         long to = Math.min(segment.position() + ahead, state.config().segmentBytes());
-        if (from < nextCheck && to > from && volume.mayPreallocate(to - from)) {
+        boolean needsSpace = from - segment.position() < leftMin && to > from;
+        boolean backsOff = Math.abs(nowMs - congestedMs) < CONGESTION_BACKOFF_MS; // the clock may be set back
+        if (needsSpace && !backsOff && volume.mayPlanPreallocation(to - from) && preallocator.isReady()) {
+            plannedEnd = to;
+        }
+    }
+
+    boolean isPreallocationDue() {
+        return plannedEnd > 0;
+    }
+
+    /** Allocates the planned space, unless the disk is congested or other logs have taken the space. May wait for the disk. */
+    void preallocate() {
+        SegmentWriter segment = writer;
+        long to = plannedEnd;
+        plannedEnd = 0;
+        if (segment == null || preallocator == null || segment.segment().isSealed()) {
+            return;
+        }
+        long bytes = to - allocatedEnd(segment);
+        if (preallocator.isDiskCongested()) {
+            congestedMs = volume.nowMs();
+        } else if (bytes > 0 && volume.mayPreallocate(bytes)) {
             segment.preallocate(preallocator, to);
         }
+    }
+
+    private static long allocatedEnd(SegmentWriter segment) {
+        return Math.max(segment.preallocatedEnd(), segment.position());
     }
 
     /**
@@ -93,9 +130,11 @@ final class ActiveSegment {
      */
     private long aheadMax(SegmentWriter segment, Preallocator steps) {
         long least = (long) DISK_STEPS_AHEAD * steps.stepBytes();
-        return state.config().durability() == LogConfig.Durability.DISK
-                ? least + Long.remainderUnsigned(segment.stableHash(), least)
-                : Long.MAX_VALUE;
+        return flushesEachAppend() ? least + Long.remainderUnsigned(segment.stableHash(), least) : Long.MAX_VALUE;
+    }
+
+    private boolean flushesEachAppend() {
+        return state.config().durability() == LogConfig.Durability.DISK;
     }
 
     /** Safe for any thread. */
@@ -106,6 +145,7 @@ final class ActiveSegment {
 
     /** Gives preallocated space back. The flusher does that for a sealed segment. */
     void trim() throws IOException {
+        plannedEnd = 0;
         SegmentWriter segment = writer;
         if (segment != null && !segment.segment().isSealed()) {
             segment.trim();

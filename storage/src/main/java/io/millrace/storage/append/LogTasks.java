@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The queue of tasks for one log. They run in the order in which they were queued, on one thread at a time: the thread that holds
  * the log's writer role. A thread takes the role by changing {@link #role} from IDLE to BUSY. It runs rounds of tasks, and
- * passes the role to the directory's appender if tasks are left after the last one.
+ * passes the role to the directory's appender if tasks are left after the last one, or a preallocation is due. That can wait for
+ * the disk, which an event loop must not.
  */
 public final class LogTasks {
     private static final int MAX_TASKS_PER_ROUND = 1024;
@@ -52,14 +53,14 @@ public final class LogTasks {
         inbox.put(task);
         writes.execute(() -> {
             if (!task.isTaken() && takeRole()) {
-                runRounds(MAX_ROUNDS_OF_CALLER);
+                runRounds(false);
             }
         });
     }
 
     /** Runs a round on the appender thread, which the writer role was passed to. */
     void run() {
-        runRounds(1);
+        runRounds(true);
     }
 
     /**
@@ -84,14 +85,15 @@ public final class LogTasks {
         }
     }
 
-    /** Ends without the role: it is free if no task is left, and passed to the appender otherwise. */
-    private void runRounds(int roundsMax) {
+    /** Ends without the role: it is free if no work is left, and passed to the appender otherwise. */
+    private void runRounds(boolean onAppender) {
+        int roundsMax = onAppender ? 1 : MAX_ROUNDS_OF_CALLER;
         boolean returned = false;
         try {
             for (int round = 0; round < roundsMax && !returned; round++) {
                 role.set(BUSY);
-                runRound();
-                returned = inbox.isEmpty() && role.compareAndSet(BUSY, IDLE);
+                runRound(onAppender);
+                returned = inbox.isEmpty() && !isPreallocationDue() && role.compareAndSet(BUSY, IDLE);
             }
         } finally {
             if (!returned) {
@@ -100,8 +102,15 @@ public final class LogTasks {
         }
     }
 
-    private void runRound() {
+    private boolean isPreallocationDue() {
+        return log.isPreallocationDue() && refusal() == null;
+    }
+
+    private void runRound(boolean onAppender) {
         try {
+            if (onAppender && isPreallocationDue()) {
+                log.preallocate();
+            }
             @Nullable LogTask task;
             for (int taken = 0; taken < MAX_TASKS_PER_ROUND && (task = inbox.take()) != null; taken++) {
                 run(task);

@@ -137,7 +137,7 @@ public final class LogWriter {
             return true;
         }
         boolean opens = !segment.isOpen();
-        active.preallocateFor(segment);
+        active.planPreallocation(segment);
         boolean written = appends.write(segment);
         if (opens && segment.isOpen()) {
             directory.openWriters().opened(segment, this);
@@ -191,6 +191,15 @@ public final class LogWriter {
     /** Whether there is preallocated space, which {@link #checkpoint} gives back in time. Safe for any thread. */
     public boolean isPreallocated() {
         return active.isPreallocated();
+    }
+
+    boolean isPreallocationDue() {
+        return active.isPreallocationDue();
+    }
+
+    /** Allocates the space that is due. May wait for the disk. */
+    void preallocate() {
+        active.preallocate();
     }
 
     /** Gives preallocated space back. */

@@ -2,7 +2,9 @@ package io.millrace.storage.disk;
 
 import com.sun.jna.Library;
 import com.sun.jna.Native;
+import com.sun.jna.Pointer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +21,10 @@ record LinuxPreallocator(int cacheBlockBytes) implements Preallocator {
     private static final int CACHE_BLOCK_BYTES = 64 << 10;
     private static final int O_WRONLY = 1;
     private static final int O_CLOEXEC = 0x80000;
+    private static final int PROT_READ = 1;
+    private static final int MAP_PRIVATE = 2;
+    private static final int MAP_ANONYMOUS = 0x20;
+    private static final long MAP_FAILED = -1;
 
     /**
      * The file systems that gain, each with the first version of Linux in which its writes create large blocks of page cache (large
@@ -34,22 +40,38 @@ record LinuxPreallocator(int cacheBlockBytes) implements Preallocator {
 
         int close(int file);
 
+        long mmap(long address, long length, int protection, int flags, int file, long offset);
+
         String strerror(int error);
     }
 
+    private record Loaded(Libc libc, ByteBuffer zeros) {}
+
     /** Loads JNA at the first use and on a thread of its own, because no append should wait for that. */
     private static final class Loading {
-        static final CompletableFuture<Optional<Libc>> LIBC = CompletableFuture.supplyAsync(
+        static final CompletableFuture<Optional<Loaded>> RESULT = CompletableFuture.supplyAsync(
                 Loading::load,
                 task -> Thread.ofPlatform().daemon().name("libc-loader").start(task));
 
-        private static Optional<Libc> load() {
+        private static Optional<Loaded> load() {
             try {
-                return Optional.of(Native.load(Libc.class));
+                Libc libc = Native.load(Libc.class);
+                return Optional.of(new Loaded(libc, zeros(libc).asReadOnlyBuffer()));
             } catch (LinkageError | RuntimeException e) {
                 LOG.warn("Segments are not preallocated, so appends take longer: cannot load JNA: {}", e.getMessage());
                 return Optional.empty();
             }
+        }
+
+        /**
+         * Linux backs all pages of a mapping that was never written with the same page of zeros. A copy from it therefore takes one page of the
+         * processor's cache instead of a whole block.
+         */
+        private static ByteBuffer zeros(Libc libc) {
+            long address = libc.mmap(0, CACHE_BLOCK_BYTES, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+            return address == MAP_FAILED
+                    ? ByteBuffer.allocateDirect(CACHE_BLOCK_BYTES)
+                    : new Pointer(address).getByteBuffer(0, CACHE_BLOCK_BYTES);
         }
     }
 
@@ -79,12 +101,27 @@ record LinuxPreallocator(int cacheBlockBytes) implements Preallocator {
     }
 
     @Override
-    public boolean extend(Path file, long from, long to) throws IOException {
-        Optional<Libc> loaded = Loading.LIBC.getNow(Optional.empty());
-        if (loaded.isEmpty()) {
-            return false;
-        }
-        Libc libc = loaded.get();
+    public boolean isReady() {
+        return loaded().isPresent();
+    }
+
+    private static Optional<Loaded> loaded() {
+        return Loading.RESULT.getNow(Optional.empty());
+    }
+
+    @Override
+    public boolean isDiskCongested() {
+        return WriteBackQueue.isLong(Path.of("/proc/meminfo"));
+    }
+
+    @Override
+    public ByteBuffer zeroBlock() {
+        return loaded().orElseThrow().zeros().slice(0, cacheBlockBytes);
+    }
+
+    @Override
+    public void extend(Path file, long from, long to) throws IOException {
+        Libc libc = loaded().orElseThrow().libc();
         int descriptor = libc.open(file.toString(), O_WRONLY | O_CLOEXEC);
         if (descriptor < 0) {
             throw lastError(libc, file);
@@ -93,7 +130,6 @@ record LinuxPreallocator(int cacheBlockBytes) implements Preallocator {
             if (libc.fallocate(descriptor, 0, from, to - from) < 0) {
                 throw lastError(libc, file);
             }
-            return true;
         } finally {
             libc.close(descriptor);
         }

@@ -1,6 +1,7 @@
 package io.millrace.storage.disk;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /** Allocates space for a file before it is written, on a file system whose appends gain from that. Safe for any thread. */
@@ -14,10 +15,15 @@ public interface Preallocator {
      */
     int cacheBlockBytes();
 
-    /**
-     * Extends an existing file with zeros, without writing them. The file may have grown even if the call fails.
-     *
-     * @return false if nothing was done, because the operating system cannot be called for that at the moment
-     */
-    boolean extend(Path file, long from, long to) throws IOException;
+    /** Whether {@link #extend} and {@link #zeroBlock} can be called. Never waits. Once true, it stays true. */
+    boolean isReady();
+
+    /** Whether {@link #extend} could take long at the moment. It may have to read from the disk, and writes to the file wait meanwhile. */
+    boolean isDiskCongested();
+
+    /** Returns a new read-only view of {@link #cacheBlockBytes} zeros. */
+    ByteBuffer zeroBlock();
+
+    /** Extends an existing file with zeros, without writing them. The file may have grown even if the call fails. */
+    void extend(Path file, long from, long to) throws IOException;
 }

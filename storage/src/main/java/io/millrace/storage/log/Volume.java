@@ -279,16 +279,14 @@ public final class Volume {
         return preallocator;
     }
 
-    /** Whether a tenth of the volume, besides the reserve, stays free if this much is preallocated. */
+    /** Whether a tenth of the volume, besides the reserve, stays free if this much is preallocated. Reads the free space. */
     public boolean mayPreallocate(long bytes) {
-        if (!leavesATenth(bytes)) {
-            return false; // busy logs ask often, and the periodic check finds space that has become free
-        }
         checkSpace();
-        return leavesATenth(bytes);
+        return mayPlanPreallocation(bytes);
     }
 
-    private boolean leavesATenth(long bytes) {
+    /** As {@link #mayPreallocate}, but estimated from the last check of the free space. */
+    public boolean mayPlanPreallocation(long bytes) {
         return remainingSpace.get() - bytes >= totalBytes / 10;
     }
 

@@ -16,15 +16,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class PreallocatedTail {
     private static final Logger LOG = LoggerFactory.getLogger(PreallocatedTail.class);
+    private static final ByteBuffer NO_BLOCK = ByteBuffer.allocate(0);
 
     /** The zeros reach at most to here. 0 if the file ends with its last batch. */
     private volatile long end;
 
-    private int cacheBlockBytes;
-
-    private static final class Zeros {
-        static final ByteBuffer BLOCK = ByteBuffer.allocateDirect(64 << 10).asReadOnlyBuffer();
-    }
+    /** The zeros for one block of the page cache. Empty if blocks are not filled. */
+    private ByteBuffer zeroBlock = NO_BLOCK;
 
     PreallocatedTail() {}
 
@@ -34,15 +32,13 @@ public final class PreallocatedTail {
 
     /** Extends the file. A failure is only logged, because appends work without the tail. */
     void extend(Preallocator preallocator, Path path, long writtenBytes, long to) {
-        cacheBlockBytes = preallocator.cacheBlockBytes();
+        end = to; // the file may grow even if the call fails
         try {
-            if (preallocator.extend(path, writtenBytes, to)) {
-                end = to;
-            }
+            preallocator.extend(path, writtenBytes, to);
+            zeroBlock = preallocator.zeroBlock();
         } catch (IOException e) {
             LOG.debug("Cannot preallocate {} bytes", to - writtenBytes, e);
-            end = to; // the file may have grown
-            cacheBlockBytes = 0;
+            zeroBlock = NO_BLOCK;
         }
     }
 
@@ -51,6 +47,7 @@ public final class PreallocatedTail {
      * which later appends and fetches handle faster than the many small ones that the appends would create.
      */
     void prepareWrite(FileChannel file, int from, int to) throws IOException {
+        int cacheBlockBytes = zeroBlock.capacity();
         if (cacheBlockBytes == 0) {
             return;
         }
@@ -58,7 +55,7 @@ public final class PreallocatedTail {
         long block = (long) to - inBlock;
         if (inBlock > 0 && block >= from && block + cacheBlockBytes <= end) {
             // The file has zeros there already, so a short write does no harm.
-            file.write(Zeros.BLOCK.slice(0, cacheBlockBytes), block);
+            file.write(zeroBlock.clear(), block);
         }
     }
 

@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,7 +45,8 @@ class LinuxPreallocatorTest {
         byte[] written = {1, 2, 3};
         Path file = Files.write(directory.resolve("file"), written);
 
-        await("the C library").until(() -> preallocator.extend(file, written.length, 100_000));
+        await("the C library").atMost(Duration.ofMinutes(1)).until(preallocator::isReady);
+        preallocator.extend(file, written.length, 100_000);
 
         assertThat(file).hasBinaryContent(Arrays.copyOf(written, 100_000));
         Path missing = directory.resolve("missing");
@@ -50,5 +54,22 @@ class LinuxPreallocatorTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith(missing + ": ");
         assertThat(missing).doesNotExist();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void givesEachCallerAWholeBlockOfZerosThatCannotBeChanged(@TempDir Path directory) throws IOException {
+        Preallocator preallocator =
+                LinuxPreallocator.of("Linux", "6.16", "ext4").orElseThrow();
+        await("the C library").atMost(Duration.ofMinutes(1)).until(preallocator::isReady);
+        Path path = directory.resolve("file");
+
+        try (var file = new FileDisk().openToWrite(path)) {
+            file.write(preallocator.zeroBlock());
+            file.write(preallocator.zeroBlock());
+        }
+
+        assertThat(path).hasBinaryContent(new byte[128 << 10]);
+        assertThat(preallocator.zeroBlock().isReadOnly()).isTrue();
     }
 }

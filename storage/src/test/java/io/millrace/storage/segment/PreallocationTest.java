@@ -108,6 +108,77 @@ class PreallocationTest {
         return sim.disk().size(firstFile(log)) - log.sizeInBytes();
     }
 
+    /** The calling thread is an event loop, and an allocation can wait for the disk. */
+    @Test
+    void allocatesOnTheAppenderWhileTheCallerWritesToOtherLogs() throws IOException {
+        PartitionLog busy = sim.log(0, TestConfigs.memory());
+        PartitionLog other = sim.log(1, TestConfigs.memory());
+
+        assertThat(appendWithoutWorkers(busy)).hasSize(1);
+        List<AppendOutcome> waiting = appendWithoutWorkers(busy);
+
+        assertThat(waiting).isEmpty();
+        assertThat(sim.disk().size(firstFile(busy))).isEqualTo(batch().remaining());
+        assertThat(appendWithoutWorkers(other)).hasSize(1);
+
+        sim.runWorkers();
+
+        assertThat(waiting).singleElement().isInstanceOf(AppendOutcome.Appended.class);
+        assertThat(sim.disk().size(firstFile(busy))).isGreaterThan(busy.sizeInBytes());
+        assertThat(appendWithoutWorkers(busy)).hasSize(1);
+    }
+
+    @Test
+    void allocatesNothingIfTheSpaceIsGoneBeforeTheAppenderRuns() throws IOException {
+        PartitionLog log = sim.log(0, TestConfigs.memory());
+        assertThat(appendWithoutWorkers(log)).hasSize(1);
+
+        sim.disk().usableBytes(sim.disk().totalBytes(DATA) / 10);
+        sim.runWorkers();
+
+        assertThat(sim.disk().size(firstFile(log))).isEqualTo(batch().remaining());
+    }
+
+    @Test
+    void appendsWithoutPreallocationUntilTheDiskIsNoLongerCongested() throws IOException {
+        sim.disk().congested(true);
+        PartitionLog log = busyLog(TestConfigs.memory());
+        assertThat(tailBytes(log)).isZero();
+        for (int i = 0; i < BATCHES; i++) {
+            assertThat(appendWithoutWorkers(log))
+                    .as("an append during the backoff")
+                    .hasSize(1);
+        }
+
+        sim.disk().congested(false);
+        nowMs += 1_000;
+        sim.append(log, batch());
+        sim.runWorkers();
+
+        assertThat(sim.disk().size(firstFile(log))).isGreaterThan(log.sizeInBytes());
+        assertThat(TestStore.values(log, 0)).hasSize(2 * BATCHES + 1);
+    }
+
+    @Test
+    void keepsSpaceForACongestionOfTenSecondsAtDurabilityMemory() throws IOException {
+        PartitionLog log = sim.log(0, TestConfigs.memory());
+        for (int second = 0; second < 100; second++) {
+            nowMs += 1_000;
+            sim.append(log, batch());
+            sim.runWorkers();
+
+            assertThat(sim.disk().size(firstFile(log)) - log.sizeInBytes())
+                    .isBetween(10L * batch().remaining(), 30L * batch().remaining());
+        }
+    }
+
+    /** Returns a list that gets the outcome. */
+    private static List<AppendOutcome> appendWithoutWorkers(PartitionLog log) {
+        List<AppendOutcome> outcome = new ArrayList<>();
+        log.append(new LogAppend(batch(), 0, LogAppend.Origin.CLIENT, TransactionVerificationState.NONE, outcome::add));
+        return outcome;
+    }
+
     @Test
     void givesTheSpaceBackAtAStop() throws IOException {
         PartitionLog log = busyLog(TestConfigs.memory());

@@ -30,6 +30,7 @@ public final class SimDisk implements Disk {
     private long usableBytes = TOTAL_BYTES;
     private boolean shortWrites;
     private boolean outdated;
+    private boolean congested;
 
     public SimDisk(LongSupplier clock, Random random) {
         this(new SimDirectory(), clock, random, new HashMap<>());
@@ -330,6 +331,15 @@ public final class SimDisk implements Disk {
     public long usableBytes(Path directory) {
         String volume = directory.getName(0).toString();
         return Math.min(usableBytes, capacities.getOrDefault(volume, Long.MAX_VALUE) - usedBytes(volume));
+    }
+
+    /** Sets whether the disk reports a long queue of writes. */
+    public void congested(boolean isCongested) {
+        congested = isCongested;
+    }
+
+    boolean isCongested() {
+        return congested;
     }
 
     /** Sets the free space that the disk reports at most. */

@@ -2,6 +2,7 @@ package io.millrace.storage.sim;
 
 import io.millrace.storage.disk.Preallocator;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /** Preallocates on a {@link SimDisk}, in steps that suit the small logs of tests. */
@@ -17,8 +18,22 @@ record SimPreallocator(SimDisk disk) implements Preallocator {
     }
 
     @Override
-    public boolean extend(Path file, long from, long to) throws IOException {
-        disk.extend(file, to);
+    public boolean isReady() {
         return true;
+    }
+
+    @Override
+    public boolean isDiskCongested() {
+        return disk.isCongested();
+    }
+
+    @Override
+    public ByteBuffer zeroBlock() {
+        return ByteBuffer.allocate(cacheBlockBytes()).asReadOnlyBuffer();
+    }
+
+    @Override
+    public void extend(Path file, long from, long to) throws IOException {
+        disk.extend(file, to);
     }
 }

@@ -1,11 +1,12 @@
 package io.millrace.cli;
 
+import io.millrace.metadata.config.keys.BrokerConfigs;
 import java.io.IOException;
 
 /** The training run for the broker's AOT cache. Runs {@code millrace start} until its input ends, so that it never outlives {@link AotTraining}. */
 final class BrokerTraining {
     /** The user waits for the training, and its group has only one member. */
-    private static final String NO_REBALANCE_DELAY = "group.initial.rebalance.delay.ms=0";
+    private static final String NO_REBALANCE_DELAY = BrokerConfigs.GROUP_INITIAL_REBALANCE_DELAY_MS + "=0";
 
     private BrokerTraining() {}
 

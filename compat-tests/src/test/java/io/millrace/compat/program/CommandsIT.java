@@ -8,9 +8,11 @@ import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
+import io.millrace.compat.Prerequisite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -19,12 +21,16 @@ class CommandsIT {
     @RegisterExtension
     static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
 
-    private static ForkedCommand.Result run(String... arguments) {
+    private static List<String> commandLine(String... arguments) {
         var command =
                 new ArrayList<>(List.of(Checkout.root().resolve("millrace").toString()));
         command.addAll(List.of(arguments));
         command.addAll(List.of("--timeout", "60", "--bootstrap", BROKER.bootstrap()));
-        return ForkedCommand.of(command.toArray(String[]::new)).run().assertSucceeded();
+        return command;
+    }
+
+    private static ForkedCommand.Result run(String... arguments) {
+        return ForkedCommand.of(commandLine(arguments)).run().assertSucceeded();
     }
 
     private static JsonNode bench(String... arguments) throws IOException {
@@ -53,17 +59,25 @@ class CommandsIT {
         }
     }
 
+    /** The load lasts long enough for a second with records, also if a process pauses. */
+    @Test
+    void benchShowsEachSecondInATerminal() {
+        Prerequisite.command("script");
+        String bench = commandLine("bench", "produce", "--rate", "100", "--duration", "12", "--warmup", "0").stream()
+                .map(word -> "'" + word.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
+
+        var terminal = ForkedCommand.of("script", "--quiet", "--return", "--command", bench, "/dev/null")
+                .run()
+                .assertSucceeded();
+
+        assertThat(terminal.out()).containsPattern("\r[\\d,]+ records/s, .*p99");
+    }
+
     /** Classes from jars would add a third to the time of a short command. */
     @Test
     void topicListLoadsItsLibrariesFromTheAotCache() {
-        var loaded = ForkedCommand.of(
-                        Checkout.root().resolve("millrace").toString(),
-                        "topic",
-                        "list",
-                        "--timeout",
-                        "60",
-                        "--bootstrap",
-                        BROKER.bootstrap())
+        var loaded = ForkedCommand.of(commandLine("topic", "list"))
                 .environment("MILLRACE_JAVA_OPTS", "-Xlog:class+load")
                 .run()
                 .assertSucceeded();

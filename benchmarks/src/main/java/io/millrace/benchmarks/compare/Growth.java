@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -32,17 +33,17 @@ public final class Growth {
     /** Takes the clone and a directory for the data. */
     public static void main(String[] args) throws Exception {
         var growth = new Growth(Path.of(args[0]), Path.of(args[1]));
-        growth.measure("n = 1,000 partitions, created and written to", 1000, Growth::partitions);
-        growth.measure("n = 1,000 topics, created and listed 100 times", 1000, Growth::topics);
-        growth.measure("n = 1,000 connections with one request each", 1000, Growth::connections);
-        growth.measure(
-                "n = 100 groups of 3 members, until stable", 100, (broker, size, _) -> GroupLoad.run(broker, size, 3));
-        growth.measure(
-                "n = 100 members in one group, until stable", 100, (broker, size, _) -> GroupLoad.run(broker, 1, size));
+        int size = Integer.parseInt(Comparison.setting("SIZE", "1000"));
+        growth.measure("partitions, created and written to", size, Growth::partitions);
+        growth.measure("topics, created and listed 100 times", size, Growth::topics);
+        growth.measure("connections with one request each", size, Growth::connections);
+        growth.measure("groups of 3 members, until stable", size / 10, (broker, n, _) -> GroupLoad.run(broker, n, 3));
+        growth.measure("members in one group, until stable", size / 10, (broker, n, _) -> GroupLoad.run(broker, 1, n));
         System.out.print(growth.results.markdown());
     }
 
-    private void measure(String name, int size, Scenario scenario) throws Exception {
+    private void measure(String load, int size, Scenario scenario) throws Exception {
+        String name = String.format(Locale.ROOT, "n = %,d %s", size, load);
         for (int round = 0; round < Integer.parseInt(Comparison.setting("ROUNDS", "3")); round++) {
             measure(name, "n", size, scenario);
             measure(name, "10 n", 10 * size, scenario);

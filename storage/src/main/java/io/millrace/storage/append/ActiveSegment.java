@@ -17,23 +17,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The last segment of a log, which appends go to. Used by the thread that holds the log's writer role. */
 final class ActiveSegment {
-    private static final int DISK_STEPS_AHEAD = 32;
-    private static final long CONGESTION_BACKOFF_MS = 200;
-
     private final LogWriter log;
     private final LogDirWorkers directory;
     private final Volume volume;
     private final LogFlush flush;
     private final LogState state;
-    private final BusyPeriod busy;
+    private final PreallocationPolicy policy;
     private final @Nullable Preallocator preallocator;
-    private long bytesSinceStep;
 
     /** The size that {@link #preallocate} gives the file. 0 if no preallocation is due. */
     private long plannedEnd;
-
-    /** The last time that a congested disk prevented a preallocation. */
-    private long congestedMs = -CONGESTION_BACKOFF_MS;
 
     private volatile @Nullable SegmentWriter writer;
 
@@ -44,8 +37,9 @@ final class ActiveSegment {
         this.volume = directory.volume();
         this.flush = flush;
         this.state = flush.state();
-        this.busy = new BusyPeriod(volume.nowMs());
         this.preallocator = volume.preallocator().orElse(null);
+        this.policy = new PreallocationPolicy(
+                preallocator == null ? Integer.MAX_VALUE : preallocator.stepBytes(), volume.nowMs());
         this.writer = writer;
     }
 
@@ -82,21 +76,14 @@ final class ActiveSegment {
 
     /** Called before the staged batches are written. Plans a preallocation if the log is busy and has little space left. */
     void planPreallocation(SegmentWriter segment) {
-        bytesSinceStep += segment.position() - segment.segment().sizeInBytes();
-        if (preallocator == null || bytesSinceStep < preallocator.stepBytes()) {
+        if (preallocator == null
+                || !policy.grewBy(segment.position() - segment.segment().sizeInBytes())) {
             return;
         }
-        long nowMs = volume.nowMs();
-        long ahead = Math.min(busy.grewBy(bytesSinceStep, nowMs), aheadMax(segment, preallocator));
-        // Write-back can congest the disk for seconds, so a log that relies on it asks early.
-        long leftMin = Math.max(2 * bytesSinceStep, flushesEachAppend() ? 0 : ahead / 2);
-        bytesSinceStep = 0;
-        long from = allocatedEnd(segment);
-        long to = Math.min(segment.position() + ahead, state.config().segmentBytes());
-        boolean needsSpace = from - segment.position() < leftMin && to > from;
-        boolean backsOff = Math.abs(nowMs - congestedMs) < CONGESTION_BACKOFF_MS; // the clock may be set back
-        if (needsSpace && !backsOff && volume.mayPlanPreallocation(to - from) && preallocator.isReady()) {
-            plannedEnd = to;
+        var space = new PreallocationPolicy.Space(segment.position(), allocatedEnd(segment), segment.stableHash());
+        long bytes = policy.decide(space, state.config(), volume.nowMs());
+        if (bytes > 0 && volume.mayPlanPreallocation(bytes) && preallocator.isReady()) {
+            plannedEnd = space.allocatedEnd() + bytes;
         }
     }
 
@@ -114,7 +101,7 @@ final class ActiveSegment {
         }
         long bytes = to - allocatedEnd(segment);
         if (preallocator.isDiskCongested()) {
-            congestedMs = volume.nowMs();
+            policy.congested(volume.nowMs());
         } else if (bytes > 0 && volume.mayPreallocate(bytes)) {
             segment.preallocate(preallocator, to);
         }
@@ -122,19 +109,6 @@ final class ActiveSegment {
 
     private static long allocatedEnd(SegmentWriter segment) {
         return Math.max(segment.preallocatedEnd(), segment.position());
-    }
-
-    /**
-     * At durability=disk the appends of all logs wait while one allocates space. So it takes little at a time, and an amount that differs between
-     * logs, because those of one topic would otherwise all allocate at the same moment.
-     */
-    private long aheadMax(SegmentWriter segment, Preallocator steps) {
-        long least = (long) DISK_STEPS_AHEAD * steps.stepBytes();
-        return flushesEachAppend() ? least + Long.remainderUnsigned(segment.stableHash(), least) : Long.MAX_VALUE;
-    }
-
-    private boolean flushesEachAppend() {
-        return state.config().durability() == LogConfig.Durability.DISK;
     }
 
     /** Safe for any thread. */
@@ -153,7 +127,7 @@ final class ActiveSegment {
     }
 
     void trimIfDue() throws IOException {
-        if (busy.isOver(volume.nowMs()) || volume.needsPreallocatedSpace()) {
+        if (!policy.isBusy(volume.nowMs()) || volume.needsPreallocatedSpace()) {
             trim();
         }
     }

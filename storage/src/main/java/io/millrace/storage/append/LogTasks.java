@@ -93,7 +93,10 @@ public final class LogTasks {
             for (int round = 0; round < roundsMax && !returned; round++) {
                 role.set(BUSY);
                 runRound(onAppender);
-                returned = inbox.isEmpty() && !isPreallocationDue() && role.compareAndSet(BUSY, IDLE);
+                if (isPreallocationDue()) {
+                    break;
+                }
+                returned = inbox.isEmpty() && role.compareAndSet(BUSY, IDLE);
             }
         } finally {
             if (!returned) {

@@ -18,8 +18,14 @@ public final class PreallocatedTail {
     private static final Logger LOG = LoggerFactory.getLogger(PreallocatedTail.class);
     private static final ByteBuffer NO_BLOCK = ByteBuffer.allocate(0);
 
+    /** A larger write creates large blocks by itself. Zeros would be one more copy, and a flush would write their block twice. */
+    private static final int FILLED_WRITE_BLOCKS_MAX = 2;
+
     /** The zeros reach at most to here. 0 if the file ends with its last batch. */
     private volatile long end;
+
+    /** Less than the end after a failed allocation. */
+    private long allocatedEnd;
 
     /** The zeros for one block of the page cache. Empty if blocks are not filled. */
     private ByteBuffer zeroBlock = NO_BLOCK;
@@ -32,23 +38,25 @@ public final class PreallocatedTail {
 
     /** Extends the file. A failure is only logged, because appends work without the tail. */
     void extend(Preallocator preallocator, Path path, long writtenBytes, long to) {
+        long from = Math.max(writtenBytes, allocatedEnd);
         end = to; // the file may grow even if the call fails
         try {
-            preallocator.extend(path, writtenBytes, to);
+            preallocator.extend(path, from, to);
+            allocatedEnd = to;
             zeroBlock = preallocator.zeroBlock();
         } catch (IOException e) {
-            LOG.debug("Cannot preallocate {} bytes", to - writtenBytes, e);
+            LOG.debug("Cannot preallocate {} bytes", to - from, e);
             zeroBlock = NO_BLOCK;
         }
     }
 
     /**
-     * Called before a write. If that is the first to touch its last block, fills the block with zeros. Linux then caches it as one piece,
+     * Called before a write. If that is small, and the first to touch its last block, fills the block with zeros. Linux then caches it as one piece,
      * which later appends and fetches handle faster than the many small ones that the appends would create.
      */
     void prepareWrite(FileChannel file, int from, int to) throws IOException {
         int cacheBlockBytes = zeroBlock.capacity();
-        if (cacheBlockBytes == 0) {
+        if (to - from > FILLED_WRITE_BLOCKS_MAX * cacheBlockBytes || cacheBlockBytes == 0) {
             return;
         }
         int inBlock = to % cacheBlockBytes;
@@ -62,6 +70,7 @@ public final class PreallocatedTail {
     /** Reports that the file was truncated behind its last batch. */
     void removed() {
         end = 0;
+        allocatedEnd = 0;
     }
 
     /**

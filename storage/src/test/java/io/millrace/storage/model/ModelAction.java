@@ -44,7 +44,8 @@ interface ModelAction {
             new Weighted(6, "disk fills up", new FillDiskAction()),
             new Weighted(4, "tick", run -> run.store().tick()),
             new Weighted(12, "move a log", new MoveLogAction()),
-            new Weighted(6, "damage an index", new DamageIndexAction()));
+            new Weighted(6, "damage an index", new DamageIndexAction()),
+            new Weighted(4, "write-back starts or ends", run -> run.disk().congested(run.random.nextInt(3) == 0)));
 
     private static void runSomeWorkers(ModelRun run) {
         int steps = run.random.nextInt(6);

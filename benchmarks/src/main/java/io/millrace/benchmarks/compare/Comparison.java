@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -23,9 +24,10 @@ public final class Comparison {
     private static final Duration IDLE = Duration.ofSeconds(3);
 
     /** The compilers of three brokers share the cores with each other and the load, so the first rounds of a load measure mostly them. */
-    private static final int UNCOUNTED_ROUNDS_OF_CLUSTER = 12;
+    private static final int UNCOUNTED_FACTOR_OF_CLUSTER = 4;
 
     private final int rounds = Integer.parseInt(setting("ROUNDS", "7"));
+    private final int uncounted = Integer.parseInt(setting("UNCOUNTED", "3"));
     private final int port = Integer.parseInt(setting("PORT", "19400"));
     private final Predicate<String> points =
             Pattern.compile(setting("POINTS", ".")).asPredicate();
@@ -64,11 +66,10 @@ public final class Comparison {
         if (points.test(START)) {
             measureStarts();
         }
-        boolean fills = setting("FILL_CACHE", "yes").equals("yes");
-        try (var pageCache = new PageCacheFiller(work, fills)) {
-            pageCache.fill();
-            if (fills && !pageCache.staysFull()) {
-                System.out.println("This machine does not keep a full page cache, so producers meet free memory.\n");
+        var mode = FullPageCache.Mode.valueOf(setting("FILL_CACHE", "yes").toUpperCase(Locale.ROOT));
+        try (var pageCache = new FullPageCache(work, mode)) {
+            if (pageCache.probe() != mode) {
+                System.out.println("This machine does not keep a full page cache, so one is emulated.\n");
             }
             var measurements =
                     new Measurements(pageCache, Duration.ofSeconds(Long.parseLong(setting("DURATION", "1"))));
@@ -120,7 +121,7 @@ public final class Comparison {
                 contenders.add(floor);
             }
             for (Measurements.Point point : chosen) {
-                measure(point, contenders, brokers == 1 ? 1 : UNCOUNTED_ROUNDS_OF_CLUSTER);
+                measure(point, contenders, brokers == 1 ? uncounted : UNCOUNTED_FACTOR_OF_CLUSTER * uncounted);
             }
         }
     }

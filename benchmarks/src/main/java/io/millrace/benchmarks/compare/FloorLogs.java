@@ -52,7 +52,7 @@ final class FloorLogs implements AutoCloseable {
         }
     }
 
-    /** Does what makes Millrace's appends cheaper: allocates space ahead, and creates the last block of page cache as one piece. */
+    /** Does what makes Millrace's appends cheaper: allocates space ahead, and creates the last block of a small write as one piece. */
     private void preallocate(Preallocator ahead, long end) throws IOException {
         long to = end + PREALLOCATED_BYTES / files.length;
         if (end > preallocated[last]) {
@@ -60,7 +60,7 @@ final class FloorLogs implements AutoCloseable {
             preallocated[last] = to;
         }
         int blockBytes = ahead.cacheBlockBytes();
-        if (blockBytes > 0 && end - end % blockBytes >= sizes[last]) {
+        if (blockBytes > 0 && end - sizes[last] <= WRITE_BYTES_MAX && end - end % blockBytes >= sizes[last]) {
             files[last].write(ahead.zeroBlock(), end - end % blockBytes);
         }
     }

@@ -34,6 +34,9 @@ public final class Growth {
     public static void main(String[] args) throws Exception {
         var growth = new Growth(Path.of(args[0]), Path.of(args[1]));
         int size = Integer.parseInt(Comparison.setting("SIZE", "1000"));
+        if (size < 10) {
+            throw new IllegalArgumentException("SIZE must be at least 10, because the groups are a tenth of it");
+        }
         growth.measure("partitions, created and written to", size, Growth::partitions);
         growth.measure("topics, created and listed 100 times", size, Growth::topics);
         growth.measure("connections with one request each", size, Growth::connections);

@@ -28,10 +28,10 @@ final class Measurements {
         }
     }
 
-    private final PageCacheFiller pageCache;
+    private final FullPageCache pageCache;
     private final Duration period;
 
-    Measurements(PageCacheFiller pageCache, Duration period) {
+    Measurements(FullPageCache pageCache, Duration period) {
         this.pageCache = pageCache;
         this.period = period;
     }
@@ -79,9 +79,9 @@ final class Measurements {
 
     private Load produce(ProduceLoad load) {
         return (servers, topic, figures) -> {
-            pageCache.fill();
             var latenciesNanos = new Recorder(3);
-            try (LoadThreads threads = load.start(topic, latenciesNanos)) {
+            try (var _ = pageCache.fill();
+                    LoadThreads threads = load.start(topic, latenciesNanos)) {
                 Thread.sleep(SETTLING);
                 latenciesNanos.reset();
                 LoadThreads.Rates rates = threads.measure(servers.processes(), period);
@@ -124,8 +124,9 @@ final class Measurements {
 
     /** Takes longer than other loads, so that it meets the work that a broker does only every few seconds. */
     private void deliver(Contender servers, LoadTopic topic, ObjDoubleConsumer<String> figures) throws Exception {
-        pageCache.fill();
-        Histogram latenciesNanos = new DeliveryLoad(topic, period.multipliedBy(4)).run(servers.deliversRecords());
-        figures.accept("delivery p99, ms", latenciesNanos.getValueAtPercentile(99) / 1e6);
+        try (var _ = pageCache.fill()) {
+            Histogram latenciesNanos = new DeliveryLoad(topic, period.multipliedBy(4)).run(servers.deliversRecords());
+            figures.accept("delivery p99, ms", latenciesNanos.getValueAtPercentile(99) / 1e6);
+        }
     }
 }

@@ -1,0 +1,96 @@
+package io.millrace.benchmarks.compare;
+
+import com.sun.jna.Function;
+import com.sun.jna.Memory;
+import com.sun.jna.Native;
+import com.sun.jna.Platform;
+import com.sun.jna.Pointer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * Emulates a full page cache: holds memory, and frees as much of it as the page cache grows. A server then gets pages that were in use a moment
+ * ago, as when Linux evicts old ones. Used by one thread at a time.
+ */
+final class EvictedMemory implements AutoCloseable {
+    private static final Duration INTERVAL = Duration.ofMillis(20);
+    private static final int HUGE_PAGE_BYTES = 2 << 20;
+    private static final int MADV_DONTNEED = 4;
+    private static final int MADV_HUGEPAGE = 14;
+
+    private final Function madvise = Function.getFunction(Platform.C_LIBRARY_NAME, "madvise");
+    private final int pageBytes =
+            Function.getFunction(Platform.C_LIBRARY_NAME, "getpagesize").invokeInt(new Object[0]);
+    private final long capacity;
+    private final Memory allocation;
+    private final Pointer start;
+    private long held;
+
+    /** Takes no memory before {@link #fill}. */
+    EvictedMemory(long bytes) {
+        capacity = wholePages(bytes);
+        allocation = new Memory(capacity + HUGE_PAGE_BYTES);
+        start = allocation.align(HUGE_PAGE_BYTES);
+        if (!advise(0, capacity, MADV_HUGEPAGE)) {
+            System.err.println("Linux has no huge pages here, so an emulated page cache takes more CPU from the loads");
+        }
+    }
+
+    /** Takes all its memory, and evicts until the result is closed. */
+    LoadThreads fill() throws IOException {
+        start.setMemory(held, capacity - held, (byte) 1);
+        held = capacity;
+        long sum = held + cachedOrScatteredBytes();
+        var eviction = new LoadThreads();
+        eviction.start(() -> {
+            while (eviction.isRunning()) {
+                shrinkTo(sum - cachedOrScatteredBytes());
+                Thread.sleep(INTERVAL);
+            }
+        });
+        return eviction;
+    }
+
+    /** Linux uses its small free blocks first. What is freed before they are gone would stay unused, and go back to a virtual machine's host. */
+    private long cachedOrScatteredBytes() throws IOException {
+        long bytes = ServerProcesses.procBytes("meminfo", "Cached");
+        for (String zone : Files.readAllLines(Path.of("/proc/buddyinfo"))) {
+            // "Node 0, zone Normal", and the number of free blocks of 1, 2, 4, ... pages
+            String[] fields = zone.split(" +", -1);
+            int field = 4;
+            for (long block = pageBytes; block < HUGE_PAGE_BYTES; block *= 2) {
+                bytes += block * Long.parseLong(fields[field++]);
+            }
+        }
+        return bytes;
+    }
+
+    private void shrinkTo(long bytes) throws IOException {
+        if (bytes < 0) {
+            throw new IOException("A round has written more than the " + (capacity >> 20)
+                    + " MB of the emulated page cache. Lower DURATION, or set FILL_CACHE=no");
+        }
+        long kept = wholePages(bytes);
+        if (kept < held) {
+            if (!advise(kept, held - kept, MADV_DONTNEED)) {
+                throw new IOException("Cannot free memory: error " + Native.getLastError());
+            }
+            held = kept;
+        }
+    }
+
+    private static long wholePages(long bytes) {
+        return bytes - bytes % HUGE_PAGE_BYTES;
+    }
+
+    private boolean advise(long from, long bytes, int advice) {
+        return madvise.invokeInt(new Object[] {Pointer.nativeValue(start) + from, bytes, advice}) == 0;
+    }
+
+    @Override
+    public void close() {
+        allocation.close();
+    }
+}

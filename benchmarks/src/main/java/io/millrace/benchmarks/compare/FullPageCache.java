@@ -1,0 +1,92 @@
+package io.millrace.benchmarks.compare;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+
+/**
+ * Lets a load meet a full page cache, as after days of service: each page that a server takes was cached until then. The cached pages are the
+ * holes of a sparse file.
+ *
+ * <p>Free memory gives no fair comparison in a virtual machine. That returns large free blocks to its host, and the first write to them can cost more
+ * than all the work of a broker. It keeps small blocks, which last for a short round, but only for a server that writes small pieces.
+ */
+final class FullPageCache implements AutoCloseable {
+    private static final Duration OBSERVATION = Duration.ofSeconds(20);
+    private static final long EMULATED_BYTES_MAX = 16L << 30;
+
+    enum Mode {
+        /** The page cache is left as it is. */
+        NO,
+        /** All free memory is filled, so Linux evicts. */
+        YES,
+        /** Up to a quarter of the memory is {@link EvictedMemory}. For machines that empty a full page cache. */
+        EMULATED
+    }
+
+    private final FileChannel file;
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(256 << 10);
+    private final EvictedMemory emulation = new EvictedMemory(emulatedBytes());
+    private Mode mode;
+
+    FullPageCache(Path directory, Mode mode) throws IOException {
+        this.mode = mode;
+        file = FileChannel.open(
+                Files.createTempFile(Files.createDirectories(directory), "filler", ""),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
+    }
+
+    /** Changes to emulation if the machine does not keep a full page cache. Returns the mode that applies. */
+    Mode probe() throws IOException, InterruptedException {
+        if (mode == Mode.YES) {
+            cache(memory("MemFree"));
+            Thread.sleep(OBSERVATION);
+            if (memory("MemFree") >= memory("MemTotal") / 4) {
+                file.truncate(0);
+                mode = Mode.EMULATED;
+            }
+        }
+        return mode;
+    }
+
+    /** Fills the page cache. The caller closes the result after its load. */
+    LoadThreads fill() throws IOException {
+        if (mode == Mode.YES) {
+            cache(memory("MemFree"));
+        }
+        return mode == Mode.EMULATED ? emulation.fill() : new LoadThreads();
+    }
+
+    /** The JVM knows the limit of a container, unlike /proc/meminfo. */
+    private static long emulatedBytes() {
+        long total =
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+        return Math.min(total / 4, EMULATED_BYTES_MAX);
+    }
+
+    private static long memory(String key) throws IOException {
+        return ServerProcesses.procBytes("meminfo", key);
+    }
+
+    private void cache(long bytes) throws IOException {
+        long end = file.position() + bytes;
+        file.write(ByteBuffer.allocate(1), end);
+        while (file.position() < end) {
+            file.read(buffer.clear());
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        emulation.close();
+        file.close();
+    }
+}

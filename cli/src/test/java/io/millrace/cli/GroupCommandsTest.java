@@ -87,7 +87,7 @@ class GroupCommandsTest {
             member.subscribe(List.of("jobs"));
             List<ConsumerRecord<String, String>> records = new ArrayList<>();
             while (records.isEmpty()) {
-                member.poll(Duration.ofSeconds(1)).forEach(records::add);
+                member.poll(Duration.ofSeconds(60)).forEach(records::add);
             }
             member.acknowledge(records.get(2));
             member.acknowledge(records.get(4));

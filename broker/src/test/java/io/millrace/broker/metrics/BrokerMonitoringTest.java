@@ -88,9 +88,9 @@ class BrokerMonitoringTest {
         try (KafkaShareConsumer<String, String> member =
                 new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
             member.subscribe(List.of("a"));
-            await().atMost(PATIENCE)
-                    .until(() -> !member.poll(Duration.ofSeconds(1)).isEmpty());
-            assertThat(get("/metrics").lines())
+            // Only one poll: each may send a fetch of its own, which locks further records.
+            assertThat(member.poll(PATIENCE)).hasSize(3);
+            assertThat(get("/metrics").lines().filter(line -> line.startsWith("millrace_share_group")))
                     .contains("millrace_share_group_locked_records{group=\"workers\",topic=\"a\"} 3.0")
                     .contains("millrace_share_group_waiting_records{group=\"workers\",topic=\"a\"} 7.0");
         }

@@ -15,7 +15,8 @@ import org.apache.kafka.common.errors.WakeupException;
  * {@link ShareConsumer#wakeup} ends it.
  */
 final class ShareConsumeLoop {
-    private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
+    /** Long, because a poll that starts while records arrive fetches once more. Those records count as delivered, also if they are never printed. */
+    private static final Duration POLL_TIMEOUT = Duration.ofHours(1);
 
     private final ShareConsumer<byte[], byte[]> consumer;
     private final AcknowledgeType type;

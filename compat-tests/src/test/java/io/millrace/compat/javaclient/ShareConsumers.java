@@ -88,12 +88,12 @@ record ShareConsumers(JavaClients clients, String topic, String group) {
         }
     }
 
-    /** Polls until that many records have come. */
+    /** Polls until that many records have come. The polls are long, because each may send a fetch of its own, which locks further records. */
     static List<ConsumerRecord<String, String>> poll(KafkaShareConsumer<String, String> consumer, int count) {
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
         long deadline = System.nanoTime() + JavaClients.LIMIT.toNanos();
         while (records.size() < count && System.nanoTime() < deadline) {
-            consumer.poll(Duration.ofMillis(200)).forEach(records::add);
+            consumer.poll(JavaClients.LIMIT).forEach(records::add);
         }
         assertThat(records).hasSize(count);
         return records;

@@ -3,6 +3,7 @@ package io.millrace.benchmarks.compare;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.FileDisk;
 import io.millrace.storage.disk.Preallocator;
+import io.millrace.storage.segment.PreallocatedTail;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -23,7 +24,7 @@ final class FloorLogs implements AutoCloseable {
     private final FileChannel[] files;
     private final long[] sizes;
     private final Optional<Preallocator> preallocator;
-    private final long[] preallocated;
+    private final PreallocatedTail[] tails;
     private int last;
 
     FloorLogs(Path directory, int count) throws IOException {
@@ -31,8 +32,9 @@ final class FloorLogs implements AutoCloseable {
         files = new FileChannel[count];
         sizes = new long[count];
         preallocator = DISK.preallocator(directory);
-        preallocated = new long[count];
+        tails = new PreallocatedTail[count];
         for (int i = 0; i < count; i++) {
+            tails[i] = new PreallocatedTail();
             paths[i] = Files.createTempFile(directory, "", SUFFIX);
             files[i] = FileChannel.open(paths[i], StandardOpenOption.READ, StandardOpenOption.WRITE);
         }
@@ -54,15 +56,10 @@ final class FloorLogs implements AutoCloseable {
 
     /** Does what makes Millrace's appends cheaper: allocates space ahead, and creates the last block of a small write as one piece. */
     private void preallocate(Preallocator ahead, long end) throws IOException {
-        long to = end + PREALLOCATED_BYTES / files.length;
-        if (end > preallocated[last]) {
-            ahead.extend(paths[last], sizes[last], to);
-            preallocated[last] = to;
+        if (end > tails[last].end()) {
+            tails[last].extend(ahead, paths[last], sizes[last], end + PREALLOCATED_BYTES / files.length);
         }
-        int blockBytes = ahead.cacheBlockBytes();
-        if (blockBytes > 0 && end - sizes[last] <= WRITE_BYTES_MAX && end - end % blockBytes >= sizes[last]) {
-            files[last].write(ahead.zeroBlock(), end - end % blockBytes);
-        }
+        tails[last].prepareWrite(files[last], sizes[last], end);
     }
 
     /** The file of the last append. */

@@ -28,6 +28,8 @@ final class ActiveSegment {
     /** The size that {@link #preallocate} gives the file. 0 if no preallocation is due. */
     private long plannedEnd;
 
+    private boolean trimPlanned;
+
     private volatile @Nullable SegmentWriter writer;
 
     /** @param writer null for a log without files */
@@ -38,8 +40,7 @@ final class ActiveSegment {
         this.flush = flush;
         this.state = flush.state();
         this.preallocator = volume.preallocator().orElse(null);
-        this.policy = new PreallocationPolicy(
-                preallocator == null ? Integer.MAX_VALUE : preallocator.stepBytes(), volume.nowMs());
+        this.policy = new PreallocationPolicy(volume.nowMs());
         this.writer = writer;
     }
 
@@ -77,18 +78,23 @@ final class ActiveSegment {
     /** Called before the staged batches are written. Plans a preallocation if the log is busy and has little space left. */
     void planPreallocation(SegmentWriter segment) {
         if (preallocator == null
-                || !policy.grewBy(segment.position() - segment.segment().sizeInBytes())) {
+                || policy.grewBy(segment.position() - segment.segment().sizeInBytes(), state.config())
+                        < preallocator.stepBytes()) {
             return;
         }
-        var space = new PreallocationPolicy.Space(segment.position(), allocatedEnd(segment), segment.stableHash());
-        long bytes = policy.decide(space, state.config(), volume.nowMs());
+        var space = new PreallocationPolicy.Space(segment.position(), tailEnd(segment), segment.stableHash());
+        long bytes = policy.decide(space, preallocator.stepBytes(), state.config(), volume.nowMs());
         if (bytes > 0 && volume.mayPlanPreallocation(bytes) && preallocator.isReady()) {
-            plannedEnd = space.allocatedEnd() + bytes;
+            plannedEnd = space.tailEnd() + bytes;
         }
     }
 
-    boolean isPreallocationDue() {
-        return plannedEnd > 0;
+    @Nullable
+    Resize dueResize() {
+        if (trimPlanned) {
+            return Resize.TRIM;
+        }
+        return plannedEnd > 0 ? Resize.ALLOCATE : null;
     }
 
     /** Allocates the planned space, unless the disk is congested or other logs have taken the space. May wait for the disk. */
@@ -99,7 +105,7 @@ final class ActiveSegment {
         if (segment == null || preallocator == null || segment.segment().isSealed()) {
             return;
         }
-        long bytes = to - allocatedEnd(segment);
+        long bytes = to - tailEnd(segment);
         if (preallocator.isDiskCongested()) {
             policy.congested(volume.nowMs());
         } else if (bytes > 0 && volume.mayPreallocate(bytes)) {
@@ -107,7 +113,7 @@ final class ActiveSegment {
         }
     }
 
-    private static long allocatedEnd(SegmentWriter segment) {
+    private static long tailEnd(SegmentWriter segment) {
         return Math.max(segment.preallocatedEnd(), segment.position());
     }
 
@@ -119,6 +125,7 @@ final class ActiveSegment {
 
     /** Gives preallocated space back. The flusher does that for a sealed segment. */
     void trim() throws IOException {
+        trimPlanned = false;
         plannedEnd = 0;
         SegmentWriter segment = writer;
         if (segment != null && !segment.segment().isSealed()) {
@@ -126,10 +133,12 @@ final class ActiveSegment {
         }
     }
 
-    void trimIfDue() throws IOException {
-        if (!policy.isBusy(volume.nowMs()) || volume.needsPreallocatedSpace()) {
-            trim();
-        }
+    /** Plans to give the space back if the volume needs it, or if the log does not. The latter can wait until the disk is not congested. */
+    void planTrim() {
+        trimPlanned = preallocator != null
+                && isPreallocated()
+                && (volume.needsPreallocatedSpace()
+                        || (!policy.isBusy(volume.nowMs()) && !preallocator.isDiskCongested()));
     }
 
     /** Whether an append needs a new segment: by size, by age, or because an index is full. */

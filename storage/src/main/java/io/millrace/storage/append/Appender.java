@@ -12,6 +12,7 @@ public final class Appender implements Worker.Step {
 
     private final Volume volume;
     private final Inbox<Ready> inbox = new Inbox<>(Ready.class);
+    private final ResizeThreads resizes;
     private final Worker worker;
     private volatile boolean ended;
 
@@ -26,6 +27,7 @@ public final class Appender implements Worker.Step {
     /** Starts the thread. */
     public Appender(Volume volume, Workers threads) {
         this.volume = volume;
+        this.resizes = new ResizeThreads(threads);
         this.worker = threads.start("log-appender " + volume.path(), this);
     }
 
@@ -56,13 +58,14 @@ public final class Appender implements Worker.Step {
         @Nullable Ready log;
         while (taken < MAX_ROUND && (log = inbox.take()) != null) {
             taken++;
-            log.tasks.run();
+            log.tasks.run(resizes);
         }
         return taken > 0;
     }
 
     /** Stops the thread after it has processed everything queued before. Tasks that arrive later are refused. */
     public void stop() {
+        resizes.stop();
         worker.stop();
         end();
     }

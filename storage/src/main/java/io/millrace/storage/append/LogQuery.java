@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class LogQuery<T> extends LogTask {
     private final Body<T> body;
-    private final boolean evenPaused;
+    private final Purpose purpose;
     private final CompletableFuture<T> done = new CompletableFuture<>();
 
     /**
@@ -23,16 +23,30 @@ public final class LogQuery<T> extends LogTask {
         T with(LogWriter log) throws IOException;
     }
 
-    /** @param evenPaused whether the query also runs while the log is paused */
-    public LogQuery(LogWriter log, Body<T> body, boolean evenPaused) {
+    /** What a query does with the log. */
+    public enum Purpose {
+        USE,
+        PAUSE,
+        /** Also runs while the log is paused. */
+        RESUME,
+        /** Also runs while the log is paused. */
+        RETIRE
+    }
+
+    public LogQuery(LogWriter log, Purpose purpose, Body<T> body) {
         super(log);
         this.body = body;
-        this.evenPaused = evenPaused;
+        this.purpose = purpose;
     }
 
     /** Completes on the appender thread. Fails if the log is paused or closed. */
     public CompletableFuture<T> done() {
         return done;
+    }
+
+    @Override
+    boolean trims() {
+        return purpose == Purpose.PAUSE || purpose == Purpose.RETIRE;
     }
 
     @Override
@@ -42,7 +56,7 @@ public final class LogQuery<T> extends LogTask {
 
     @Override
     void runPaused() throws IOException {
-        if (evenPaused) {
+        if (purpose == Purpose.RESUME || purpose == Purpose.RETIRE) {
             run();
         } else {
             refuse(Refusal.PAUSED);

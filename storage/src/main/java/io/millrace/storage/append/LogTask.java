@@ -19,6 +19,11 @@ abstract class LogTask extends Inbox.Item {
     /** Runs the task. A failure of the disk takes the log directory offline. */
     abstract void run() throws IOException;
 
+    /** Whether the task gives preallocated space back. Another thread then does that before the task runs. */
+    boolean trims() {
+        return false;
+    }
+
     /** Reports that the task will not run. */
     abstract void refuse(LogState.Refusal why);
 

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The queue of tasks for one log. They run in the order in which they were queued, on one thread at a time: the thread that holds
  * the log's writer role. A thread takes the role by changing {@link #role} from IDLE to BUSY. It runs rounds of tasks, and
- * passes the role to the directory's appender if tasks are left after the last one, or a preallocation is due. That can wait for
- * the disk, which an event loop must not.
+ * passes the role to the directory's appender if tasks are left after the last one, or a {@link Resize} is due. The appender passes
+ * it on to {@link ResizeThreads} for that.
  */
 public final class LogTasks {
     private static final int MAX_TASKS_PER_ROUND = 1024;
@@ -31,6 +31,11 @@ public final class LogTasks {
     private final Appender appender;
     private final Inbox<LogTask> inbox = new Inbox<>(LogTask.class);
     private final AtomicInteger role = new AtomicInteger(IDLE);
+
+    /** The next task, if it waits for a trim. */
+    private @Nullable LogTask afterTrim;
+
+    private boolean trimDue;
 
     LogTasks(LogWriter log, LogDirWorkers directory) {
         this.log = log;
@@ -53,14 +58,32 @@ public final class LogTasks {
         inbox.put(task);
         writes.execute(() -> {
             if (!task.isTaken() && takeRole()) {
-                runRounds(false);
+                runRounds(MAX_ROUNDS_OF_CALLER);
             }
         });
     }
 
-    /** Runs a round on the appender thread, which the writer role was passed to. */
-    void run() {
-        runRounds(true);
+    /** Runs a round, or starts a resize. Called on the appender thread, which the writer role was passed to. */
+    void run(ResizeThreads resizes) {
+        Resize resize = dueResize();
+        if (resize == null) {
+            runRounds(1);
+        } else {
+            resizes.start(resize, () -> resize(resize));
+        }
+    }
+
+    private void resize(Resize resize) {
+        trimDue = false;
+        try {
+            log.resize(resize);
+        } catch (IOException e) {
+            var _ = volume.failed(e);
+        } catch (RuntimeException e) {
+            volume.fail(e);
+        } finally {
+            appender.ready(this);
+        }
     }
 
     /**
@@ -86,14 +109,13 @@ public final class LogTasks {
     }
 
     /** Ends without the role: it is free if no work is left, and passed to the appender otherwise. */
-    private void runRounds(boolean onAppender) {
-        int roundsMax = onAppender ? 1 : MAX_ROUNDS_OF_CALLER;
+    private void runRounds(int roundsMax) {
         boolean returned = false;
         try {
             for (int round = 0; round < roundsMax && !returned; round++) {
                 role.set(BUSY);
-                runRound(onAppender);
-                if (isPreallocationDue()) {
+                runRound();
+                if (afterTrim != null || dueResize() != null) {
                     break;
                 }
                 returned = inbox.isEmpty() && role.compareAndSet(BUSY, IDLE);
@@ -105,17 +127,31 @@ public final class LogTasks {
         }
     }
 
-    private boolean isPreallocationDue() {
-        return log.isPreallocationDue() && refusal() == null;
+    private @Nullable Resize dueResize() {
+        Resize resize = trimDue ? Resize.TRIM : log.dueResize();
+        return resize != null && refusal() == null ? resize : null;
     }
 
-    private void runRound(boolean onAppender) {
+    /** Returns null if there is no task, or if the next one has to wait for a trim. */
+    private @Nullable LogTask nextTask() {
+        LogTask task = afterTrim;
+        if (task != null) {
+            afterTrim = null;
+            return task;
+        }
+        task = inbox.take();
+        if (task != null && task.trims() && log.isPreallocated()) {
+            afterTrim = task;
+            trimDue = true;
+            return null;
+        }
+        return task;
+    }
+
+    private void runRound() {
         try {
-            if (onAppender && isPreallocationDue()) {
-                log.preallocate();
-            }
             @Nullable LogTask task;
-            for (int taken = 0; taken < MAX_TASKS_PER_ROUND && (task = inbox.take()) != null; taken++) {
+            for (int taken = 0; taken < MAX_TASKS_PER_ROUND && (task = nextTask()) != null; taken++) {
                 run(task);
             }
             writeAppends();

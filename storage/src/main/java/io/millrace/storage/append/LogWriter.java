@@ -193,13 +193,18 @@ public final class LogWriter {
         return active.isPreallocated();
     }
 
-    boolean isPreallocationDue() {
-        return active.isPreallocationDue();
+    /** The change to the preallocated space that has to come before the next round of tasks. */
+    @Nullable
+    Resize dueResize() {
+        return active.dueResize();
     }
 
-    /** Allocates the space that is due. May wait for the disk. */
-    void preallocate() {
-        active.preallocate();
+    /** Changes the preallocated space. May wait for the disk. */
+    void resize(Resize resize) throws IOException {
+        switch (resize) {
+            case ALLOCATE -> active.preallocate();
+            case TRIM -> active.trim();
+        }
     }
 
     /** Gives preallocated space back. */
@@ -225,7 +230,7 @@ public final class LogWriter {
         if (appends.bytesSinceSnapshot() >= snapshotBytes && appends.bytesSinceSnapshot() > 0) {
             saveProducers();
         }
-        active.trimIfDue();
+        active.planTrim();
         if (appends.bytesSinceFlush() >= MAX_UNFLUSHED_BYTES) {
             appends.requestedFlush();
             requestFlush();

@@ -75,6 +75,11 @@ public final class OpenWriters {
         }
 
         @Override
+        boolean trims() {
+            return true;
+        }
+
+        @Override
         void run() throws IOException {
             LogState state = log().state();
             if (state.durable().offset() < state.end().offset()) {

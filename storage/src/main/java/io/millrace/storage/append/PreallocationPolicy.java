@@ -7,7 +7,9 @@ final class PreallocationPolicy {
     private static final long CONGESTION_BACKOFF_MS = 200;
     private static final int DISK_STEPS_AHEAD = 32;
 
-    private final int stepBytes;
+    /** Larger writes that are flushed at once save no CPU in preallocated space, and their flushes take longer there. */
+    private static final int DISK_WRITE_BYTES_MAX = 256 << 10;
+
     private final BusyPeriod busy;
     private long bytesSinceStep;
     private long congestedMs = -CONGESTION_BACKOFF_MS;
@@ -15,45 +17,45 @@ final class PreallocationPolicy {
     /**
      * The file of the active segment.
      *
-     * @param allocatedEnd at least the written end
+     * @param tailEnd at least the written end
      * @param stableHash a number that differs between segments
      */
-    record Space(long writtenEnd, long allocatedEnd, long stableHash) {}
+    record Space(long writtenEnd, long tailEnd, long stableHash) {}
 
-    /** @param stepBytes a decision is due each time the log has grown by this much */
-    PreallocationPolicy(int stepBytes, long nowMs) {
-        this.stepBytes = stepBytes;
+    PreallocationPolicy(long nowMs) {
         this.busy = new BusyPeriod(nowMs);
     }
 
-    /** Reports a write. Returns whether {@link #decide} is due. */
-    boolean grewBy(int bytes) {
-        bytesSinceStep += bytes;
-        return bytesSinceStep >= stepBytes;
+    /** Reports a write. Returns the bytes since the last {@link #decide}, which is due after each step. */
+    long grewBy(int bytes, LogConfig config) {
+        if (bytes <= DISK_WRITE_BYTES_MAX || config.durability() != LogConfig.Durability.DISK) {
+            bytesSinceStep += bytes;
+        }
+        return bytesSinceStep;
     }
 
-    /** Returns the bytes to add behind the allocated end. 0 unless the log is busy and has little space left. */
-    long decide(Space space, LogConfig config, long nowMs) {
+    /** Returns the bytes to add behind the tail. 0 unless the log is busy and has little space left. */
+    long decide(Space space, int stepBytes, LogConfig config, long nowMs) {
         long ahead = busy.grewBy(bytesSinceStep, nowMs);
         long leftMin = 2 * bytesSinceStep;
         bytesSinceStep = 0;
         if (config.durability() == LogConfig.Durability.DISK) {
-            ahead = Math.min(ahead, aheadMaxAtDurabilityDisk(space));
+            ahead = Math.min(ahead, aheadMaxAtDurabilityDisk(space, stepBytes));
         } else {
             leftMin = Math.max(leftMin, ahead / 2); // early, because write-back can congest the disk for seconds
         }
         boolean backsOff = Math.abs(nowMs - congestedMs) < CONGESTION_BACKOFF_MS; // the clock may be set back
-        if (backsOff || space.allocatedEnd - space.writtenEnd >= leftMin) {
+        if (backsOff || space.tailEnd - space.writtenEnd >= leftMin) {
             return 0;
         }
-        return Math.max(0, Math.min(space.writtenEnd + ahead, config.segmentBytes()) - space.allocatedEnd);
+        return Math.max(0, Math.min(space.writtenEnd + ahead, config.segmentBytes()) - space.tailEnd);
     }
 
     /**
-     * The appends of all logs wait while one allocates space. So it takes little at a time, and an amount that differs between logs, because
+     * The flusher, which serves all logs, may wait while one allocates space. So it takes little at a time, and an amount that differs between logs, because
      * those of one topic would otherwise all allocate at the same moment.
      */
-    private long aheadMaxAtDurabilityDisk(Space space) {
+    private long aheadMaxAtDurabilityDisk(Space space, int stepBytes) {
         long least = (long) DISK_STEPS_AHEAD * stepBytes;
         return least + Long.remainderUnsigned(space.stableHash, least);
     }

@@ -9,19 +9,16 @@ public interface Preallocator {
     /** A log decides about preallocation each time it has grown by this much. */
     int stepBytes();
 
-    /**
-     * Size of a block of the page cache that is cheaper to create at once than by several small writes, at most 64 KB. Returns 0 if the
-     * page cache has single pages only.
-     */
-    int cacheBlockBytes();
-
     /** Whether {@link #extend} and {@link #zeroBlock} can be called. Never waits. Once true, it stays true. */
     boolean isReady();
 
-    /** Whether {@link #extend} could take long at the moment. It may have to read from the disk, and writes to the file wait meanwhile. */
+    /** Whether {@link #extend} or a truncation could take long at the moment. It may have to read from the disk, and writes to the file wait meanwhile. */
     boolean isDiskCongested();
 
-    /** Returns a new read-only view of {@link #cacheBlockBytes} zeros. */
+    /**
+     * Returns a new read-only view of the zeros for one block of the page cache, which is cheaper to create at once than by several small writes.
+     * At most 64 KB, and empty if the page cache has single pages only.
+     */
     ByteBuffer zeroBlock();
 
     /** Extends an existing file with zeros, without writing them. The file may have grown even if the call fails. */

@@ -98,7 +98,7 @@ public final class RelocatableLog implements PartitionLog {
         synchronized (pendingAppends) {
             appendTarget = null;
         }
-        return location.log.withWriter(writer -> {
+        return location.log.withWriter(LogQuery.Purpose.PAUSE, writer -> {
             writer.pause();
             return last.with(writer);
         });

@@ -142,21 +142,18 @@ public final class SegmentedLog {
 
     /** Runs something with the log's writer on the appender thread. Fails if the log is paused or closed. */
     public <T> CompletableFuture<T> withWriter(LogQuery.Body<T> body) {
-        return put(new LogQuery<>(writer, body, false));
+        return withWriter(LogQuery.Purpose.USE, body);
     }
 
-    private <T> CompletableFuture<T> withPausedWriter(LogQuery.Body<T> body) {
-        return put(new LogQuery<>(writer, body, true));
-    }
-
-    private <T> CompletableFuture<T> put(LogQuery<T> query) {
+    <T> CompletableFuture<T> withWriter(LogQuery.Purpose purpose, LogQuery.Body<T> body) {
+        var query = new LogQuery<>(writer, purpose, body);
         writer.tasks().put(query);
         return query.done();
     }
 
     /** Ends a pause of the writer, before any append that is queued after this call. */
     void resume() {
-        var _ = withPausedWriter(paused -> {
+        var _ = withWriter(LogQuery.Purpose.RESUME, paused -> {
             paused.resume();
             return paused;
         });
@@ -346,7 +343,7 @@ public final class SegmentedLog {
     /** Ends all appends. Completes when the log's files are closed. */
     public CompletableFuture<Void> retire() {
         CompletableFuture<Void> closed = new CompletableFuture<>();
-        return withPausedWriter(log -> {
+        return withWriter(LogQuery.Purpose.RETIRE, log -> {
                     log.retire(closed);
                     return log;
                 })

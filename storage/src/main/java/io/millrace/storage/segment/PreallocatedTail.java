@@ -30,14 +30,12 @@ public final class PreallocatedTail {
     /** The zeros for one block of the page cache. Empty if blocks are not filled. */
     private ByteBuffer zeroBlock = NO_BLOCK;
 
-    PreallocatedTail() {}
-
-    long end() {
+    public long end() {
         return end;
     }
 
     /** Extends the file. A failure is only logged, because appends work without the tail. */
-    void extend(Preallocator preallocator, Path path, long writtenBytes, long to) {
+    public void extend(Preallocator preallocator, Path path, long writtenBytes, long to) {
         long from = Math.max(writtenBytes, allocatedEnd);
         end = to; // the file may grow even if the call fails
         try {
@@ -54,13 +52,13 @@ public final class PreallocatedTail {
      * Called before a write. If that is small, and the first to touch its last block, fills the block with zeros. Linux then caches it as one piece,
      * which later appends and fetches handle faster than the many small ones that the appends would create.
      */
-    void prepareWrite(FileChannel file, int from, int to) throws IOException {
-        int cacheBlockBytes = zeroBlock.capacity();
+    public void prepareWrite(FileChannel file, long from, long to) throws IOException {
+        long cacheBlockBytes = zeroBlock.capacity();
         if (to - from > FILLED_WRITE_BLOCKS_MAX * cacheBlockBytes || cacheBlockBytes == 0) {
             return;
         }
-        int inBlock = to % cacheBlockBytes;
-        long block = (long) to - inBlock;
+        long inBlock = to % cacheBlockBytes;
+        long block = to - inBlock;
         if (inBlock > 0 && block >= from && block + cacheBlockBytes <= end) {
             // The file has zeros there already, so a short write does no harm.
             file.write(zeroBlock.clear(), block);

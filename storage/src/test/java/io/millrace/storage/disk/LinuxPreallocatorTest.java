@@ -32,7 +32,7 @@ class LinuxPreallocatorTest {
     })
     void dependsOnFileSystemAndKernel(String osName, String osVersion, String fileSystem, int cacheBlockBytes) {
         assertThat(LinuxPreallocator.of(osName, osVersion, fileSystem)
-                        .map(Preallocator::cacheBlockBytes)
+                        .map(found -> ((LinuxPreallocator) found).cacheBlockBytes())
                         .orElse(-1))
                 .isEqualTo(cacheBlockBytes);
     }

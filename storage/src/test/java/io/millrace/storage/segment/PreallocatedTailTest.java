@@ -33,11 +33,6 @@ class PreallocatedTailTest {
         }
 
         @Override
-        public int cacheBlockBytes() {
-            return 100;
-        }
-
-        @Override
         public boolean isReady() {
             return true;
         }
@@ -49,7 +44,7 @@ class PreallocatedTailTest {
 
         @Override
         public ByteBuffer zeroBlock() {
-            return ByteBuffer.allocate(cacheBlockBytes());
+            return ByteBuffer.allocate(100);
         }
 
         @Override

@@ -15,6 +15,7 @@ import io.millrace.storage.inspect.LogFollower;
 import io.millrace.storage.inspect.LogInspection;
 import io.millrace.storage.inspect.LogInspection.CheckOptions;
 import io.millrace.storage.inspect.LogItem;
+import io.millrace.storage.partition.RelocatableLog;
 import io.millrace.storage.sim.SimFault;
 import io.millrace.storage.sim.SimOp;
 import io.millrace.storage.sim.SimulatedCrash;
@@ -27,6 +28,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The active segment of a busy log has zeros behind its batches. The model test adds random faults to that. */
 class PreallocationTest {
@@ -89,7 +92,7 @@ class PreallocationTest {
         assertThat(TestStore.values(log, 0)).hasSize(BATCHES + 1);
     }
 
-    /** The appends of all logs wait for an allocation at durability=disk. */
+    /** The flushes of all logs may wait for an allocation at durability=disk. */
     @Test
     void takesLittleAtATimeAndNotForAllLogsAtOnceAtDurabilityDisk() throws IOException {
         List<Long> tails = new ArrayList<>();
@@ -110,7 +113,7 @@ class PreallocationTest {
 
     /** The calling thread is an event loop, and an allocation can wait for the disk. */
     @Test
-    void allocatesOnTheAppenderWhileTheCallerWritesToOtherLogs() throws IOException {
+    void allocatesOnAnotherThreadWhileTheCallerWritesToOtherLogs() throws IOException {
         PartitionLog busy = sim.log(0, TestConfigs.memory());
         PartitionLog other = sim.log(1, TestConfigs.memory());
 
@@ -170,6 +173,80 @@ class PreallocationTest {
             assertThat(sim.disk().size(firstFile(log)) - log.sizeInBytes())
                     .isBetween(10L * batch().remaining(), 30L * batch().remaining());
         }
+    }
+
+    @Test
+    void otherLogsDoNotWaitForAnAllocation() throws IOException {
+        PartitionLog log = sim.log(0, LogConfig.DEFAULTS);
+
+        assertOthersDoNotWait(() -> sim.append(log, batch()), log, batch().remaining());
+
+        assertThat(sim.disk().size(firstFile(log))).isGreaterThan(log.sizeInBytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"idle", "deleted", "truncated"})
+    void otherLogsDoNotWaitWhileSpaceIsGivenBack(String reason) throws IOException {
+        PartitionLog log = busyLog(LogConfig.DEFAULTS);
+        Path file = firstFile(log);
+        long written = log.sizeInBytes();
+        assertThat(tailBytes(log)).isPositive();
+        nowMs += 5_000;
+
+        assertOthersDoNotWait(
+                () -> {
+                    switch (reason) {
+                        case "deleted" ->
+                            assertThat(sim.store().delete(log.partition())).isNotDone();
+                        case "truncated" -> assertThat(log.truncate(1)).isNotDone();
+                        default -> sim.store().checkpoint();
+                    }
+                },
+                log,
+                sim.disk().size(file));
+
+        assertThat(sim.disk().exists(file) ? sim.disk().size(file) : 0).isLessThanOrEqualTo(written);
+    }
+
+    /** Holds the resize that an action causes, until an append to another log is on disk. */
+    private void assertOthersDoNotWait(Runnable action, PartitionLog log, long sizeMeanwhile) throws IOException {
+        PartitionLog other = sim.log(1, LogConfig.DEFAULTS);
+        sim.workers().holdBlockingTasks();
+        action.run();
+        sim.runWorkers();
+
+        sim.append(other, batch());
+        assertThat(((RelocatableLog) other).current().state().durable().offset())
+                .isEqualTo(1);
+        assertThat(sim.disk().size(firstFile(log))).isEqualTo(sizeMeanwhile);
+
+        sim.workers().releaseBlockingTasks();
+        sim.runWorkers();
+    }
+
+    @Test
+    void keepsTheSpaceOnACongestedDiskUnlessTheVolumeNeedsIt() throws IOException {
+        PartitionLog log = busyLog(LogConfig.DEFAULTS);
+        sim.disk().congested(true);
+        nowMs += 5_000;
+        checkpoint();
+        assertThat(tailBytes(log)).isPositive();
+
+        checkpointWithFreeSpace(0.04);
+
+        assertThat(tailBytes(log)).isZero();
+    }
+
+    @Test
+    void largeWritesGetSpaceOnlyAtDurabilityMemory() throws IOException {
+        PartitionLog disk = sim.log(0, LogConfig.DEFAULTS);
+        PartitionLog memory = sim.log(1, TestConfigs.memory());
+        for (PartitionLog log : List.of(disk, memory)) {
+            sim.append(log, Batches.batch(1_000, "v".repeat(300_000)));
+        }
+
+        assertThat(sim.disk().size(firstFile(disk))).isEqualTo(memory.sizeInBytes());
+        assertThat(sim.disk().size(firstFile(memory))).isGreaterThan(memory.sizeInBytes());
     }
 
     /** Returns a list that gets the outcome. */

@@ -13,6 +13,8 @@ import java.util.concurrent.Executor;
 public final class ManualWorkers implements Workers {
     private final DelayedTasks delayed = new DelayedTasks();
     private final List<Worker.Step> steps = new ArrayList<>(List.of(delayed));
+    private final List<Runnable> held = new ArrayList<>();
+    private boolean holding;
 
     private static final class DelayedTasks implements Worker.Step {
         private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -76,7 +78,24 @@ public final class ManualWorkers implements Workers {
 
     @Override
     public Executor blocking() {
-        return Runnable::run;
+        return task -> {
+            if (holding) {
+                held.add(task);
+            } else {
+                task.run();
+            }
+        };
+    }
+
+    /** Lets blocking tasks wait until {@link #releaseBlockingTasks}, as a slow disk would. */
+    public void holdBlockingTasks() {
+        holding = true;
+    }
+
+    public void releaseBlockingTasks() {
+        holding = false;
+        held.forEach(this::later);
+        held.clear();
     }
 
     @Override

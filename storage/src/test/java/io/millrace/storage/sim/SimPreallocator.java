@@ -13,11 +13,6 @@ record SimPreallocator(SimDisk disk) implements Preallocator {
     }
 
     @Override
-    public int cacheBlockBytes() {
-        return 256;
-    }
-
-    @Override
     public boolean isReady() {
         return true;
     }
@@ -29,7 +24,7 @@ record SimPreallocator(SimDisk disk) implements Preallocator {
 
     @Override
     public ByteBuffer zeroBlock() {
-        return ByteBuffer.allocate(cacheBlockBytes()).asReadOnlyBuffer();
+        return ByteBuffer.allocate(256).asReadOnlyBuffer();
     }
 
     @Override

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -63,10 +62,10 @@ public final class Comparison {
     }
 
     private void run() throws Exception {
+        var mode = FullPageCache.Mode.parse(setting("FILL_CACHE", "yes"));
         if (points.test(START)) {
             measureStarts();
         }
-        var mode = FullPageCache.Mode.valueOf(setting("FILL_CACHE", "yes").toUpperCase(Locale.ROOT));
         try (var pageCache = new FullPageCache(work, mode)) {
             if (pageCache.probe() != mode) {
                 System.out.println("This machine does not keep a full page cache, so one is emulated.\n");

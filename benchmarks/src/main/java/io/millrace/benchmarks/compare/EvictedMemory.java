@@ -21,8 +21,6 @@ final class EvictedMemory implements AutoCloseable {
     private static final int MADV_HUGEPAGE = 14;
 
     private final Function madvise = Function.getFunction(Platform.C_LIBRARY_NAME, "madvise");
-    private final int pageBytes =
-            Function.getFunction(Platform.C_LIBRARY_NAME, "getpagesize").invokeInt(new Object[0]);
     private final long capacity;
     private final Memory allocation;
     private final Pointer start;
@@ -38,10 +36,13 @@ final class EvictedMemory implements AutoCloseable {
         }
     }
 
+    static int pageBytes() {
+        return Function.getFunction(Platform.C_LIBRARY_NAME, "getpagesize").invokeInt(new Object[0]);
+    }
+
     /** Takes all its memory, and evicts until the result is closed. */
     LoadThreads fill() throws IOException {
-        start.setMemory(held, capacity - held, (byte) 1);
-        held = capacity;
+        takeAll();
         long sum = held + cachedOrScatteredBytes();
         var eviction = new LoadThreads();
         eviction.start(() -> {
@@ -53,6 +54,11 @@ final class EvictedMemory implements AutoCloseable {
         return eviction;
     }
 
+    void takeAll() {
+        start.setMemory(held, capacity - held, (byte) 1);
+        held = capacity;
+    }
+
     /** Linux uses its small free blocks first. What is freed before they are gone would stay unused, and go back to a virtual machine's host. */
     private long cachedOrScatteredBytes() throws IOException {
         long bytes = ServerProcesses.procBytes("meminfo", "Cached");
@@ -60,14 +66,14 @@ final class EvictedMemory implements AutoCloseable {
             // "Node 0, zone Normal", and the number of free blocks of 1, 2, 4, ... pages
             String[] fields = zone.split(" +", -1);
             int field = 4;
-            for (long block = pageBytes; block < HUGE_PAGE_BYTES; block *= 2) {
+            for (long block = pageBytes(); block < HUGE_PAGE_BYTES; block *= 2) {
                 bytes += block * Long.parseLong(fields[field++]);
             }
         }
         return bytes;
     }
 
-    private void shrinkTo(long bytes) throws IOException {
+    void shrinkTo(long bytes) throws IOException {
         if (bytes < 0) {
             throw new IOException("A round has written more than the " + (capacity >> 20)
                     + " MB of the emulated page cache. Lower DURATION, or set FILL_CACHE=no");

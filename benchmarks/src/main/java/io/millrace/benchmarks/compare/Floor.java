@@ -43,6 +43,7 @@ final class Floor implements Contender {
         FloorServer.Mode single = durable ? FloorServer.Mode.DISK : FloorServer.Mode.MEMORY;
         return new LoadTopic(
                 "floor",
+                replicated ? 3 : 1,
                 Collections.nCopies(partitions, (replicated ? FloorServer.Mode.REPLICATED : single).port(port)));
     }
 

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a load meet a full page cache, as after days of service: each page that a server takes was cached until then. The cached pages are the
@@ -27,12 +29,20 @@ final class FullPageCache implements AutoCloseable {
         /** All free memory is filled, so Linux evicts. */
         YES,
         /** Up to a quarter of the memory is {@link EvictedMemory}. For machines that empty a full page cache. */
-        EMULATED
+        EMULATED;
+
+        static Mode parse(String value) {
+            return Stream.of(values())
+                    .filter(mode -> mode.name().equalsIgnoreCase(value))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "FILL_CACHE must be yes, no or emulated, but it is '" + value + "'."));
+        }
     }
 
     private final FileChannel file;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(256 << 10);
-    private final EvictedMemory emulation = new EvictedMemory(emulatedBytes());
+    private @Nullable EvictedMemory emulation;
     private Mode mode;
 
     FullPageCache(Path directory, Mode mode) throws IOException {
@@ -62,7 +72,24 @@ final class FullPageCache implements AutoCloseable {
         if (mode == Mode.YES) {
             cache(memory("MemFree"));
         }
-        return mode == Mode.EMULATED ? emulation.fill() : new LoadThreads();
+        if (mode == Mode.EMULATED && emulation == null) {
+            emulation = new EvictedMemory(emulatedBytes());
+        }
+        return emulation == null ? new LoadThreads() : emulation.fill();
+    }
+
+    /** Bytes that servers can write before Linux starts write-back, less a margin. Valid after {@link #fill} and a sync. */
+    static long burstBytes() throws IOException {
+        String threshold = Files.readAllLines(Path.of("/proc/vmstat")).stream()
+                .filter(line -> line.startsWith("nr_dirty_background_threshold "))
+                .findFirst()
+                .orElseThrow();
+        return Long.parseLong(threshold.replaceAll("\\D", "")) * EvictedMemory.pageBytes() * 4 / 5;
+    }
+
+    /** Bytes of a load that goes on during write-back, which by default starts at a tenth of the available memory. */
+    static long lastingBytes() {
+        return emulatedBytes() * 3 / 4;
     }
 
     /** The JVM knows the limit of a container, unlike /proc/meminfo. */
@@ -86,7 +113,9 @@ final class FullPageCache implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        emulation.close();
+        if (emulation != null) {
+            emulation.close();
+        }
         file.close();
     }
 }

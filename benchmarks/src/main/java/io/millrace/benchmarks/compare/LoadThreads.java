@@ -9,6 +9,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /** The threads of a load, and the bytes that they move. Closing waits for them, and throws the first failure. */
 final class LoadThreads implements AutoCloseable {
+    static final Duration NO_TIME_LIMIT = Duration.ofNanos(Long.MAX_VALUE);
+
     interface Task {
         void run() throws Exception;
     }
@@ -44,16 +46,27 @@ final class LoadThreads implements AutoCloseable {
 
     /** Waits until the load has moved so many bytes, or has failed. */
     void awaitBytes(long count) {
-        while (running && bytes.sum() < count) {
-            LockSupport.parkNanos(5_000_000);
+        await(NO_TIME_LIMIT, count);
+    }
+
+    /** As {@link #awaitBytes}, but no longer than a period. */
+    void await(Duration period, long count) {
+        long start = System.nanoTime();
+        while (running && bytes.sum() < count && System.nanoTime() - start < period.toNanos()) {
+            LockSupport.parkNanos(10_000_000);
         }
     }
 
-    Rates measure(ServerProcesses servers, Duration period) throws InterruptedException {
+    Rates measure(ServerProcesses servers, Duration period) {
+        return measure(servers, period, Long.MAX_VALUE);
+    }
+
+    /** @param bytesMax the measurement ends early when the load has moved so much since its start */
+    Rates measure(ServerProcesses servers, Duration period, long bytesMax) {
         double cpu = servers.cpuSeconds();
         long before = bytes.sum();
         long start = System.nanoTime();
-        Thread.sleep(period);
+        await(period, bytesMax);
         long moved = bytes.sum() - before;
         return new Rates((servers.cpuSeconds() - cpu) * 1e9 / moved, moved * 1e3 / (System.nanoTime() - start));
     }

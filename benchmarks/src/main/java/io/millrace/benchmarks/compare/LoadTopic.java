@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param leaderPorts the port of each partition's leader
  */
-record LoadTopic(String name, List<Integer> leaderPorts) {
+record LoadTopic(String name, int replicas, List<Integer> leaderPorts) {
     int partitions() {
         return leaderPorts.size();
     }

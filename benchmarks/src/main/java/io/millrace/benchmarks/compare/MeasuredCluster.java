@@ -115,6 +115,7 @@ final class MeasuredCluster implements Contender {
         MetadataResponseData metadata = metadata(port, List.of(new MetadataRequestTopic().setName(topic)));
         return new LoadTopic(
                 topic,
+                brokers,
                 metadata.topics().find(topic).partitions().stream()
                         .filter(partition -> partition.leaderId() >= 0
                                 && partition.isrNodes().size() == brokers)

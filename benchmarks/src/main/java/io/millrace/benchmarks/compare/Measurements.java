@@ -3,6 +3,7 @@ package io.millrace.benchmarks.compare;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.function.ObjDoubleConsumer;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
@@ -40,32 +41,31 @@ final class Measurements {
         return List.of(
                 new Point("10,000 records/s, `memory`", PARTITIONS, false, this::deliver),
                 new Point("10,000 records/s, `disk`", PARTITIONS, true, this::deliver),
-                new Point("16 KB batches, `disk`", PARTITIONS, true, produce(ProduceLoad.USUAL)),
-                new Point("1 MB batches, `disk`", PARTITIONS, true, produce(ProduceLoad.LARGE_BATCHES)),
-                new Point("16 KB batches, `memory`", PARTITIONS, false, produce(ProduceLoad.USUAL)),
+                new Point("16 KB batches, `disk`", PARTITIONS, true, flushed(ProduceLoad.USUAL)),
+                new Point("1 MB batches, `disk`", PARTITIONS, true, flushed(ProduceLoad.LARGE_BATCHES)),
+                new Point("16 KB batches, `memory`", PARTITIONS, false, burst(ProduceLoad.USUAL)),
                 new Point(
                         "16 KB batches of 100-byte records, `memory`",
                         PARTITIONS,
                         false,
-                        produce(ProduceLoad.SMALL_RECORDS)),
+                        burst(ProduceLoad.SMALL_RECORDS)),
                 new Point(
                         "16 KB batches, shared partitions, `memory`",
                         PARTITIONS,
                         false,
-                        produce(ProduceLoad.SHARED_PARTITIONS)),
-                new Point("16 KB batches, one partition, `memory`", 1, false, produce(ProduceLoad.USUAL)),
-                new Point("1 MB batches, `memory`", PARTITIONS, false, produce(ProduceLoad.LARGE_BATCHES)),
+                        burst(ProduceLoad.SHARED_PARTITIONS)),
+                new Point("16 KB batches, one partition, `memory`", 1, false, burst(ProduceLoad.USUAL)),
+                new Point("1 MB batches, `memory`", PARTITIONS, false, burst(ProduceLoad.LARGE_BATCHES)),
+                new Point(
+                        "1 MB batches, lasting load, `memory`", PARTITIONS, false, lasting(ProduceLoad.LARGE_BATCHES)),
                 new Point("Fetch from the page cache", PARTITIONS, false, this::fetch));
     }
 
     List<Point> ofThreeBrokers() {
         return List.of(
-                new Point("Three brokers, 16 KB batches, `memory`", PARTITIONS, false, produce(ProduceLoad.USUAL)),
+                new Point("Three brokers, 16 KB batches, `memory`", PARTITIONS, false, burst(ProduceLoad.USUAL)),
                 new Point(
-                        "Three brokers, 1 MB batches, `memory`",
-                        PARTITIONS,
-                        false,
-                        produce(ProduceLoad.LARGE_BATCHES)));
+                        "Three brokers, 1 MB batches, `memory`", PARTITIONS, false, burst(ProduceLoad.LARGE_BATCHES)));
     }
 
     /** Sends many small requests, so that the servers' code is compiled. */
@@ -77,14 +77,30 @@ final class Measurements {
         });
     }
 
-    private Load produce(ProduceLoad load) {
+    private Load flushed(ProduceLoad load) {
+        return produce(load, period, () -> Long.MAX_VALUE);
+    }
+
+    /** Ends before write-back. In a fixed time only the faster servers would reach that, and their tail latency would look worse. */
+    private Load burst(ProduceLoad load) {
+        return produce(load, period, FullPageCache::burstBytes);
+    }
+
+    /** Every server gets the same bytes, and so the same write-back. */
+    private Load lasting(ProduceLoad load) {
+        return produce(load, LoadThreads.NO_TIME_LIMIT, FullPageCache::lastingBytes);
+    }
+
+    /** @param writtenBytesMax of all replicas together */
+    private Load produce(ProduceLoad load, Duration timeMax, Callable<Long> writtenBytesMax) {
         return (servers, topic, figures) -> {
             var latenciesNanos = new Recorder(3);
             try (var _ = pageCache.fill();
                     LoadThreads threads = load.start(topic, latenciesNanos)) {
-                Thread.sleep(SETTLING);
+                long bytesMax = writtenBytesMax.call() / topic.replicas();
+                threads.await(SETTLING, bytesMax / 4);
                 latenciesNanos.reset();
-                LoadThreads.Rates rates = threads.measure(servers.processes(), period);
+                LoadThreads.Rates rates = threads.measure(servers.processes(), timeMax, bytesMax);
                 figures.accept(CPU, rates.cpuSecondsPerGb());
                 figures.accept("MB/s", rates.mbPerSecond());
                 if (load.equals(ProduceLoad.LARGE_BATCHES)) {

@@ -15,8 +15,10 @@ import org.apache.kafka.common.errors.WakeupException;
  * {@link ShareConsumer#wakeup} ends it.
  */
 final class ShareConsumeLoop {
-    /** Long, because a poll that starts while records arrive fetches once more. Those records count as delivered, also if they are never printed. */
-    private static final Duration POLL_TIMEOUT = Duration.ofHours(1);
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
+
+    /** A poll that starts just as records arrive fetches once more. Those beyond the count would count as delivered, so there are few polls. */
+    private static final Duration POLL_TIMEOUT_WITH_COUNT = Duration.ofSeconds(10);
 
     private final ShareConsumer<byte[], byte[]> consumer;
     private final AcknowledgeType type;
@@ -39,10 +41,11 @@ final class ShareConsumeLoop {
     }
 
     void run(String topic) {
+        Duration timeout = remaining == Long.MAX_VALUE ? POLL_TIMEOUT : POLL_TIMEOUT_WITH_COUNT;
         consumer.subscribe(List.of(topic));
         try {
             while (remaining > 0) {
-                consumer.poll(POLL_TIMEOUT).forEach(this::print);
+                consumer.poll(timeout).forEach(this::print);
                 if (out.checkError()) {
                     return; // the reader of a pipe has ended, so the group gets the records again
                 }

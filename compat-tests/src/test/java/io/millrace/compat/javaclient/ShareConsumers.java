@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.JavaClients;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -89,10 +90,20 @@ record ShareConsumers(JavaClients clients, String topic, String group) {
 
     /** Polls until that many records have come. The polls are long, because each may send a fetch of its own, which locks further records. */
     static List<ConsumerRecord<String, String>> poll(KafkaShareConsumer<String, String> consumer, int count) {
+        return poll(consumer, count, JavaClients.LIMIT);
+    }
+
+    /** Kafka's client does not end a poll when a renewal completes. */
+    static ConsumerRecord<String, String> pollRenewed(KafkaShareConsumer<String, String> consumer) {
+        return poll(consumer, 1, Duration.ofMillis(200)).getFirst();
+    }
+
+    private static List<ConsumerRecord<String, String>> poll(
+            KafkaShareConsumer<String, String> consumer, int count, Duration each) {
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
         long deadline = System.nanoTime() + JavaClients.LIMIT.toNanos();
         while (records.size() < count && System.nanoTime() < deadline) {
-            consumer.poll(JavaClients.LIMIT).forEach(records::add);
+            consumer.poll(each).forEach(records::add);
         }
         assertThat(records).hasSize(count);
         return records;

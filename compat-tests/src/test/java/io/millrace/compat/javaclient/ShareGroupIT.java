@@ -121,7 +121,7 @@ class ShareGroupIT {
             while (System.nanoTime() < end) {
                 assertThat(other.poll(Duration.ofMillis(250))).isEmpty();
                 slow.acknowledge(record, AcknowledgeType.RENEW);
-                record = poll(slow, 1).getFirst();
+                record = ShareConsumers.pollRenewed(slow);
                 assertThat(record.deliveryCount()).hasValue((short) 1);
             }
             slow.acknowledge(record);

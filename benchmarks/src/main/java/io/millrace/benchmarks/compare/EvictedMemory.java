@@ -15,6 +15,9 @@ import java.time.Duration;
  * ago, as when Linux evicts old ones. Used by one thread at a time.
  */
 final class EvictedMemory implements AutoCloseable {
+    static final int PAGE_BYTES =
+            Function.getFunction(Platform.C_LIBRARY_NAME, "getpagesize").invokeInt(new Object[0]);
+
     private static final Duration INTERVAL = Duration.ofMillis(20);
     private static final int HUGE_PAGE_BYTES = 2 << 20;
     private static final int MADV_DONTNEED = 4;
@@ -34,10 +37,6 @@ final class EvictedMemory implements AutoCloseable {
         if (!advise(0, capacity, MADV_HUGEPAGE)) {
             System.err.println("Linux has no huge pages here, so an emulated page cache takes more CPU from the loads");
         }
-    }
-
-    static int pageBytes() {
-        return Function.getFunction(Platform.C_LIBRARY_NAME, "getpagesize").invokeInt(new Object[0]);
     }
 
     /** Takes all its memory, and evicts until the result is closed. */
@@ -66,7 +65,7 @@ final class EvictedMemory implements AutoCloseable {
             // "Node 0, zone Normal", and the number of free blocks of 1, 2, 4, ... pages
             String[] fields = zone.split(" +", -1);
             int field = 4;
-            for (long block = pageBytes(); block < HUGE_PAGE_BYTES; block *= 2) {
+            for (long block = PAGE_BYTES; block < HUGE_PAGE_BYTES; block *= 2) {
                 bytes += block * Long.parseLong(fields[field++]);
             }
         }

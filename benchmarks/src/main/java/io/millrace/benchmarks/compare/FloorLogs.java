@@ -58,6 +58,10 @@ final class FloorLogs implements AutoCloseable {
     private void preallocate(Preallocator ahead, long end) throws IOException {
         if (end > tails[last].end()) {
             tails[last].extend(ahead, paths[last], sizes[last], end + PREALLOCATED_BYTES / files.length);
+            if (files[last].size() < tails[last].end()) {
+                throw new IOException(
+                        "Cannot preallocate " + paths[last] + ", so the floor would be too high. Is the volume full?");
+            }
         }
         tails[last].prepareWrite(files[last], sizes[last], end);
     }

@@ -23,6 +23,9 @@ final class FullPageCache implements AutoCloseable {
     private static final Duration OBSERVATION = Duration.ofSeconds(20);
     private static final long EMULATED_BYTES_MAX = 16L << 30;
 
+    /** Less cannot be measured. On a machine that starts write-back earlier, bursts include it. */
+    private static final long BURST_BYTES_MIN = 512 << 20;
+
     enum Mode {
         /** The page cache is left as it is. */
         NO,
@@ -84,7 +87,8 @@ final class FullPageCache implements AutoCloseable {
                 .filter(line -> line.startsWith("nr_dirty_background_threshold "))
                 .findFirst()
                 .orElseThrow();
-        return Long.parseLong(threshold.replaceAll("\\D", "")) * EvictedMemory.pageBytes() * 4 / 5;
+        long bytes = Long.parseLong(threshold.replaceAll("\\D", "")) * EvictedMemory.PAGE_BYTES;
+        return Math.max(BURST_BYTES_MIN, bytes * 4 / 5);
     }
 
     /** Bytes of a load that goes on during write-back, which by default starts at a tenth of the available memory. */

@@ -46,7 +46,7 @@ public final class TestConfigs {
     }
 
     public static LogConfig appendTime() {
-        return with(Durability.DISK, TimestampType.LOG_APPEND_TIME, 1 << 20);
+        return with(Durability.DISK, TimestampType.LOG_APPEND_TIME, 1 << 20, 1 << 30);
     }
 
     /** Returns a configuration with append times, and with the same time for segment.ms and retention.ms. */
@@ -68,18 +68,23 @@ public final class TestConfigs {
     }
 
     public static LogConfig memory() {
-        return with(Durability.MEMORY, TimestampType.CREATE_TIME, 1 << 20);
+        return memory(1 << 30);
+    }
+
+    public static LogConfig memory(int segmentBytes) {
+        return with(Durability.MEMORY, TimestampType.CREATE_TIME, 1 << 20, segmentBytes);
     }
 
     public static LogConfig maxMessageBytes(int bytes) {
-        return with(Durability.DISK, TimestampType.CREATE_TIME, bytes);
+        return with(Durability.DISK, TimestampType.CREATE_TIME, bytes, 1 << 30);
     }
 
-    private static LogConfig with(Durability durability, TimestampType timestampType, int maxMessageBytes) {
+    private static LogConfig with(
+            Durability durability, TimestampType timestampType, int maxMessageBytes, int segmentBytes) {
         return new LogConfig(
                 durability,
                 Cleanup.DELETE,
-                1 << 30,
+                segmentBytes,
                 Long.MAX_VALUE,
                 0,
                 10 << 20,

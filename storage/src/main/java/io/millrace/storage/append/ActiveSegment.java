@@ -22,8 +22,10 @@ final class ActiveSegment {
     private final Volume volume;
     private final LogFlush flush;
     private final LogState state;
-    private final PreallocationPolicy policy;
     private final @Nullable Preallocator preallocator;
+
+    /** Null before the first write. */
+    private @Nullable PreallocationPolicy policy;
 
     /** The size that {@link #preallocate} gives the file. 0 if no preallocation is due. */
     private long plannedEnd;
@@ -40,7 +42,6 @@ final class ActiveSegment {
         this.flush = flush;
         this.state = flush.state();
         this.preallocator = volume.preallocator().orElse(null);
-        this.policy = new PreallocationPolicy(volume.nowMs());
         this.writer = writer;
     }
 
@@ -78,15 +79,22 @@ final class ActiveSegment {
     /** Called before the staged batches are written. Plans a preallocation if the log is busy and has little space left. */
     void planPreallocation(SegmentWriter segment) {
         if (preallocator == null
-                || policy.grewBy(segment.position() - segment.segment().sizeInBytes(), state.config())
+                || policy().grewBy(segment.position() - segment.segment().sizeInBytes(), state.config())
                         < preallocator.stepBytes()) {
             return;
         }
         var space = new PreallocationPolicy.Space(segment.position(), tailEnd(segment), segment.stableHash());
-        long bytes = policy.decide(space, preallocator.stepBytes(), state.config(), volume.nowMs());
+        long bytes = policy().decide(space, preallocator.stepBytes(), state.config(), volume.nowMs());
         if (bytes > 0 && volume.mayPlanPreallocation(bytes) && preallocator.isReady()) {
             plannedEnd = space.tailEnd() + bytes;
         }
+    }
+
+    private PreallocationPolicy policy() {
+        if (policy == null) {
+            policy = new PreallocationPolicy(volume.nowMs());
+        }
+        return policy;
     }
 
     @Nullable
@@ -107,7 +115,7 @@ final class ActiveSegment {
         }
         long bytes = to - tailEnd(segment);
         if (preallocator.isDiskCongested()) {
-            policy.congested(volume.nowMs());
+            policy().congested(volume.nowMs());
         } else if (bytes > 0 && volume.mayPreallocate(bytes)) {
             segment.preallocate(preallocator, to);
         }
@@ -133,12 +141,16 @@ final class ActiveSegment {
         }
     }
 
-    /** Plans to give the space back if the volume needs it, or if the log does not. The latter can wait until the disk is not congested. */
     void planTrim() {
+        trimPlanned = true;
+    }
+
+    /** Plans to give the space back if the volume needs it, or if the log does not. The latter can wait until the disk is not congested. */
+    void planTrimIfUnneeded() {
         trimPlanned = preallocator != null
                 && isPreallocated()
                 && (volume.needsPreallocatedSpace()
-                        || (!policy.isBusy(volume.nowMs()) && !preallocator.isDiskCongested()));
+                        || (!policy().isBusy(volume.nowMs()) && !preallocator.isDiskCongested()));
     }
 
     /** Whether an append needs a new segment: by size, by age, or because an index is full. */

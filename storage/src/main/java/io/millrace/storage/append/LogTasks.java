@@ -35,8 +35,6 @@ public final class LogTasks {
     /** The next task, if it waits for a trim. */
     private @Nullable LogTask afterTrim;
 
-    private boolean trimDue;
-
     LogTasks(LogWriter log, LogDirWorkers directory) {
         this.log = log;
         this.volume = directory.volume();
@@ -74,7 +72,6 @@ public final class LogTasks {
     }
 
     private void resize(Resize resize) {
-        trimDue = false;
         try {
             log.resize(resize);
         } catch (IOException e) {
@@ -128,7 +125,7 @@ public final class LogTasks {
     }
 
     private @Nullable Resize dueResize() {
-        Resize resize = trimDue ? Resize.TRIM : log.dueResize();
+        Resize resize = log.dueResize();
         return resize != null && refusal() == null ? resize : null;
     }
 
@@ -142,7 +139,7 @@ public final class LogTasks {
         task = inbox.take();
         if (task != null && task.trims() && log.isPreallocated()) {
             afterTrim = task;
-            trimDue = true;
+            log.planTrim();
             return null;
         }
         return task;

@@ -199,6 +199,11 @@ public final class LogWriter {
         return active.dueResize();
     }
 
+    /** Makes a trim the {@link #dueResize}. */
+    void planTrim() {
+        active.planTrim();
+    }
+
     /** Changes the preallocated space. May wait for the disk. */
     void resize(Resize resize) throws IOException {
         switch (resize) {
@@ -230,7 +235,7 @@ public final class LogWriter {
         if (appends.bytesSinceSnapshot() >= snapshotBytes && appends.bytesSinceSnapshot() > 0) {
             saveProducers();
         }
-        active.planTrim();
+        active.planTrimIfUnneeded();
         if (appends.bytesSinceFlush() >= MAX_UNFLUSHED_BYTES) {
             appends.requestedFlush();
             requestFlush();

@@ -7,7 +7,7 @@ final class PreallocationPolicy {
     private static final long CONGESTION_BACKOFF_MS = 200;
     private static final int DISK_STEPS_AHEAD = 32;
 
-    /** Larger writes that are flushed at once save no CPU in preallocated space, and their flushes take longer there. */
+    /** Larger writes never go to the journal, and their flushes take longer in preallocated space. */
     private static final int DISK_WRITE_BYTES_MAX = 256 << 10;
 
     private final BusyPeriod busy;
@@ -22,6 +22,7 @@ final class PreallocationPolicy {
      */
     record Space(long writtenEnd, long tailEnd, long stableHash) {}
 
+    /** @param nowMs the time of the log's first write. Idle time before it would lower the rate */
     PreallocationPolicy(long nowMs) {
         this.busy = new BusyPeriod(nowMs);
     }
@@ -48,7 +49,10 @@ final class PreallocationPolicy {
         if (backsOff || space.tailEnd - space.writtenEnd >= leftMin) {
             return 0;
         }
-        return Math.max(0, Math.min(space.writtenEnd + ahead, config.segmentBytes()) - space.tailEnd);
+        long end = space.writtenEnd + ahead;
+        // Each allocation may wait for the disk, so a small rest of the segment does not get one of its own.
+        boolean takesRest = end + ahead / 4 >= config.segmentBytes();
+        return Math.max(0, (takesRest ? config.segmentBytes() : end) - space.tailEnd);
     }
 
     /**

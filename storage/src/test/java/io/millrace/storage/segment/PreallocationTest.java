@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The active segment of a busy log has zeros behind its batches. The model test adds random faults to that. */
@@ -90,6 +91,25 @@ class PreallocationTest {
         assertThat(tailBytes(log)).isZero();
         sim.append(log, batch());
         assertThat(TestStore.values(log, 0)).hasSize(BATCHES + 1);
+    }
+
+    @Test
+    void idleTimeBeforeTheFirstWriteDoesNotLowerTheRate() throws IOException {
+        PartitionLog idle = sim.log(0, TestConfigs.memory());
+        nowMs += 3_000;
+
+        assertThat(tailBytesAfterLongBurst(idle)).isEqualTo(tailBytesAfterLongBurst(sim.log(1, TestConfigs.memory())));
+    }
+
+    /** The first batch gets 32 times its size ahead. */
+    @ParameterizedTest
+    @CsvSource({"36, 36", "60, 33"})
+    void takesASmallRestOfTheSegmentAtOnce(int segmentBatches, long fileBatches) throws IOException {
+        int bytes = batch().remaining();
+        PartitionLog log = sim.log(0, TestConfigs.memory(segmentBatches * bytes));
+        sim.append(log, batch());
+
+        assertThat(sim.disk().size(firstFile(log))).isEqualTo(fileBatches * bytes);
     }
 
     /** The flushes of all logs may wait for an allocation at durability=disk. */
@@ -171,8 +191,9 @@ class PreallocationTest {
             sim.runWorkers();
 
             assertThat(sim.disk().size(firstFile(log)) - log.sizeInBytes())
-                    .isBetween(10L * batch().remaining(), 30L * batch().remaining());
+                    .isBetween(10L * batch().remaining(), 64L * batch().remaining());
         }
+        assertThat(sim.disk().size(firstFile(log)) - log.sizeInBytes()).isLessThan(31L * batch().remaining());
     }
 
     @Test

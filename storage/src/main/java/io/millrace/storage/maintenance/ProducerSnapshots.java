@@ -2,6 +2,7 @@ package io.millrace.storage.maintenance;
 
 import io.millrace.storage.disk.CheckedFile;
 import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.producer.LastRecord;
 import io.millrace.storage.producer.ProducerSnapshot;
@@ -9,6 +10,7 @@ import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentName;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,13 +60,29 @@ public final class ProducerSnapshots {
      */
     static void save(Disk disk, MaintenanceTask.SaveProducers task, boolean compacted) throws IOException {
         Path log = task.log.path();
-        if (!OptionalFiles.write(disk, SegmentName.path(log, task.offset, SegmentName.SNAPSHOT), task.snapshot)) {
+        if (!write(disk, SegmentName.path(log, task.offset, SegmentName.SNAPSHOT), task.snapshot)) {
             return;
         }
         if (compacted) {
             flush(disk, log, task.offset);
         }
         deleteOld(disk, task.log, compacted);
+    }
+
+    /** Returns false without space. An existing snapshot must survive a crash: the batches before it may be gone. */
+    static boolean write(Disk disk, Path file, ByteBuffer snapshot) throws IOException {
+        if (!disk.exists(file)) {
+            return OptionalFiles.write(disk, file, snapshot);
+        }
+        try {
+            CheckedFile.replace(disk, file, snapshot);
+            return true;
+        } catch (IOException e) {
+            if (!DiskFault.isDiskFull(e)) {
+                throw e;
+            }
+            return false; // recovery deletes the temporary file
+        }
     }
 
     private static void deleteOld(Disk disk, LogState log, boolean compacted) throws IOException {

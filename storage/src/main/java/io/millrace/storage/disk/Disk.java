@@ -23,6 +23,13 @@ public interface Disk {
      */
     BlockFile openToWriteBlocks(Path file) throws IOException;
 
+    /**
+     * Flushes a part of a file from {@link #openToWrite}, if the file system can. That only shortens the next {@link FileChannel#force}.
+     *
+     * @throws IOException if the flush has failed. The next one may not report that again
+     */
+    void forceRange(FileChannel file, long from, long bytes) throws IOException;
+
     /** Returns the preallocator for the files below a directory, if their file system gains from one. */
     Optional<Preallocator> preallocator(Path directory) throws IOException;
 

@@ -1,6 +1,9 @@
 package io.millrace.storage.disk;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -57,6 +60,25 @@ public final class FileDisk implements Disk {
         return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption")
                 .getField("DIRECT")
                 .get(null);
+    }
+
+    /** Java can flush a range only through a mapping. Its pages are never touched. */
+    @Override
+    public void forceRange(FileChannel file, long from, long bytes) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            map(file, from, bytes, arena).ifPresent(MemorySegment::force);
+        } catch (UncheckedIOException e) {
+            throw new IOException("cannot flush " + bytes + " bytes at position " + from, e);
+        }
+    }
+
+    private static Optional<MemorySegment> map(FileChannel file, long from, long bytes, Arena arena) {
+        try {
+            return Optional.of(file.map(FileChannel.MapMode.READ_WRITE, from, bytes, arena));
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.debug("Cannot map a file, so it is flushed as a whole: {}", e.toString());
+            return Optional.empty();
+        }
     }
 
     @Override

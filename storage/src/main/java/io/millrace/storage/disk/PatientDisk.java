@@ -28,6 +28,11 @@ public record PatientDisk(Disk disk) implements Disk {
     }
 
     @Override
+    public void forceRange(FileChannel file, long from, long bytes) throws IOException {
+        disk.forceRange(file, from, bytes);
+    }
+
+    @Override
     public Optional<Preallocator> preallocator(Path directory) throws IOException {
         return disk.preallocator(directory);
     }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Flushes the logs of one log directory (group commit). Each round takes all logs with a request, and flushes each once or writes their new
- * data to the journal. Appends meanwhile wait for the next round. Runs on the flusher thread; {@link #request} and {@link #settle} are safe for
- * any thread.
+ * data to the journal. Appends meanwhile wait for the next round. Large flushes that no append waits for are {@link BackgroundFlushes}.
+ * Runs on the flusher thread; {@link #request} and {@link #settle} are safe for any thread.
  */
 public final class Flusher implements Worker.Step {
     private final Volume volume;
@@ -25,6 +25,12 @@ public final class Flusher implements Worker.Step {
     private final Inbox<Request> inbox = new Inbox<>(Request.class);
     private final List<LogFlush> round = new ArrayList<>();
     private final List<Request> settling = new ArrayList<>();
+    private final DirectFlushPolicy directFlushes = new DirectFlushPolicy();
+    private final BackgroundFlushes background;
+
+    /** Requests from the inbox. Between rounds only those for the log that is being flushed in the background. */
+    private final List<Request> requests = new ArrayList<>();
+
     private final Worker worker;
 
     private static final class Request extends Inbox.Item {
@@ -48,7 +54,12 @@ public final class Flusher implements Worker.Step {
         this.volume = volume;
         this.journal = journal;
         this.replayed = replayed;
+        this.background = new BackgroundFlushes(threads.blocking(), volume::nowMs, this::wake);
         this.worker = threads.start("log-flusher " + volume.path(), this);
+    }
+
+    private void wake() {
+        worker.wake();
     }
 
     /** Requests a flush of everything written to a log so far. */
@@ -75,7 +86,7 @@ public final class Flusher implements Worker.Step {
 
     @Override
     public boolean isIdle() {
-        return inbox.isEmpty();
+        return inbox.isEmpty() && !background.hasFinished();
     }
 
     @Override
@@ -85,15 +96,25 @@ public final class Flusher implements Worker.Step {
 
     @Override
     public boolean run() {
-        int taken = 0;
+        boolean hasWork = background.hasFinished();
+        if (hasWork) {
+            finishBackgroundFlush();
+        }
         @Nullable Request request;
         while ((request = inbox.take()) != null) {
-            taken++;
-            take(request);
+            hasWork = true;
+            requests.add(request); // before any log is started, so that none is in the round twice
         }
-        if (taken == 0) {
+        if (!hasWork) {
             return false;
         }
+        requests.removeIf(this::take);
+        round.removeIf(this::moveToBackground);
+        runRound();
+        return true;
+    }
+
+    private void runRound() {
         try {
             if (!round.isEmpty() && volume.isOnline()) {
                 long startNanos = System.nanoTime();
@@ -103,28 +124,64 @@ public final class Flusher implements Worker.Step {
             if (!settling.isEmpty() && volume.isOnline()) {
                 settleAll();
             }
+            if (volume.isOnline()) {
+                background.startNext();
+            }
         } catch (IOException | RuntimeException e) {
             volume.fail(e);
         }
         round.clear();
         settling.forEach(this::complete);
         settling.clear();
-        return true;
     }
 
-    private void take(Request request) {
+    private void finishBackgroundFlush() {
+        SlicedFlush finished = background.takeRunning();
+        if (finished == null) {
+            return;
+        }
+        try {
+            Flushed result = finished.result();
+            if (volume.isOnline()) {
+                report(List.of(finished.log()), List.of(result));
+            }
+        } catch (IOException | RuntimeException e) {
+            volume.fail(e);
+        }
+    }
+
+    /** Returns false if the request has to wait. */
+    private boolean take(Request request) {
         LogFlush log = request.log;
+        if (background.isRunning(log)) {
+            if (request.settled != null) {
+                background.hurry();
+            }
+            return false;
+        }
         if (request.settled != null) {
             settling.add(request);
-            return;
+            return true;
         }
         log.start();
         if (log.onClose() == null) {
             round.add(log);
         } else {
-            round.remove(log); // from an earlier request of this round: the log's directory may soon be deleted
+            background.remove(log);
             close(log);
         }
+        return true;
+    }
+
+    /** Returns false if the log stays in the round. One with entries in the journal does, because the journal uses its files. */
+    private boolean moveToBackground(LogFlush log) {
+        boolean moves = log.suitsBackground() && !journal.contains(log);
+        if (moves) {
+            background.add(log);
+        } else {
+            background.remove(log);
+        }
+        return moves;
     }
 
     private void complete(Request request) {
@@ -138,6 +195,7 @@ public final class Flusher implements Worker.Step {
 
     private void settleAll() throws IOException {
         List<LogFlush> logs = settling.stream().map(request -> request.log).toList();
+        logs.forEach(background::remove);
         flush(logs);
         if (journal.logs().stream().anyMatch(logs::contains)) {
             clearJournal();
@@ -146,7 +204,14 @@ public final class Flusher implements Worker.Step {
 
     private void close(LogFlush log) {
         Runnable onClose = log.onClose();
-        journal.forget(log);
+        try {
+            if (journal.contains(log) && volume.isOnline()) {
+                // The partition may come back to this directory, with other records at the same positions.
+                clearJournal();
+            }
+        } catch (IOException | RuntimeException e) {
+            volume.fail(e);
+        }
         try {
             log.close();
         } catch (IOException e) {
@@ -158,6 +223,12 @@ public final class Flusher implements Worker.Step {
     }
 
     private void flushRound() throws IOException {
+        long startMs = volume.nowMs();
+        if (directFlushes.startRound(round.size(), startMs) && Journal.hasSmallAppend(round.getFirst())) {
+            flush(round);
+            directFlushes.flushed(startMs, volume.nowMs());
+            return;
+        }
         List<LogFlush> remaining = journal.take(round);
         if (!remaining.isEmpty()) {
             flush(remaining);
@@ -184,6 +255,11 @@ public final class Flusher implements Worker.Step {
     /** Stops the thread after it has flushed everything requested before, and leaves no journal for the next start. */
     public void stop() {
         worker.stop();
+        background.hurry();
+        finishBackgroundFlush();
+        requests.removeIf(this::take);
+        round.addAll(background.removeAll());
+        runRound();
         try {
             if (volume.isOnline()) {
                 flushJournaledLogs();
@@ -195,7 +271,10 @@ public final class Flusher implements Worker.Step {
     }
 
     private void flush(List<LogFlush> logs) throws IOException {
-        List<Flushed> results = ParallelFlush.flush(logs, volume.helpers());
+        report(logs, ParallelFlush.flush(logs, volume.helpers()));
+    }
+
+    private void report(List<LogFlush> logs, List<Flushed> results) throws IOException {
         if (results.stream().anyMatch(Flushed::newDirectory)) {
             new PatientDisk(volume.disk()).syncDirectory(volume.topics());
         }

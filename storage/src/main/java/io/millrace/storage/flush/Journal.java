@@ -91,6 +91,11 @@ public final class Journal {
                         || ++directRounds % DIRECT_ROUNDS_MAX == 0);
     }
 
+    /** Whether the journal could take the new data of a log that is alone in its round. */
+    static boolean hasSmallAppend(LogFlush log) {
+        return log.forJournal(MAX_APPEND_BYTES) != null;
+    }
+
     private static boolean isLarge(LogFlush.Unflushed append) {
         return append.bytes() > MAX_APPEND_BYTES;
     }
@@ -170,14 +175,13 @@ public final class Journal {
         return parts().flatMap(part -> part.logs().stream()).distinct().toList();
     }
 
+    boolean contains(LogFlush log) {
+        return parts().anyMatch(part -> part.logs().contains(log));
+    }
+
     private Stream<JournalPart> parts() {
         return Stream.of(Optional.ofNullable(current), Optional.ofNullable(other))
                 .flatMap(Optional::stream);
-    }
-
-    /** Removes a log whose files are closed. */
-    void forget(LogFlush log) {
-        parts().forEach(part -> part.logs().remove(log));
     }
 
     /** Removes all entries durably, else a replay could restore records that are truncated after this. All {@link #logs} have been flushed. */

@@ -18,9 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The files of one log that the flusher has to flush. The log's writer adds a file before it moves the flush target into it, so a flush up to
- * the target finds every file it needs. Used by the flusher thread, unless stated otherwise.
+ * the target finds every file it needs. Used by the flusher thread or one that flushes for it, unless stated otherwise.
  */
 public final class LogFlush {
+    /** Smaller flushes are mostly waiting time, so many of them have to run in parallel. */
+    private static final int BACKGROUND_BYTES_MIN = 4 << 20;
+
     private final Disk disk;
     private final LogState state;
     private final Queue<SegmentWriter> writers = new ConcurrentLinkedQueue<>();
@@ -60,6 +63,34 @@ public final class LogFlush {
     /** Starts a flush: requests from now on need another one. */
     void start() {
         requested.set(false);
+    }
+
+    /** Whether appends, a move or the closing of the log may wait for its flush. Safe for any thread. */
+    boolean isAwaited() {
+        return state.config().durability() == LogConfig.Durability.DISK || onClose != null || state.hasFlushCallback();
+    }
+
+    /** Whether the next flush has megabytes or most of a segment to write, and no append waits for it. */
+    boolean suitsBackground() {
+        return !isAwaited()
+                && state.durable().offset() > covered.offset() // else the appends are from a time at durability=disk
+                && unflushedBytes()
+                        >= Math.min(BACKGROUND_BYTES_MIN, state.config().segmentBytes() / 2);
+    }
+
+    Iterable<SegmentWriter> writers() {
+        return writers;
+    }
+
+    /** The bytes at the start of a segment that are on disk. */
+    int flushedBytes(SegmentWriter writer) {
+        return writer.segment().baseOffset() == covered.segmentBaseOffset() ? covered.position() : 0;
+    }
+
+    long unflushedBytes() {
+        return writers.stream()
+                .mapToLong(writer -> writer.segment().sizeInBytes() - flushedBytes(writer))
+                .sum();
     }
 
     /**

@@ -30,7 +30,7 @@ public final class LogState {
     private volatile LogPosition flushTarget;
     private volatile LogPosition durable;
     private volatile LogPosition flushed;
-    private volatile Runnable onFlush = () -> {};
+    private volatile @Nullable Runnable onFlush;
     private volatile LogPosition recoveryPoint;
     private volatile boolean newDirectory;
     private volatile UnstableTransactions.View unstable = UnstableTransactions.View.NONE;
@@ -147,7 +147,14 @@ public final class LogState {
 
     public void flushed(LogPosition position) {
         flushed = position;
-        onFlush.run();
+        Runnable callback = onFlush;
+        if (callback != null) {
+            callback.run();
+        }
+    }
+
+    public boolean hasFlushCallback() {
+        return onFlush != null;
     }
 
     /** Sets a callback that runs on the flusher thread after each flush. */

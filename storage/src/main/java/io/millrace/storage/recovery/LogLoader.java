@@ -95,7 +95,7 @@ public final class LogLoader {
 
     /** Whether the last process may have been killed before it flushed the names of the log's newest files. */
     private boolean mayHaveUnflushedNames() {
-        return !segments.isEmpty() && segments.getLast().baseOffset() != recoveryPoint.segmentBaseOffset();
+        return segments.isEmpty() || segments.getLast().baseOffset() != recoveryPoint.segmentBaseOffset();
     }
 
     private ProducerLoader producers() {

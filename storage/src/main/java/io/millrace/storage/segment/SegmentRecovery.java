@@ -153,9 +153,21 @@ public final class SegmentRecovery {
 
     private void truncateFile(int end) throws IOException {
         try (FileChannel channel = disk.openToWrite(segment.log().path())) {
-            channel.truncate(end);
-            channel.force(true);
+            truncateDurably(channel, end);
         }
+    }
+
+    /**
+     * Removes the end of a segment file for good. One byte of it stays until the rest is gone from the disk. After a kill in between, recovery
+     * would otherwise find nothing to flush, and a later power failure could bring the removed batches back.
+     */
+    static void truncateDurably(FileChannel file, int end) throws IOException {
+        if (file.size() > end) {
+            file.truncate(end + 1L);
+            file.force(true);
+        }
+        file.truncate(end);
+        file.force(true);
     }
 
     /** Whether the last index entries match their batches. Otherwise empties the indexes. */

@@ -225,9 +225,8 @@ public final class SegmentWriter {
         try {
             if (channel != null) {
                 FileChannel file = openChannel();
-                file.truncate(segment.sizeInBytes());
+                SegmentRecovery.truncateDurably(file, segment.sizeInBytes());
                 tail.removed();
-                file.force(true);
                 file.position(segment.sizeInBytes());
             }
             if (beforeStaged != null) {
@@ -303,16 +302,30 @@ public final class SegmentWriter {
 
     /** Flushes everything that was written before the call. */
     public void force() throws IOException {
+        flushIfDirty(file -> {
+            dirty = false;
+            file.force(false);
+            segment.transactions().force();
+        });
+    }
+
+    /** Flushes some written bytes ahead of the next {@link #force}. */
+    public void forceRange(long from, long bytes) throws IOException {
+        flushIfDirty(file -> disk.forceRange(file, from, bytes));
+    }
+
+    private interface Flush {
+        void run(FileChannel file) throws IOException;
+    }
+
+    private void flushIfDirty(Flush flush) throws IOException {
         forcing.lock();
         try {
             if (failure != null) {
                 throw new IOException("An earlier flush of " + segment.log().path() + " has failed", failure);
             }
             if (dirty && channel != null) {
-                FileChannel file = OsError.whenFilesCanBeOpened(this::openChannel);
-                dirty = false;
-                file.force(false);
-                segment.transactions().force();
+                flush.run(OsError.whenFilesCanBeOpened(this::openChannel));
             }
         } catch (IOException e) {
             failure = failure == null ? e : failure;

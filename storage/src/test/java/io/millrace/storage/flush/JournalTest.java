@@ -10,12 +10,14 @@ import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.SimStore;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.FileDisk;
 import io.millrace.storage.journal.JournalEntry;
 import io.millrace.storage.journal.JournalFile;
 import io.millrace.storage.journal.JournalReader;
+import io.millrace.storage.log.PartitionMetadata;
 import io.millrace.storage.sim.ManualWorkers;
 import io.millrace.storage.sim.SimDisk;
 import io.millrace.storage.sim.SimFault;
@@ -27,11 +29,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -171,6 +175,45 @@ class JournalTest {
         }
     }
 
+    /** A replica that is reassigned to another broker and back has the same topic id. */
+    @Test
+    void doesNotRestoreRecordsOfADeletedLogToItsSuccessor() throws IOException {
+        SimDisk disk = new SimDisk(() -> 1_000, random);
+        ManualWorkers workers = new ManualWorkers();
+        LogStore store = DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers);
+        List<PartitionLog> logs = logs(store, workers);
+        appendToAll(logs, workers);
+        appendToAll(logs, workers);
+        var deleted = store.delete(logs.getFirst().partition());
+        workers.drain(random);
+        assertThat(deleted).isCompleted();
+        appendToAll(logs(store, workers).subList(0, 1), workers);
+
+        ManualWorkers fresh = new ManualWorkers();
+        List<PartitionLog> after =
+                logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh), fresh);
+
+        assertThat(after.getFirst().end().offset()).isEqualTo(1);
+        assertThat(after.getLast().end().offset()).isEqualTo(2);
+    }
+
+    /** The replay restores entries only to a log with their topic id, so that must be on disk. */
+    @Test
+    void keepsTheTopicIdOfALogThatWasKilledBeforeItsFirstSegment() throws IOException {
+        TopicIdPartition partition = SimStore.partition(0);
+        Path path = DATA.resolve("topics/t-0");
+        for (int seed = 1; seed <= 20; seed++) {
+            var sim = new SimStore(seed, DATA.toString());
+            sim.disk().createDirectories(path);
+            PartitionMetadata.write(sim.disk(), path, partition.topicId());
+            sim.kill();
+            sim.log(partition, LogConfig.DEFAULTS);
+
+            assertThat(PartitionMetadata.read(sim.disk().afterPowerFailure(), path))
+                    .contains(partition.topicId());
+        }
+    }
+
     @Test
     void flushesTheLogsDirectlyWithoutSpaceForTheJournal() throws IOException {
         SimDisk disk = new SimDisk(() -> 1_000, random);
@@ -284,18 +327,23 @@ class JournalTest {
         assertThat(disk.list(DATA.resolve("journal"))).isEmpty();
     }
 
-    @Test
-    void createsTheJournalForASingleLogUnderSteadyLoad() throws IOException {
+    /** The clock advances each time it is read, so a flush takes at least that long. */
+    @ParameterizedTest
+    @CsvSource({"0, 0", "3, 1"})
+    void createsTheJournalForASingleLogUnderSteadyLoadIfTheDiskIsSlow(long flushMs, int journalFiles)
+            throws IOException {
         SimDisk disk = new SimDisk(() -> 1_000, random);
         ManualWorkers workers = new ManualWorkers();
-        List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers)
-                .subList(0, 1);
+        var nowMs = new AtomicLong(1_000);
+        LogStoreConfig config = LogStoreConfig.of(DATA).withClock(() -> Instant.ofEpochMilli(nowMs.addAndGet(flushMs)));
+        List<PartitionLog> logs =
+                logs(DiskLogStore.open(config, disk, workers), workers).subList(0, 1);
 
         for (int i = 0; i < 1_100; i++) {
             appendToAll(logs, workers);
         }
 
-        assertThat(disk.list(DATA.resolve("journal"))).hasSize(1);
+        assertThat(disk.list(DATA.resolve("journal"))).hasSize(journalFiles);
         ManualWorkers fresh = new ManualWorkers();
         LogStore recovered = DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh);
         assertThat(logs(recovered, fresh).getFirst().end().offset()).isEqualTo(1_100);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -31,6 +32,7 @@ public final class SimDisk implements Disk {
     private boolean shortWrites;
     private boolean outdated;
     private boolean congested;
+    private LongConsumer onForceRange = _ -> {};
 
     public SimDisk(LongSupplier clock, Random random) {
         this(new SimDirectory(), clock, random, new HashMap<>());
@@ -240,6 +242,17 @@ public final class SimDisk implements Disk {
     @Override
     public BlockFile openToWriteBlocks(Path file) throws IOException {
         return new BlockFile(openToWrite(file), SimFile.SECTOR);
+    }
+
+    /** Has the faults of a flush. */
+    @Override
+    public void forceRange(FileChannel file, long from, long bytes) throws IOException {
+        onForceRange.accept(from);
+        file.force(false);
+    }
+
+    public void onForceRange(LongConsumer position) {
+        onForceRange = position;
     }
 
     @Override

@@ -177,6 +177,9 @@ final class LogModel {
 
     /** Sets the high watermark to the durable end. */
     void commit(PartitionLog log) {
+        if (isBeingTruncated()) {
+            return; // the truncation may remove the records
+        }
         committed = log.durableEnd().offset();
         highestCommitted = Math.max(highestCommitted, committed);
         log.committed(committed);
@@ -471,26 +474,6 @@ final class LogModel {
 
     boolean mayHaveMoved() {
         return mayHaveMoved;
-    }
-
-    /** Checks that retention has deleted only old records. */
-    void checkRetention(long startBefore, long start, long nowMs) {
-        for (int offset = (int) startBefore; offset < start; offset++) {
-            if (!gaps.get(offset)
-                    && (isLastOfItsKey(offset) || !config.cleanup().compacts())) {
-                assertThat(nowMs - records.get(offset).timestampMs())
-                        .as("age of offset %d of %s, which retention has deleted", offset, partition)
-                        .isGreaterThan(config.retentionMs());
-            }
-        }
-    }
-
-    private boolean isLastOfItsKey(int offset) {
-        Keyed last = records.get(offset).record();
-        return last.value() != null
-                && records.stream()
-                        .skip(offset + 1)
-                        .noneMatch(later -> later.record().key().equals(last.key()));
     }
 
     /** Number of records that compaction had removed, added up over all checks. */

@@ -299,7 +299,8 @@ final class ModelRun {
             return;
         }
         for (int i = 0; i < before.size(); i++) {
-            models.get(i).checkRetention(before.get(i), log(models.get(i)).logStartOffset(), nowMs);
+            new ModelRetention(models.get(i))
+                    .check(before.get(i), log(models.get(i)).logStartOffset(), nowMs);
         }
     }
 

@@ -191,7 +191,7 @@ class PreallocationTest {
             sim.runWorkers();
 
             assertThat(sim.disk().size(firstFile(log)) - log.sizeInBytes())
-                    .isBetween(10L * batch().remaining(), 64L * batch().remaining());
+                    .isBetween(10L * batch().remaining(), 32L * batch().remaining());
         }
         assertThat(sim.disk().size(firstFile(log)) - log.sizeInBytes()).isLessThan(31L * batch().remaining());
     }

@@ -132,9 +132,7 @@ final class CleanerRun {
                     + " need more memory than log.cleaner.dedupe.buffer.size=" + config.keyBytes());
         }
         group(keys.latestOffset() + 1);
-        requireOpen(volume.cleanedOffsets()
-                .changing(
-                        log.state(), cleanable.cleanableTo(), volume.assigned().values()));
+        requireOpen(volume.cleanedOffsets().changing(log.state(), cleanable.cleanableTo()));
         CleanedTransactions transactions = new CleanedTransactions(aborted, 0);
         return new Pass(keys.latestOffset() + 1, rewriter(keys, transactions, snapshot), transactions);
     }
@@ -228,8 +226,7 @@ final class CleanerRun {
     }
 
     private void finish(Pass present) throws IOException {
-        requireOpen(volume.cleanedOffsets()
-                .cleaned(log.state(), present.cleanedTo, volume.assigned().values()));
+        requireOpen(volume.cleanedOffsets().cleaned(log.state(), present.cleanedTo));
         LOG.info(
                 "{}: compacted up to offset {}, from {} to {} bytes",
                 log.partition(),

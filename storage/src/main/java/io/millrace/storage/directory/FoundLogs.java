@@ -2,6 +2,7 @@ package io.millrace.storage.directory;
 
 import io.millrace.storage.disk.CorruptFileException;
 import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.LogNames;
 import io.millrace.storage.log.PartitionMetadata;
@@ -46,6 +47,20 @@ public final class FoundLogs {
         LogTruncationFiles.recover(volume, points);
         this.outdated = points.keySet().removeAll(deletedLogs());
         assignLogs();
+        forgetCompactionOfDeletedLogs();
+    }
+
+    /** The last run may have ended between the deletion of a log and that of its entry. */
+    private void forgetCompactionOfDeletedLogs() throws IOException {
+        volume.cleanedOffsets().retain(volume.assigned().values());
+        try {
+            volume.cleanedOffsets().save();
+        } catch (IOException e) {
+            if (!DiskFault.isDiskFull(e)) {
+                throw e;
+            }
+            LOG.debug("{} is full. The maintenance thread saves the progress of compaction later", volume.path(), e);
+        }
     }
 
     private Map<TopicIdPartition, Checkpoint.Point> readCheckpoint() throws IOException {

@@ -44,6 +44,9 @@ public final class CleanedOffsets {
     /** Guarded by this. The keys have no topic names, only ids. */
     private final Map<TopicIdPartition, Progress> logs = new HashMap<>();
 
+    /** Whether the file lacks a change. Guarded by this. */
+    private boolean unsaved;
+
     private record Progress(long cleanedTo, long changedTo) {}
 
     private CleanedOffsets(Disk disk, Path file, boolean lost) {
@@ -99,46 +102,62 @@ public final class CleanedOffsets {
     /**
      * Records durably that compaction may change a log up to an offset. Must be called before it does.
      *
-     * @param present the logs of the directory; entries of other logs are deleted
      * @return false if the log is closed. A truncated log is closed first, so its new records never count as compacted
      */
-    public synchronized boolean changing(LogState log, long to, Collection<TopicIdPartition> present)
-            throws IOException {
+    public synchronized boolean changing(LogState log, long to) throws IOException {
         if (log.refusal() != null) {
             return false;
         }
         Progress before = of(log.partition());
         if (to > before.changedTo) {
-            put(log.partition(), new Progress(before.cleanedTo, to), present);
+            put(log.partition(), new Progress(before.cleanedTo, to));
         }
         return true;
     }
 
     /** Records durably that a log is compacted up to an offset. Returns false if the log is closed, like {@link #changing}. */
-    public synchronized boolean cleaned(LogState log, long to, Collection<TopicIdPartition> present)
-            throws IOException {
+    public synchronized boolean cleaned(LogState log, long to) throws IOException {
         if (log.refusal() != null) {
             return false;
         }
-        put(log.partition(), new Progress(to, Math.max(to, of(log.partition()).changedTo)), present);
+        put(log.partition(), new Progress(to, Math.max(to, of(log.partition()).changedTo)));
         return true;
     }
 
     /** Records durably that a log was truncated. Must be called before new records follow. */
-    public synchronized void truncateTo(TopicIdPartition log, long end, Collection<TopicIdPartition> present)
-            throws IOException {
+    public synchronized void truncateTo(TopicIdPartition log, long end) throws IOException {
         Progress before = of(log);
         if (before.changedTo > end || before.cleanedTo > end) {
-            put(log, new Progress(Math.min(before.cleanedTo, end), Math.min(before.changedTo, end)), present);
+            put(log, new Progress(Math.min(before.cleanedTo, end), Math.min(before.changedTo, end)));
         }
     }
 
-    private synchronized void put(TopicIdPartition log, Progress progress, Collection<TopicIdPartition> present)
-            throws IOException {
+    private synchronized void put(TopicIdPartition log, Progress progress) throws IOException {
+        logs.put(nameless(log.topicId(), log.partition()), progress);
+        unsaved = true;
+        save();
+    }
+
+    /**
+     * Forgets a deleted log. {@link #save} must follow before the partition comes back to this directory: its new records would count as
+     * flushed, so that the journal would not restore them.
+     */
+    public synchronized void remove(TopicIdPartition log) {
+        unsaved |= logs.remove(nameless(log.topicId(), log.partition())) != null;
+    }
+
+    /** As {@link #remove}, for all other logs. */
+    public synchronized void retain(Collection<TopicIdPartition> present) {
         Set<TopicIdPartition> known = new HashSet<>();
         present.forEach(each -> known.add(nameless(each.topicId(), each.partition())));
-        logs.keySet().retainAll(known);
-        logs.put(nameless(log.topicId(), log.partition()), progress);
+        unsaved |= logs.keySet().retainAll(known);
+    }
+
+    /** Makes all changes durable. */
+    public synchronized void save() throws IOException {
+        if (!unsaved) {
+            return;
+        }
         ByteBuffer contents = ByteBuffer.allocate(4 + logs.size() * ENTRY).putInt(logs.size());
         logs.forEach((of, to) -> contents.putLong(of.topicId().getMostSignificantBits())
                 .putLong(of.topicId().getLeastSignificantBits())
@@ -146,5 +165,6 @@ public final class CleanedOffsets {
                 .putLong(to.cleanedTo)
                 .putLong(to.changedTo));
         FORMAT.write(disk, file, contents.flip());
+        unsaved = false;
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.storage.maintenance;
 
 import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.log.Volume;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,6 +38,27 @@ final class DeletedLogs {
         if (renamed) {
             disk.syncDirectory(volume.topics());
         }
+    }
+
+    /** Removes the renamed logs from the cleaner's checkpoint. On a full volume their files make room for it. */
+    void forgetCompaction() throws IOException {
+        tasks.stream()
+                .filter(this::leavesDirectory)
+                .forEach(task -> volume.cleanedOffsets().remove(task.partition));
+        try {
+            volume.cleanedOffsets().save();
+        } catch (IOException e) {
+            if (!DiskFault.isDiskFull(e)) {
+                throw e;
+            }
+            deletes.freeAll();
+            volume.cleanedOffsets().save();
+        }
+    }
+
+    /** False if only a future log is deleted, beside the partition's current one. */
+    boolean leavesDirectory(MaintenanceTask.DeleteLog task) {
+        return !task.isFutureLog || !volume.has(task.partition);
     }
 
     private boolean rename(MaintenanceTask.DeleteLog task) throws IOException {

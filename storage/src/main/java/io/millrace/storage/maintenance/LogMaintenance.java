@@ -130,7 +130,7 @@ public final class LogMaintenance implements Worker.Step {
             case MaintenanceTask.ReplaceSegments replace -> replaceSegments(replace);
             case MaintenanceTask.Truncate truncate -> truncations.add(truncate);
             case MaintenanceTask.DeleteLog delete -> {
-                if (!delete.isFutureLog || !volume.has(delete.partition)) {
+                if (deletedLogs.leavesDirectory(delete)) {
                     checkpoint.remove(delete.partition);
                 }
                 deletedLogs.add(delete);
@@ -187,6 +187,7 @@ public final class LogMaintenance implements Worker.Step {
         }
         newStarts.clear();
         deletedLogs.rename();
+        deletedLogs.forgetCompaction();
         deletedLogs.takeAll().forEach(delete -> delete.done.complete(null));
         truncateAll();
         deletes.deleteDue(volume.isShortOfSpace() ? Long.MAX_VALUE : volume.nowMs());
@@ -253,11 +254,7 @@ public final class LogMaintenance implements Worker.Step {
                     log,
                     LogTruncationFiles.truncate(
                             volume.openFiles(), each.log.path(), each.target, indexIntervalBytes, false));
-            volume.cleanedOffsets()
-                    .truncateTo(
-                            log,
-                            each.target.recoveryPoint().offset(),
-                            volume.assigned().values());
+            volume.cleanedOffsets().truncateTo(log, each.target.recoveryPoint().offset());
         }
         checkpoint.write();
         LogTruncationFiles.finish(disk, volume.path());

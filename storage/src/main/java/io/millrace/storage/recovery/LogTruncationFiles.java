@@ -181,7 +181,7 @@ public final class LogTruncationFiles {
                 LogConfig config = volume.config().configs().apply(log).orElse(LogConfig.DEFAULTS);
                 points.put(log, truncate(volume.openFiles(), path, each.getValue(), config.indexIntervalBytes(), true));
                 volume.cleanedOffsets()
-                        .truncateTo(log, each.getValue().recoveryPoint().offset(), points.keySet());
+                        .truncateTo(log, each.getValue().recoveryPoint().offset());
                 LOG.info(
                         "{}: completed the interrupted truncation to offset {}",
                         log,

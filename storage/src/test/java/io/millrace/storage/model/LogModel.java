@@ -66,6 +66,9 @@ final class LogModel {
      */
     private final Set<Long> uncertainProducers = new HashSet<>();
 
+    /** They are uncertain again when the log loses a batch of theirs, which may be the only one that it knew. */
+    private final Set<Long> onceUncertain = new HashSet<>();
+
     /** For producers that were forgotten: the offset from which on the log knows their batches again. */
     private final Map<Long, Long> knownFrom = new HashMap<>();
 
@@ -401,7 +404,12 @@ final class LogModel {
         if (!pending.isEmpty() && pending.element().baseOffset() == end && batches.isEmpty()) {
             addGapsTo(end); // the append may have started the first segment
         }
+        long committedBefore = highestCommitted;
         completeTruncation(log, end);
+        if (lostPageCache && config.durability() == LogConfig.Durability.MEMORY) {
+            // The power failure may have ended the log where a truncation would have.
+            highestCommitted = Math.max(highestCommitted, committedBefore);
+        }
         checkEnd(end, lostPageCache);
         pending.clear();
         rejectedProducers.clear();
@@ -449,12 +457,16 @@ final class LogModel {
         }
         if (memory && log.logStartOffset() == end) {
             uncertainProducers.addAll(nextSequence.keySet());
+            onceUncertain.addAll(uncertainProducers);
         }
     }
 
     private void removeBehind(long end) {
         records.subList((int) end, records.size()).clear();
         gaps.clear((int) end, Integer.MAX_VALUE);
+        batches.stream()
+                .filter(batch -> batch.lastOffset() >= end && onceUncertain.contains(batch.producerId()))
+                .forEach(batch -> uncertainProducers.add(batch.producerId()));
         batches.removeIf(batch -> batch.lastOffset() >= end);
         nextSequence.clear();
         batches.stream()

@@ -317,6 +317,9 @@ final class ModelRun {
         if (!opening.isDone()) {
             runWorkersWithSpace();
         }
+        if (disk.hasCrashed()) {
+            throw new SimulatedCrash(); // a future has caught the first one
+        }
         if (!areAllOnline()) {
             return; // the next start deletes the old log
         }

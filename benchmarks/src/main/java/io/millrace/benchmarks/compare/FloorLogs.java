@@ -1,5 +1,6 @@
 package io.millrace.benchmarks.compare;
 
+import io.millrace.storage.LogConfig.Durability;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.FileDisk;
 import io.millrace.storage.disk.Preallocator;
@@ -25,9 +26,11 @@ final class FloorLogs implements AutoCloseable {
     private final long[] sizes;
     private final Optional<Preallocator> preallocator;
     private final PreallocatedTail[] tails;
+    private final Durability durability;
     private int last;
 
-    FloorLogs(Path directory, int count) throws IOException {
+    FloorLogs(Path directory, int count, Durability durability) throws IOException {
+        this.durability = durability;
         paths = new Path[count];
         files = new FileChannel[count];
         sizes = new long[count];
@@ -57,7 +60,7 @@ final class FloorLogs implements AutoCloseable {
     /** Does what makes Millrace's appends cheaper: allocates space ahead, and creates the last block of a small write as one piece. */
     private void preallocate(Preallocator ahead, long end) throws IOException {
         if (end > tails[last].end()) {
-            tails[last].extend(ahead, paths[last], sizes[last], end + PREALLOCATED_BYTES / files.length);
+            tails[last].extend(ahead, paths[last], sizes[last], end + PREALLOCATED_BYTES / files.length, durability);
             if (files[last].size() < tails[last].end()) {
                 throw new IOException(
                         "Cannot preallocate " + paths[last] + ", so the floor would be too high. Is the volume full?");

@@ -1,6 +1,7 @@
 package io.millrace.storage.append;
 
 import io.millrace.storage.LogConfig;
+import io.millrace.storage.journal.JournalFile;
 
 /** Decides when the file of a log is extended, and how far. Used by the thread that holds the log's writer role. */
 final class PreallocationPolicy {
@@ -8,7 +9,7 @@ final class PreallocationPolicy {
     private static final int DISK_STEPS_AHEAD = 32;
 
     /** Larger writes never go to the journal, and their flushes take longer in preallocated space. */
-    private static final int DISK_WRITE_BYTES_MAX = 256 << 10;
+    private static final int DISK_WRITE_BYTES_MAX = JournalFile.ENTRY_BYTES_MAX;
 
     private final BusyPeriod busy;
     private long bytesSinceStep;

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 record LinuxPreallocator(int cacheBlockBytes) implements Preallocator {
     private static final Logger LOG = LoggerFactory.getLogger(LinuxPreallocator.class);
     private static final int STEP_BYTES = 1 << 20;
-    private static final int CACHE_BLOCK_BYTES = 64 << 10;
+    private static final int CACHE_BLOCK_BYTES = 256 << 10;
     private static final int O_WRONLY = 1;
     private static final int O_CLOEXEC = 0x80000;
     private static final int PROT_READ = 1;

@@ -17,7 +17,7 @@ public interface Preallocator {
 
     /**
      * Returns a new read-only view of the zeros for one block of the page cache, which is cheaper to create at once than by several small writes.
-     * At most 64 KB, and empty if the page cache has single pages only.
+     * At most 256 KB, and empty if the page cache has single pages only.
      */
     ByteBuffer zeroBlock();
 

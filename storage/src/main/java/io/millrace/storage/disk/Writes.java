@@ -12,19 +12,24 @@ import java.nio.channels.FileChannel;
 public final class Writes {
     static final int PIECE_BYTES = 128 << 10;
 
+    /** Java gathers only at the channel's position, and setting that costs about as much as a second write. */
+    private static final int GATHERED_MIN = 3;
+
     private Writes() {}
 
     /**
      * Writes the first {@code count} buffers completely.
      *
-     * @param from the present position of the channel
+     * @param from the position in the file
      */
     public static void fully(FileChannel channel, ByteBuffer[] buffers, int count, long from) throws IOException {
         long at = from;
         int first = 0;
         while (first < count) {
             int gathered = gatherable(buffers, first, count);
-            at += gathered > 1 ? channel.write(buffers, first, gathered) : writePiece(channel, buffers[first], at);
+            at += gathered >= GATHERED_MIN
+                    ? channel.position(at).write(buffers, first, gathered)
+                    : writePiece(channel, buffers[first], at);
             while (first < count && !buffers[first].hasRemaining()) {
                 first++;
             }
@@ -49,7 +54,7 @@ public final class Writes {
             buffer.limit(buffer.position() + PIECE_BYTES - (int) (at % PIECE_BYTES));
         }
         try {
-            return channel.write(buffer);
+            return channel.write(buffer, at);
         } finally {
             buffer.limit(limit);
         }

@@ -197,7 +197,7 @@ public final class Flusher implements Worker.Step {
         List<LogFlush> logs = settling.stream().map(request -> request.log).toList();
         logs.forEach(background::remove);
         flush(logs);
-        if (journal.logs().stream().anyMatch(logs::contains)) {
+        if (logs.stream().anyMatch(journal::contains)) {
             clearJournal();
         }
     }

@@ -1,6 +1,7 @@
 package io.millrace.storage.segment;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.storage.LogConfig.Durability;
 import io.millrace.storage.disk.Preallocator;
 import io.millrace.storage.disk.Reads;
 import java.io.IOException;
@@ -18,8 +19,8 @@ public final class PreallocatedTail {
     private static final Logger LOG = LoggerFactory.getLogger(PreallocatedTail.class);
     private static final ByteBuffer NO_BLOCK = ByteBuffer.allocate(0);
 
-    /** A larger write creates large blocks by itself. Zeros would be one more copy, and a flush would write their block twice. */
-    private static final int FILLED_WRITE_BLOCKS_MAX = 2;
+    /** A flush writes the zeros too, so a file whose acknowledgements wait for flushes gets smaller blocks. */
+    private static final int FLUSHED_BLOCKS_PER_BLOCK = 4;
 
     /** The zeros reach at most to here. 0 if the file ends with its last batch. */
     private volatile long end;
@@ -30,18 +31,24 @@ public final class PreallocatedTail {
     /** The zeros for one block of the page cache. Empty if blocks are not filled. */
     private ByteBuffer zeroBlock = NO_BLOCK;
 
+    /** A larger write creates large blocks by itself. Zeros would be one more copy, and a flush would write their block twice. */
+    private int filledWriteBytesMax;
+
     public long end() {
         return end;
     }
 
     /** Extends the file. A failure is only logged, because appends work without the tail. */
-    public void extend(Preallocator preallocator, Path path, long writtenBytes, long to) {
+    public void extend(Preallocator preallocator, Path path, long writtenBytes, long to, Durability durability) {
         long from = Math.max(writtenBytes, allocatedEnd);
         end = to; // the file may grow even if the call fails
         try {
             preallocator.extend(path, from, to);
             allocatedEnd = to;
-            zeroBlock = preallocator.zeroBlock();
+            ByteBuffer zeros = preallocator.zeroBlock();
+            zeroBlock =
+                    durability == Durability.DISK ? zeros.slice(0, zeros.capacity() / FLUSHED_BLOCKS_PER_BLOCK) : zeros;
+            filledWriteBytesMax = zeros.capacity() / 2;
         } catch (IOException e) {
             LOG.debug("Cannot preallocate {} bytes", to - from, e);
             zeroBlock = NO_BLOCK;
@@ -54,7 +61,7 @@ public final class PreallocatedTail {
      */
     public void prepareWrite(FileChannel file, long from, long to) throws IOException {
         long cacheBlockBytes = zeroBlock.capacity();
-        if (to - from > FILLED_WRITE_BLOCKS_MAX * cacheBlockBytes || cacheBlockBytes == 0) {
+        if (to - from > filledWriteBytesMax || cacheBlockBytes == 0) {
             return;
         }
         long inBlock = to % cacheBlockBytes;

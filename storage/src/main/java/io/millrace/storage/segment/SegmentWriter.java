@@ -2,6 +2,7 @@ package io.millrace.storage.segment;
 
 import io.millrace.protocol.OsError;
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.storage.LogConfig.Durability;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.PatientDisk;
@@ -177,9 +178,9 @@ public final class SegmentWriter {
     }
 
     /** Extends the file with zeros, if it is open. They are removed by {@link #trim}, or by the flush of the sealed segment. */
-    public void preallocate(Preallocator preallocator, long to) {
+    public void preallocate(Preallocator preallocator, long to, Durability durability) {
         if (channel != null) {
-            tail.extend(preallocator, segment.log().path(), segment.sizeInBytes(), to);
+            tail.extend(preallocator, segment.log().path(), segment.sizeInBytes(), to, durability);
         }
     }
 
@@ -227,7 +228,6 @@ public final class SegmentWriter {
                 FileChannel file = openChannel();
                 SegmentRecovery.truncateDurably(file, segment.sizeInBytes());
                 tail.removed();
-                file.position(segment.sizeInBytes());
             }
             if (beforeStaged != null) {
                 segment.transactions().revertTo(beforeStaged.transactions);
@@ -248,7 +248,6 @@ public final class SegmentWriter {
     private FileChannel open() throws IOException {
         FileChannel opened =
                 disk.openToWrite(SegmentName.path(segment.directory(), segment.baseOffset(), SegmentName.LOG));
-        opened.position(segment.sizeInBytes());
         channel = opened;
         return opened;
     }

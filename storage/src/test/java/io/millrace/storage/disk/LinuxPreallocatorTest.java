@@ -22,10 +22,10 @@ class LinuxPreallocatorTest {
     @ParameterizedTest
     @CsvSource({
         "Linux, 6.12.48+deb13-amd64, ext4, 0",
-        "Linux, 6.16.0, ext4, 65536",
-        "Linux, 7.3.0-rc1, ext4, 65536",
+        "Linux, 6.16.0, ext4, 262144",
+        "Linux, 7.3.0-rc1, ext4, 262144",
         "Linux, 5.14.0-570.el9.x86_64, xfs, 0",
-        "Linux, 6.6, xfs, 65536",
+        "Linux, 6.6, xfs, 262144",
         "Linux, unknown, xfs, 0",
         "Linux, 7.3.0, btrfs, -1",
         "Mac OS X, 26.1, ext4, -1"
@@ -69,7 +69,7 @@ class LinuxPreallocatorTest {
             file.write(preallocator.zeroBlock());
         }
 
-        assertThat(path).hasBinaryContent(new byte[128 << 10]);
+        assertThat(path).hasBinaryContent(new byte[512 << 10]);
         assertThat(preallocator.zeroBlock().isReadOnly()).isTrue();
     }
 }

@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class WritesTest {
     private static final Path FILE = Path.of("/log");
@@ -37,6 +39,20 @@ final class WritesTest {
             assertThat(written.flip()).as("-Dseed=%d", seed).isEqualTo(expected.flip());
             assertThat(file.size()).isEqualTo(written.limit());
         }
+    }
+
+    @Test
+    void writesAtTheGivenPositionWhetherItGathersOrNot(@TempDir Path directory) throws IOException {
+        Path path = directory.resolve("log");
+        try (FileChannel file = new FileDisk().openToWrite(path)) {
+            for (String letters : List.of("a", "bcd", "ef", "ghij")) {
+                ByteBuffer[] buffers = letters.chars()
+                        .mapToObj(letter -> ByteBuffer.wrap(new byte[] {(byte) letter}))
+                        .toArray(ByteBuffer[]::new);
+                Writes.fully(file, buffers, buffers.length, file.size());
+            }
+        }
+        assertThat(path).hasContent("abcdefghij");
     }
 
     @Test

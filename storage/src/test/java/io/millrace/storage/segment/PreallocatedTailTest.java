@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.storage.LogConfig.Durability;
 import io.millrace.storage.disk.Preallocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,7 +45,7 @@ class PreallocatedTailTest {
 
         @Override
         public ByteBuffer zeroBlock() {
-            return ByteBuffer.allocate(100);
+            return ByteBuffer.allocate(400);
         }
 
         @Override
@@ -57,10 +58,21 @@ class PreallocatedTailTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"90, 110, 200", "110, 130, 0", "90, 200, 0", "90, 290, 300", "90, 291, 0", "990, 1010, 0"})
-    void fillsOnlyTheNewLastBlockOfASmallWrite(int from, int to, long filledEnd, @TempDir Path directory)
-            throws IOException {
-        tail.extend(preallocator, LOG, 0, 1050);
+    @CsvSource({
+        "DISK, 90, 110, 200",
+        "DISK, 110, 130, 0",
+        "DISK, 90, 200, 0",
+        "DISK, 90, 290, 300",
+        "DISK, 90, 291, 0",
+        "DISK, 990, 1010, 0",
+        "MEMORY, 90, 110, 0",
+        "MEMORY, 390, 590, 800",
+        "MEMORY, 390, 591, 0",
+        "MEMORY, 790, 810, 0"
+    })
+    void fillsOnlyTheNewLastBlockOfASmallWrite(
+            Durability durability, int from, int to, long filledEnd, @TempDir Path directory) throws IOException {
+        tail.extend(preallocator, LOG, 0, 1050, durability);
         try (FileChannel file = FileChannel.open(directory.resolve(LOG), CREATE, WRITE)) {
             tail.prepareWrite(file, from, to);
 
@@ -70,10 +82,10 @@ class PreallocatedTailTest {
 
     @Test
     void allocatesNothingTwiceUnlessTheTailWasRemoved() {
-        tail.extend(preallocator, LOG, 10, 100);
-        tail.extend(preallocator, LOG, 50, 200);
+        tail.extend(preallocator, LOG, 10, 100, Durability.DISK);
+        tail.extend(preallocator, LOG, 50, 200, Durability.DISK);
         tail.removed();
-        tail.extend(preallocator, LOG, 60, 300);
+        tail.extend(preallocator, LOG, 60, 300, Durability.DISK);
 
         assertThat(preallocator.allocated).containsExactly("10-100", "100-200", "60-300");
     }
@@ -81,9 +93,9 @@ class PreallocatedTailTest {
     @Test
     void leavesNoHoleAfterAFailedAllocation() {
         preallocator.fails = true;
-        tail.extend(preallocator, LOG, 10, 100);
+        tail.extend(preallocator, LOG, 10, 100, Durability.DISK);
         preallocator.fails = false;
-        tail.extend(preallocator, LOG, 50, 200);
+        tail.extend(preallocator, LOG, 50, 200, Durability.DISK);
 
         assertThat(preallocator.allocated).containsExactly("50-200");
     }

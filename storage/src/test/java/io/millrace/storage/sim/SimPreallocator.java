@@ -24,7 +24,7 @@ record SimPreallocator(SimDisk disk) implements Preallocator {
 
     @Override
     public ByteBuffer zeroBlock() {
-        return ByteBuffer.allocate(256).asReadOnlyBuffer();
+        return ByteBuffer.allocate(1024).asReadOnlyBuffer();
     }
 
     @Override

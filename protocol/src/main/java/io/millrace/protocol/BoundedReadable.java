@@ -37,20 +37,30 @@ final class BoundedReadable extends ByteBufferAccessor {
     public int remaining() {
         int remaining = super.remaining();
         if (lastLength > 0 && lastLength <= remaining) {
-            elements += Math.min(lastLength, ELEMENTS_MAX);
-            if (elements > ELEMENTS_MAX) {
-                throw new InvalidRequestException("The request has more than " + ELEMENTS_MAX + " array elements");
-            }
+            elements = addElements(elements, lastLength);
         }
         return remaining;
     }
 
     @Override
     public ByteBuffer readByteBuffer(int length) {
-        if (length < 0 || length > super.remaining()) {
-            throw new InvalidRequestException("A field has the length " + length + ", but only " + super.remaining()
-                    + " bytes are left in the request");
+        return super.readByteBuffer(checkLength(length, super.remaining()));
+    }
+
+    /** Returns the number of a request's array elements with one more array. */
+    static int addElements(int before, int added) {
+        if (added > ELEMENTS_MAX - before) {
+            throw new InvalidRequestException("The request has more than " + ELEMENTS_MAX + " array elements");
         }
-        return super.readByteBuffer(length);
+        return before + added;
+    }
+
+    /** Returns the length of a field if the rest of the request can hold it. */
+    static int checkLength(int length, int remaining) {
+        if (length < 0 || length > remaining) {
+            throw new InvalidRequestException(
+                    "A field has the length " + length + ", but only " + remaining + " bytes are left in the request");
+        }
+        return length;
     }
 }

@@ -69,9 +69,11 @@ public final class ErrorMapping {
 
     /** Removes the records, since their frame may have been released. */
     private static ApiMessage withoutRecords(ApiMessage request) {
-        if (request instanceof ProduceRequestData produce) {
+        if (request instanceof ProduceBatches batches) {
+            ProduceRequestData produce = batches.toGenerated();
             produce.topicData()
                     .forEach(topic -> topic.partitionData().forEach(data -> data.setRecords(MemoryRecords.EMPTY)));
+            return produce;
         }
         return request;
     }

@@ -1,132 +1,42 @@
 package io.millrace.protocol;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Writable;
-import org.apache.kafka.common.utils.internals.ByteUtils;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Encodes the most frequent response, that to a produce request without errors. Its layout is nearly fixed, so this takes a fraction of the time
- * of Kafka's generated code, and gives the same bytes.
- */
-final class ProduceAcknowledgement implements ResponseFrame.Encoding {
-    /** The first flexible version. Clients have used it since Kafka 2.8. */
-    private static final short VERSION_MIN = 9;
+/** The response to a produce request without errors. Unlike the generated class, it needs no hash table for its topics. */
+public final class ProduceAcknowledgement implements HandCodedMessage {
+    private final List<TopicProduceResponse> topics;
+    private int throttleTimeMs;
 
-    private static final short VERSION_MAX = 13;
-    private static final short FIRST_VERSION_WITH_TOPIC_IDS = 13;
-
-    /** Index, error code, three longs, no record errors, no message, no tagged fields. */
-    private static final int PARTITION_BYTES = Integer.BYTES + Short.BYTES + 3 * Long.BYTES + 3;
-
-    /** Correlation id and throttle time, each with no tagged fields behind it. */
-    private static final int FIXED_BYTES = 2 * (Integer.BYTES + 1);
-
-    /** Larger responses are rare, and must not be built on the heap as a whole. */
-    private static final int SIZE_MAX = 16 << 10;
-
-    private static final byte NO_TAGGED_FIELDS = 0;
-    private static final byte EMPTY_ARRAY = 1;
-    private static final byte NULL_STRING = 0;
-
-    private final int correlationId;
-    private final boolean hasTopicIds;
-    private final ProduceResponseData response;
-    private final int size;
-
-    private ProduceAcknowledgement(int correlationId, boolean hasTopicIds, ProduceResponseData response, int size) {
-        this.correlationId = correlationId;
-        this.hasTopicIds = hasTopicIds;
-        this.response = response;
-        this.size = size;
+    public ProduceAcknowledgement(List<TopicProduceResponse> topics) {
+        this.topics = topics;
     }
 
-    /** Returns null for any other response. */
-    static @Nullable ProduceAcknowledgement of(RequestHeader request, ApiMessage body) {
-        short version = request.responseVersion();
-        if (!(body instanceof ProduceResponseData response) || version < VERSION_MIN || version > VERSION_MAX) {
-            return null;
-        }
-        boolean hasTopicIds = version >= FIRST_VERSION_WITH_TOPIC_IDS;
-        int size = FIXED_BYTES + lengthBytes(response.responses().size());
-        for (TopicProduceResponse topic : response.responses()) {
-            for (PartitionProduceResponse partition : topic.partitionResponses()) {
-                if (partition.errorCode() != 0) {
-                    return null; // only errors come with messages, record errors and leaders
-                }
-            }
-            int partitions = topic.partitionResponses().size();
-            size += (hasTopicIds ? 2 * Long.BYTES : nameBytes(topic.name()))
-                    + lengthBytes(partitions)
-                    + partitions * PARTITION_BYTES
-                    + 1;
-            if (size > SIZE_MAX) {
-                return null;
-            }
-        }
-        return new ProduceAcknowledgement(request.correlationId(), hasTopicIds, response, size);
+    List<TopicProduceResponse> topics() {
+        return topics;
     }
 
-    private static int nameBytes(String name) {
-        int bytes = name.getBytes(StandardCharsets.UTF_8).length;
-        return lengthBytes(bytes) + bytes;
+    int throttleTimeMs() {
+        return throttleTimeMs;
     }
 
-    private static int lengthBytes(int length) {
-        return ByteUtils.sizeOfUnsignedVarint(length + 1);
+    /** Found by its name, as in the generated classes. */
+    public void setThrottleTimeMs(int throttleTimeMs) {
+        this.throttleTimeMs = throttleTimeMs;
     }
 
     @Override
-    public int size() {
-        return size;
-    }
-
-    @Override
-    public int sizeExcludingZeroCopy() {
-        return size;
-    }
-
-    @Override
-    public void writeFrame(Writable target) {
-        ByteBuffer out = ByteBuffer.allocate(Integer.BYTES + size);
-        out.putInt(size).putInt(correlationId).put(NO_TAGGED_FIELDS);
-        putLength(out, response.responses().size());
-        for (TopicProduceResponse topic : response.responses()) {
-            put(out, topic);
+    public ProduceResponseData toGenerated() {
+        var response = new ProduceResponseData().setThrottleTimeMs(throttleTimeMs);
+        for (TopicProduceResponse topic : topics) {
+            // A copy, because a topic can be in only one of Kafka's collections.
+            response.responses()
+                    .add(new TopicProduceResponse()
+                            .setName(topic.name())
+                            .setTopicId(topic.topicId())
+                            .setPartitionResponses(topic.partitionResponses()));
         }
-        out.putInt(response.throttleTimeMs()).put(NO_TAGGED_FIELDS);
-        target.writeByteArray(out.array());
-    }
-
-    private void put(ByteBuffer out, TopicProduceResponse topic) {
-        if (hasTopicIds) {
-            out.putLong(topic.topicId().getMostSignificantBits())
-                    .putLong(topic.topicId().getLeastSignificantBits());
-        } else {
-            byte[] name = topic.name().getBytes(StandardCharsets.UTF_8);
-            putLength(out, name.length);
-            out.put(name);
-        }
-        putLength(out, topic.partitionResponses().size());
-        for (PartitionProduceResponse partition : topic.partitionResponses()) {
-            out.putInt(partition.index())
-                    .putShort(partition.errorCode())
-                    .putLong(partition.baseOffset())
-                    .putLong(partition.logAppendTimeMs())
-                    .putLong(partition.logStartOffset())
-                    .put(EMPTY_ARRAY)
-                    .put(NULL_STRING)
-                    .put(NO_TAGGED_FIELDS);
-        }
-        out.put(NO_TAGGED_FIELDS);
-    }
-
-    private static void putLength(ByteBuffer out, int length) {
-        ByteUtils.writeUnsignedVarint(length + 1, out);
+        return response;
     }
 }

@@ -44,7 +44,9 @@ public class RequestDecoder {
                     + " is not supported; supported are " + range.oldest() + " to " + range.latest());
         }
         try {
-            return decode(range.key(), version, supported, new BoundedReadable(frame));
+            return range.key() == ApiKeys.PRODUCE
+                    ? new ProduceReader(frame.position(frame.position() + KEY_AND_VERSION), version).read()
+                    : decode(range.key(), version, supported, new BoundedReadable(frame));
         } catch (ApiException invalid) {
             throw invalid;
         } catch (RuntimeException malformed) {

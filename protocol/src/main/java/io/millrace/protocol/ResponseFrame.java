@@ -28,7 +28,7 @@ public final class ResponseFrame {
 
     /** @throws InvalidRequestException if the response is too large for a frame */
     public ResponseFrame(RequestHeader request, ApiMessage body) {
-        Encoding acknowledgement = ProduceAcknowledgement.of(request, body);
+        Encoding acknowledgement = AcknowledgementEncoding.of(request, body);
         this.encoding = acknowledgement == null ? new GeneratedEncoding(request, body) : acknowledgement;
     }
 

@@ -3,6 +3,8 @@ package io.millrace.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.protocol.ProduceBatches.PartitionBatch;
+import io.millrace.protocol.ProduceBatches.TopicBatches;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -10,14 +12,12 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -68,10 +68,8 @@ class ErrorMappingTest {
 
     @Test
     void buildsErrorResponseForProduceWithoutReadingRecords() {
-        ProduceRequestData request = new ProduceRequestData().setAcks((short) 1);
-        TopicProduceData topic = new TopicProduceData().setName("t");
-        topic.partitionData().add(new PartitionProduceData().setIndex(4));
-        request.topicData().add(topic);
+        var topic = new TopicBatches("t", Uuid.ZERO_UUID, List.of(new PartitionBatch(4, null)));
+        var request = new ProduceBatches(null, (short) 1, 0, List.of(topic));
 
         ApiMessage response = ErrorMapping.response(ApiKeys.PRODUCE, (short) 9, request, new IOException("disk"));
 

@@ -12,7 +12,6 @@ import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.junit.jupiter.api.Test;
 
@@ -35,32 +34,33 @@ class ProduceAcknowledgementTest {
 
     @Test
     void encodesUsualResponsesOfTheLatestVersion() {
-        assertThat(ProduceAcknowledgement.of(header(LATEST), response(3, 100))).isNotNull();
+        assertThat(AcknowledgementEncoding.of(header(LATEST), acknowledgement(response(3, 100))))
+                .isNotNull();
     }
 
     @Test
     void leavesLargeResponsesToTheGeneratedCode() {
-        assertThat(ProduceAcknowledgement.of(header(LATEST), response(1, 1_000)))
+        assertThat(AcknowledgementEncoding.of(header(LATEST), acknowledgement(response(1, 1_000))))
                 .isNull();
     }
 
     @Test
-    void keepsTheDetailsOfAnError() {
-        ProduceResponseData response = response(2, 2);
-        List.copyOf(response.responses())
-                .getLast()
-                .partitionResponses()
-                .getLast()
-                .setErrorCode(Errors.INVALID_RECORD.code())
-                .setErrorMessage("The batch is invalid.");
+    void theHandCodedMessagesKnowTheLatestVersion() {
+        assertThat(LATEST)
+                .as("a new version may need changes in ProduceReader and AcknowledgementEncoding")
+                .isEqualTo((short) 13);
+    }
 
-        assertSameBytes(LATEST, response);
+    private static ProduceAcknowledgement acknowledgement(ProduceResponseData response) {
+        return new ProduceAcknowledgement(List.copyOf(response.responses()));
     }
 
     private void assertSameBytes(short version, ProduceResponseData response) {
         RequestHeader request = header(version);
-        ResponseFrame frame = new ResponseFrame(request, response);
+        ProduceAcknowledgement acknowledgement = acknowledgement(response);
+        ResponseFrame frame = new ResponseFrame(request, acknowledgement);
         response.setThrottleTimeMs(random.nextInt()); // quotas are applied when the size is known
+        acknowledgement.setThrottleTimeMs(response.throttleTimeMs());
         ByteBuffer bytes = ByteBuffer.allocate(frame.totalSize());
         frame.writeTo(new ByteBufferAccessor(bytes));
 

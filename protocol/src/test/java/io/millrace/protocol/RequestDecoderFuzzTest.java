@@ -9,8 +9,12 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
@@ -67,6 +71,49 @@ class RequestDecoderFuzzTest {
                     .as("%s %s %s, seed %s, %s", key, version, outcome, seed, hex(frame))
                     .isLessThan(ALLOCATED_FIXED + ALLOCATED_PER_BYTE * frame.limit());
         });
+    }
+
+    @Test
+    void readsProduceRequestsAsKafkaDoes() {
+        int accepted = 0;
+        int rounds = 2_000 * ROUNDS;
+        List<Short> versions = ApiKeys.PRODUCE.allVersions();
+        for (int round = 0; round < rounds; round++) {
+            short version = versions.get(round % versions.size());
+            ByteBuffer frame = damaged(requests.frame(ApiKeys.PRODUCE, version));
+            frame.putShort(0, ApiKeys.PRODUCE.id).putShort(2, version);
+            Optional<ApiRequest> expected = readByKafka(frame.duplicate(), version);
+            if (expected.isEmpty()) {
+                assertThat(outcome(frame)).as(() -> hex(frame)).startsWith("rejected");
+            } else {
+                accepted++;
+                ApiRequest read = decoder.decode(frame.duplicate());
+                assertThat(new ApiRequest(read.header(), ((ProduceBatches) read.body()).toGenerated()))
+                        .as(() -> hex(frame))
+                        .isEqualTo(expected.get());
+            }
+        }
+        assertThat(accepted).isBetween(rounds / 10, rounds - rounds / 10);
+    }
+
+    /** Returns the request without its tagged fields, or nothing if it is malformed. */
+    private static Optional<ApiRequest> readByKafka(ByteBuffer frame, short version) {
+        try {
+            var in = new ByteBufferAccessor(frame);
+            var header = new RequestHeaderData(in, ApiKeys.PRODUCE.requestHeaderVersion(version));
+            var body = new ProduceRequestData(in, version);
+            body.unknownTaggedFields().clear();
+            for (var topic : body.topicData()) {
+                topic.unknownTaggedFields().clear();
+                topic.partitionData()
+                        .forEach(partition -> partition.unknownTaggedFields().clear());
+            }
+            String clientId = Objects.requireNonNullElse(header.clientId(), "");
+            return Optional.of(new ApiRequest(
+                    new RequestHeader(ApiKeys.PRODUCE, version, version, header.correlationId(), clientId), body));
+        } catch (RuntimeException malformed) {
+            return Optional.empty();
+        }
     }
 
     private String outcome(ByteBuffer frame) {

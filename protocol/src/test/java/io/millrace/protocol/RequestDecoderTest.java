@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.protocol.ApiRegistry.VersionRange;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -57,7 +59,7 @@ class RequestDecoderTest {
         body.topicData().add(topic);
         ByteBuffer frame = frame(ApiKeys.PRODUCE, (short) 9, "c", body);
 
-        ProduceRequestData decoded = (ProduceRequestData) decoder.decode(frame).body();
+        ProduceRequestData decoded = ((ProduceBatches) decoder.decode(frame).body()).toGenerated();
 
         MemoryRecords records = (MemoryRecords)
                 decoded.topicData().iterator().next().partitionData().getFirst().records();
@@ -65,6 +67,34 @@ class RequestDecoderTest {
         ByteBuffer before = ByteBuffer.allocate(frame.limit()).put(0, frame, 0, frame.limit());
         records.buffer().put(50, (byte) 1);
         assertThat(frame.duplicate().position(0)).isNotEqualTo(before);
+    }
+
+    @Test
+    void skipsUnknownTaggedFieldsOfProduceRequests() {
+        ProduceRequestData body = new ProduceRequestData();
+        var partitions = List.of(new PartitionProduceData().setIndex(1), new PartitionProduceData().setIndex(2));
+        TopicProduceData first = new TopicProduceData().setName("a").setPartitionData(partitions);
+        body.topicData().addAll(List.of(first, new TopicProduceData().setName("b")));
+        ProduceRequestData untagged = body.duplicate();
+        for (Message part : List.of(body, first, partitions.getFirst())) {
+            part.unknownTaggedFields().add(new RawTaggedField(300, new byte[200]));
+        }
+
+        var decoded = (ProduceBatches)
+                decoder.decode(frame(ApiKeys.PRODUCE, (short) 9, "c", body)).body();
+
+        assertThat(decoded.toGenerated()).isEqualTo(untagged);
+    }
+
+    @Test
+    void limitsTheArrayElementsOfProduceRequests() {
+        ProduceRequestData body = new ProduceRequestData();
+        body.topicData()
+                .add(new TopicProduceData()
+                        .setPartitionData(
+                                Collections.nCopies(BoundedReadable.ELEMENTS_MAX, new PartitionProduceData())));
+
+        assertRejected(frame(ApiKeys.PRODUCE, (short) 9, "c", body), "array elements");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.millrace.broker.api;
 
+import io.millrace.protocol.ProduceAcknowledgement;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
@@ -31,6 +32,7 @@ final class ResponseErrors {
     static boolean hasError(@Nullable ApiMessage response) {
         return switch (response) {
             case null -> false;
+            case ProduceAcknowledgement _ -> false;
             case ProduceResponseData produce -> hasError(produce);
             case FetchResponseData fetch -> fetch.errorCode() != 0 || hasPartitionError(fetch);
             case ListOffsetsResponseData offsets ->

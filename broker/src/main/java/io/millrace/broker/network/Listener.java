@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Listener(
         String name,
+        boolean encrypted,
         NetworkConfig config,
         MemoryBudget requestMemory,
         ResponseMemory responseMemory,

@@ -158,6 +158,7 @@ public final class NetworkServer implements AutoCloseable {
             throws IOException {
         Listener listener = new Listener(
                 listenerName,
+                tls != null,
                 config,
                 requestMemory,
                 responseMemory,

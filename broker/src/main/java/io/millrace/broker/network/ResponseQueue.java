@@ -4,6 +4,7 @@ import io.millrace.broker.api.ConnectionClosedException;
 import io.millrace.broker.network.frame.ResponseMemory;
 import io.millrace.broker.network.frame.ResponsePieceWriter;
 import io.millrace.broker.network.frame.ResponseWriter;
+import io.millrace.broker.network.frame.SocketResponseWriter;
 import io.millrace.protocol.ErrorMapping;
 import io.millrace.protocol.RequestHeader;
 import io.millrace.protocol.ResponseFrame;
@@ -51,7 +52,9 @@ final class ResponseQueue {
         this.clientAddress = clientAddress;
         this.throttle = throttle;
         this.onLargeResponseSent = onLargeResponseSent;
-        this.writer = new ResponseWriter(channel, listener.traffic());
+        this.writer = listener.encrypted()
+                ? new ResponseWriter(channel, listener.traffic())
+                : SocketResponseWriter.forPlaintext(channel, listener.traffic());
     }
 
     void add(InFlightRequest request) {
@@ -93,15 +96,10 @@ final class ResponseQueue {
      * @throws ConnectionClosedException if a handler requests that the connection is closed
      */
     void write() {
-        boolean written = false;
         while (isReady() && channel.isWritable()) {
             write(inFlight.remove());
-            written = true;
         }
-        writer.finish();
-        if (written) {
-            channel.flush();
-        }
+        writer.flush();
     }
 
     private void write(InFlightRequest request) {

@@ -121,8 +121,8 @@ public final class BrokerFixture implements AutoCloseable {
         return Objects.requireNonNull(replicas.partition(topic, index));
     }
 
-    public ProduceHandler produceHandler() {
-        return new ProduceHandler(replicas, cluster.metadata::image, verifier);
+    public ApiHandler<ProduceRequestData> produceHandler() {
+        return new ConvertedProduces(new ProduceHandler(replicas, cluster.metadata::image, verifier));
     }
 
     /** Handles a request on the event loop. */

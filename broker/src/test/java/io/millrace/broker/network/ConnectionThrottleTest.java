@@ -9,6 +9,7 @@ import io.millrace.broker.network.TestHandlers.EchoHandler;
 import io.millrace.broker.network.TestHandlers.ManualProduceHandler;
 import io.millrace.metadata.access.QuotaKey;
 import io.millrace.protocol.BlockingPool;
+import io.millrace.protocol.ProduceAcknowledgement;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -55,7 +56,7 @@ class ConnectionThrottleTest {
             client.send(
                     ApiKeys.PRODUCE, PRODUCE_VERSION, 1, new ProduceRequestData().setTransactionalId("x".repeat(5000)));
             await().until(() -> !produces.pending.isEmpty());
-            produces.answerNext(new ProduceResponseData());
+            produces.answerNext(new ProduceAcknowledgement(List.of()));
 
             ProduceResponseData response = new ProduceResponseData();
             client.receive(ApiKeys.PRODUCE, PRODUCE_VERSION, response);
@@ -78,7 +79,7 @@ class ConnectionThrottleTest {
             client.send(
                     ApiKeys.PRODUCE, PRODUCE_VERSION, 1, new ProduceRequestData().setTransactionalId("x".repeat(5000)));
             await().until(() -> !produces.pending.isEmpty());
-            produces.answerNext(new ProduceResponseData());
+            produces.answerNext(new ProduceAcknowledgement(List.of()));
 
             ProduceResponseData response = new ProduceResponseData();
             client.receive(ApiKeys.PRODUCE, PRODUCE_VERSION, response);

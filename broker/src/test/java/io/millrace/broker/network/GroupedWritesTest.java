@@ -9,6 +9,7 @@ import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.network.NetworkConfig.ConnectionLimits;
 import io.millrace.broker.network.frame.GroupedWrites;
 import io.millrace.protocol.BlockingPool;
+import io.millrace.protocol.ProduceBatches;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
@@ -126,19 +127,19 @@ class GroupedWritesTest {
         return client.receive(ApiKeys.PRODUCE, PRODUCE_VERSION, new ProduceResponseData());
     }
 
-    private final class WritingHandler implements ApiHandler<ProduceRequestData> {
+    private final class WritingHandler implements ApiHandler<ProduceBatches> {
         @Override
         public ApiKeys key() {
             return ApiKeys.PRODUCE;
         }
 
         @Override
-        public Class<ProduceRequestData> requestType() {
-            return ProduceRequestData.class;
+        public Class<ProduceBatches> requestType() {
+            return ProduceBatches.class;
         }
 
         @Override
-        public CompletionStage<ProduceResponseData> handle(RequestContext context, ProduceRequestData request) {
+        public CompletionStage<ProduceResponseData> handle(RequestContext context, ProduceBatches request) {
             events.add("queue " + request.timeoutMs());
             return CompletableFuture.supplyAsync(
                     () -> {

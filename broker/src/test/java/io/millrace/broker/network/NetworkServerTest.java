@@ -11,6 +11,7 @@ import io.millrace.broker.network.TestHandlers.EchoHandler;
 import io.millrace.broker.network.TestHandlers.ManualProduceHandler;
 import io.millrace.broker.network.TestHandlers.PendingRequest;
 import io.millrace.protocol.BlockingPool;
+import io.millrace.protocol.ProduceBatches;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
@@ -111,7 +112,7 @@ class NetworkServerTest {
             produce(client, 2, 100);
             heartbeat(client, 3, 0);
             await().until(() -> produces.pending.size() == 2);
-            PendingRequest<ProduceRequestData> first = produces.pending.remove();
+            PendingRequest<ProduceBatches> first = produces.pending.remove();
             produces.answerNext(new ProduceResponseData());
             assertThat(client.socket().getInputStream().available()).isZero();
             first.context().releaseBody();
@@ -261,7 +262,7 @@ class NetworkServerTest {
         try (TestClient client = connect(config(LIMITS))) {
             produce(client, 1, 10);
             await().until(() -> produces.pending.size() == 1);
-            PendingRequest<ProduceRequestData> request = produces.pending.remove();
+            PendingRequest<ProduceBatches> request = produces.pending.remove();
             request.context().releaseBody();
             request.response().completeExceptionally(new ConnectionClosedException("requested by the test"));
 
@@ -459,13 +460,9 @@ class NetworkServerTest {
         return client.receive(ApiKeys.PRODUCE, PRODUCE_VERSION, new ProduceResponseData());
     }
 
-    private static ByteBuffer records(ProduceRequestData request) {
-        return ((MemoryRecords) request.topicData()
-                        .iterator()
-                        .next()
-                        .partitionData()
-                        .getFirst()
-                        .records())
-                .buffer();
+    private static ByteBuffer records(ProduceBatches request) {
+        return Objects.requireNonNull(
+                        request.topics().getFirst().partitions().getFirst().records())
+                .duplicate();
     }
 }

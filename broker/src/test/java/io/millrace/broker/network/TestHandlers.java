@@ -2,6 +2,7 @@ package io.millrace.broker.network;
 
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestContext;
+import io.millrace.protocol.ProduceBatches;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -10,8 +11,6 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +45,8 @@ public final class TestHandlers {
     }
 
     /** Leaves produce requests to the test, with their bytes retained. */
-    public static final class ManualProduceHandler implements ApiHandler<ProduceRequestData> {
-        final Queue<PendingRequest<ProduceRequestData>> pending = new ConcurrentLinkedQueue<>();
+    public static final class ManualProduceHandler implements ApiHandler<ProduceBatches> {
+        final Queue<PendingRequest<ProduceBatches>> pending = new ConcurrentLinkedQueue<>();
 
         @Override
         public ApiKeys key() {
@@ -55,13 +54,12 @@ public final class TestHandlers {
         }
 
         @Override
-        public Class<ProduceRequestData> requestType() {
-            return ProduceRequestData.class;
+        public Class<ProduceBatches> requestType() {
+            return ProduceBatches.class;
         }
 
         @Override
-        public CompletionStage<? extends @Nullable ApiMessage> handle(
-                RequestContext context, ProduceRequestData request) {
+        public CompletionStage<? extends @Nullable ApiMessage> handle(RequestContext context, ProduceBatches request) {
             CompletableFuture<@Nullable ApiMessage> response = new CompletableFuture<>();
             context.retainBody();
             pending.add(new PendingRequest<>(context, request, response));
@@ -69,8 +67,8 @@ public final class TestHandlers {
         }
 
         /** Answers the oldest pending request. */
-        void answerNext(@Nullable ProduceResponseData response) {
-            PendingRequest<ProduceRequestData> oldest = pending.remove();
+        void answerNext(@Nullable ApiMessage response) {
+            PendingRequest<ProduceBatches> oldest = pending.remove();
             oldest.context().releaseBody();
             oldest.response().complete(response);
         }

@@ -4,6 +4,10 @@ import io.millrace.broker.api.ConnectionClosedException;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.protocol.ProduceAcknowledgement;
+import io.millrace.protocol.ProduceBatches;
+import io.millrace.protocol.ProduceBatches.PartitionBatch;
+import io.millrace.protocol.ProduceBatches.TopicBatches;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.RecordImport;
 import io.millrace.replication.partition.Partition;
@@ -18,30 +22,30 @@ import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.TransactionVerificationState;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
 import org.apache.kafka.common.message.ProduceResponseData.LeaderIdAndEpoch;
 import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
+import org.apache.kafka.common.message.ProduceResponseData.NodeEndpointCollection;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A produce request in progress. It completes when its last partition has. The event loop adds the partitions; they
  * complete on any thread, each with its own part of the response.
  */
-final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseData> {
+final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
     private final RequestContext context;
     private final short acks;
     private final Origin origin;
@@ -51,15 +55,19 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
     private final Semaphore conversionPermits;
     private final @Nullable String transactionalId;
     private final TransactionVerifier verifier;
-    private final ProduceResponseData response = new ProduceResponseData();
+    private final List<TopicProduceResponse> topics;
     private final AtomicInteger pendingPartitions = new AtomicInteger(1);
-    private TopicProduceResponse topic = new TopicProduceResponse();
+    /** The results of the topic that is being added. */
+    private List<PartitionProduceResponse> results = List.of();
+    /** The leaders that errors name; null without any. Guarded by {@link #topics} until the last partition has completed. */
+    private @Nullable NodeEndpointCollection endpoints;
+
     private volatile boolean anyFailed;
 
     /** @param conversionPermits limits how many batches are decompressed concurrently */
     PendingProduce(
             RequestContext context,
-            ProduceRequestData request,
+            ProduceBatches request,
             Supplier<ClusterImage> image,
             Semaphore conversionPermits,
             TransactionVerifier verifier) {
@@ -70,14 +78,18 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
         this.acks = origin == Origin.IMPORT ? PartitionAppend.ACKS_ALL : request.acks();
         this.nowMs = context.nowMs();
         this.deadlineNanos = context.startedNanos() + TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
+        this.topics = new ArrayList<>(request.topics().size());
         this.image = image;
         this.conversionPermits = conversionPermits;
     }
 
     /** Starts the response of the next topic. The partitions that follow belong to it. */
-    void topic(TopicProduceData next) {
-        topic = new TopicProduceResponse().setName(next.name()).setTopicId(next.topicId());
-        response.responses().add(topic);
+    void topic(TopicBatches next) {
+        results = new ArrayList<>(next.partitions().size());
+        topics.add(new TopicProduceResponse()
+                .setName(next.name())
+                .setTopicId(next.id())
+                .setPartitionResponses(results));
     }
 
     void reject(String topicName, int index, Errors error) {
@@ -88,13 +100,13 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
         fail(result, error, null);
     }
 
-    void append(Partition partition, PartitionProduceData data) {
+    void append(Partition partition, PartitionBatch data) {
         PartitionProduceResponse result = addResponse(data.index());
-        if (!(data.records() instanceof MemoryRecords records)) {
+        ByteBuffer batch = data.records();
+        if (batch == null) {
             fail(result, Errors.INVALID_RECORD, "The partition has no records.");
             return;
         }
-        ByteBuffer batch = records.buffer();
         TopicSettings settings = partition.settings();
         RejectedBatch rejected = origin == Origin.IMPORT
                 ? ImportValidation.check(batch)
@@ -166,7 +178,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
     private PartitionProduceResponse addResponse(int index) {
         pendingPartitions.incrementAndGet();
         PartitionProduceResponse result = new PartitionProduceResponse().setIndex(index);
-        topic.partitionResponses().add(result);
+        results.add(result);
         return result;
     }
 
@@ -197,15 +209,16 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
         CurrentLeaders leaders = new CurrentLeaders(image.get(), context.listenerName());
         CurrentLeaders.Leader leader = leaders.leader(topicName, index);
         result.setCurrentLeader(new LeaderIdAndEpoch().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch()));
-        synchronized (response) {
+        synchronized (topics) {
+            NodeEndpointCollection known = endpoints == null ? new NodeEndpointCollection() : endpoints;
+            endpoints = known;
             leaders.nodes().forEach(node -> {
-                if (response.nodeEndpoints().find(node.id()) == null) {
-                    response.nodeEndpoints()
-                            .add(new NodeEndpoint()
-                                    .setNodeId(node.id())
-                                    .setHost(node.host())
-                                    .setPort(node.port())
-                                    .setRack(node.rack()));
+                if (known.find(node.id()) == null) {
+                    known.add(new NodeEndpoint()
+                            .setNodeId(node.id())
+                            .setHost(node.host())
+                            .setPort(node.port())
+                            .setRack(node.rack()));
                 }
             });
         }
@@ -221,12 +234,18 @@ final class PendingProduce extends CompletableFuture<@Nullable ProduceResponseDa
             return;
         }
         if (acks != PartitionAppend.ACKS_NONE) {
-            complete(response);
+            complete(anyFailed ? responseWithErrors() : new ProduceAcknowledgement(topics));
         } else if (anyFailed) {
             completeExceptionally(new ConnectionClosedException("A produce request with acks=0 has failed"));
         } else {
             complete(null);
         }
+    }
+
+    private ProduceResponseData responseWithErrors() {
+        var response = new ProduceResponseData();
+        response.responses().addAll(topics);
+        return endpoints == null ? response : response.setNodeEndpoints(endpoints);
     }
 
     /** The append to one partition. */

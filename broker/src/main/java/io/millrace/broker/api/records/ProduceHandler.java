@@ -4,22 +4,22 @@ import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.protocol.ProduceBatches;
+import io.millrace.protocol.ProduceBatches.PartitionBatch;
+import io.millrace.protocol.ProduceBatches.TopicBatches;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.RecordImport;
 import io.millrace.replication.Replicas;
 import io.millrace.security.acl.ClientAccess;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  * (KIP-516, version 13), verification of transactions (KIP-890, versions 11 and 12), current leaders (KIP-951, version
  * 10). Also serves Millrace's {@link RecordImport}.
  */
-public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
-    private static final short FIRST_VERSION_WITH_TOPIC_IDS = 13;
+public final class ProduceHandler implements ApiHandler<ProduceBatches> {
     /** Client id of Kafka's tools that may write to internal topics. */
     private static final String ADMIN_CLIENT_ID = "__admin_client";
 
@@ -55,20 +54,20 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     }
 
     @Override
-    public Class<ProduceRequestData> requestType() {
-        return ProduceRequestData.class;
+    public Class<ProduceBatches> requestType() {
+        return ProduceBatches.class;
     }
 
     @Override
-    public CompletionStage<@Nullable ProduceResponseData> handle(RequestContext context, ProduceRequestData request) {
+    public CompletionStage<@Nullable ApiMessage> handle(RequestContext context, ProduceBatches request) {
         PendingProduce pending = new PendingProduce(context, request, image, conversionPermits, verifier);
         Errors error = requestError(context.access(), request);
-        for (TopicProduceData topic : request.topicData()) {
+        for (TopicBatches topic : request.topics()) {
             pending.topic(topic);
             if (error == Errors.NONE) {
                 append(context, pending, topic);
             } else {
-                topic.partitionData().forEach(data -> pending.reject(topic.name(), data.index(), error));
+                topic.partitions().forEach(data -> pending.reject(topic.name(), data.index(), error));
             }
         }
         pending.allSubmitted();
@@ -76,7 +75,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     }
 
     /** Returns the error that applies to all partitions, if there is one. */
-    private static Errors requestError(ClientAccess access, ProduceRequestData request) {
+    private static Errors requestError(ClientAccess access, ProduceBatches request) {
         if (request.acks() < -1 || request.acks() > 1) {
             return request.acks() == RecordImport.ACKS ? importError(access) : Errors.INVALID_REQUIRED_ACKS;
         }
@@ -91,13 +90,13 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     }
 
     /** A transactional request must have a transactional id and a single producer. */
-    private static Errors transactionError(ClientAccess access, ProduceRequestData request) {
+    private static Errors transactionError(ClientAccess access, ProduceBatches request) {
         long producerId = RecordBatch.NO_PRODUCER_ID;
-        for (TopicProduceData topic : request.topicData()) {
-            for (PartitionProduceData data : topic.partitionData()) {
-                if (data.records() instanceof MemoryRecords records
-                        && TransactionalBatch.isTransactional(records.buffer())) {
-                    long id = RecordBatchFormat.producerId(records.buffer(), 0);
+        for (TopicBatches topic : request.topics()) {
+            for (PartitionBatch data : topic.partitions()) {
+                ByteBuffer records = data.records();
+                if (records != null && TransactionalBatch.isTransactional(records)) {
+                    long id = RecordBatchFormat.producerId(records, 0);
                     if (request.transactionalId() == null
                             || !access.permits(
                                     AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId())) {
@@ -112,9 +111,9 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         return Errors.NONE;
     }
 
-    private void append(RequestContext context, PendingProduce pending, TopicProduceData topic) {
-        boolean byId = context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS;
-        var topicReplicas = byId ? replicas.topic(topic.topicId()) : replicas.topic(topic.name());
+    private void append(RequestContext context, PendingProduce pending, TopicBatches topic) {
+        boolean byId = context.apiVersion() >= ProduceBatches.FIRST_VERSION_WITH_TOPIC_IDS;
+        var topicReplicas = byId ? replicas.topic(topic.id()) : replicas.topic(topic.name());
         String name = topicReplicas == null ? topic.name() : topicReplicas.name();
         Errors error = Errors.NONE;
         if ((topicReplicas != null || !byId)
@@ -125,7 +124,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         } else if (Topic.isInternal(topicReplicas.name()) && !context.clientId().equals(ADMIN_CLIENT_ID)) {
             error = Errors.INVALID_TOPIC_EXCEPTION;
         }
-        for (PartitionProduceData data : topic.partitionData()) {
+        for (PartitionBatch data : topic.partitions()) {
             if (topicReplicas == null || error != Errors.NONE) {
                 pending.reject(topic.name(), data.index(), error);
                 continue;

@@ -24,11 +24,12 @@ public class ResponseWriter implements Writable {
     static final int COPIED_SLICE_BYTES_MAX = 16 << 10;
 
     /** Enough for the responses to a producer's five requests in flight, so that the buffer does not have to grow. */
-    private static final int BUFFER_BYTES_MIN = 512;
+    static final int BUFFER_BYTES_MIN = 512;
 
     private final Channel channel;
     private final NetworkTraffic traffic;
     private @Nullable ByteBuf buffer;
+    private boolean needsFlush;
 
     public ResponseWriter(Channel channel, NetworkTraffic traffic) {
         this.channel = channel;
@@ -56,8 +57,18 @@ public class ResponseWriter implements Writable {
         }
     }
 
+    /** Sends all that was added. */
+    public void flush() {
+        finish();
+        if (needsFlush) {
+            needsFlush = false;
+            channel.flush();
+        }
+    }
+
     /** Passes a buffer to the channel, which releases it. */
     void send(ByteBuf bytes) {
+        needsFlush = true;
         var _ = channel.write(bytes, channel.voidPromise());
     }
 
@@ -76,9 +87,13 @@ public class ResponseWriter implements Writable {
     /** The buffer, with space for the given number of further bytes. */
     ByteBuf buffer(int bytes) {
         if (buffer == null) {
-            buffer = channel.alloc().directBuffer(Math.max(BUFFER_BYTES_MIN, bytes));
+            buffer = newBuffer(bytes);
         }
         return buffer.ensureWritable(bytes);
+    }
+
+    ByteBuf newBuffer(int bytes) {
+        return channel.alloc().directBuffer(Math.max(BUFFER_BYTES_MIN, bytes));
     }
 
     @Override
@@ -165,6 +180,7 @@ public class ResponseWriter implements Writable {
 
     private void sendFromFile(LogSliceRegion region) {
         traffic.sent((int) region.count());
+        needsFlush = true;
         var _ = channel.write(region).addListener(sent -> {
             if (!sent.isSuccess()) {
                 region.transferFailed(sent.cause());

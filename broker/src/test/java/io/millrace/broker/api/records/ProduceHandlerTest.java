@@ -214,7 +214,7 @@ class ProduceHandlerTest {
     void keepsOrderOfBatchesDuringRecompression() throws Exception {
         broker.create("t", 1);
         broker.configure("t", Map.of("compression.type", "gzip"));
-        ProduceHandler producer = broker.produceHandler();
+        var producer = broker.produceHandler();
         List<CompletableFuture<@Nullable ApiMessage>> results = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             Compression compression =

@@ -1,0 +1,124 @@
+package io.millrace.protocol;
+
+import io.millrace.protocol.ProduceBatches.PartitionBatch;
+import io.millrace.protocol.ProduceBatches.TopicBatches;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.utils.internals.ByteUtils;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes one produce request. It accepts the same frames as Kafka's generated code, and trusts no length field. */
+final class ProduceReader {
+    private final ByteBuffer frame;
+    private final short version;
+    private final boolean flexible;
+    private int elements;
+
+    /** @param frame positioned behind the API key and the version */
+    ProduceReader(ByteBuffer frame, short version) {
+        this.frame = frame;
+        this.version = version;
+        this.flexible = version >= ProduceBatches.FIRST_FLEXIBLE_VERSION;
+    }
+
+    /** @throws RuntimeException if the request is malformed */
+    ApiRequest read() {
+        int correlationId = frame.getInt();
+        String clientId = Objects.requireNonNullElse(string(frame.getShort()), "");
+        skipTaggedFields();
+        return new ApiRequest(new RequestHeader(ApiKeys.PRODUCE, version, version, correlationId, clientId), body());
+    }
+
+    private ProduceBatches body() {
+        String transactionalId = string(stringLength());
+        short acks = frame.getShort();
+        int timeoutMs = frame.getInt();
+        int count = arrayLength();
+        List<TopicBatches> topics = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            topics.add(topic());
+        }
+        skipTaggedFields();
+        return new ProduceBatches(transactionalId, acks, timeoutMs, topics);
+    }
+
+    private TopicBatches topic() {
+        if (version >= ProduceBatches.FIRST_VERSION_WITH_TOPIC_IDS) {
+            return new TopicBatches("", new Uuid(frame.getLong(), frame.getLong()), partitions());
+        }
+        String name = string(stringLength());
+        if (name == null) {
+            throw new IllegalArgumentException("the name of a topic is null");
+        }
+        return new TopicBatches(name, Uuid.ZERO_UUID, partitions());
+    }
+
+    /** Reads up to the end of the topic. */
+    private List<PartitionBatch> partitions() {
+        int count = arrayLength();
+        List<PartitionBatch> partitions = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            int index = frame.getInt();
+            int bytes = length();
+            partitions.add(new PartitionBatch(index, bytes < 0 ? null : frame.slice(skip(bytes), bytes)));
+            skipTaggedFields();
+        }
+        skipTaggedFields();
+        return partitions;
+    }
+
+    private @Nullable String string(int length) {
+        if (length < 0) {
+            return null;
+        }
+        if (length > Short.MAX_VALUE) {
+            throw new IllegalArgumentException("a string has " + length + " bytes");
+        }
+        int start = skip(length);
+        byte[] bytes = new byte[length];
+        frame.get(start, bytes);
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    private void skipTaggedFields() {
+        for (int left = flexible ? withinFrame(unsignedVarint()) : 0; left > 0; left--) {
+            unsignedVarint();
+            skip(unsignedVarint());
+        }
+    }
+
+    /** Returns the position of the skipped bytes. */
+    private int skip(int bytes) {
+        int start = frame.position();
+        frame.position(start + withinFrame(bytes));
+        return start;
+    }
+
+    private int arrayLength() {
+        int length = withinFrame(length());
+        elements = BoundedReadable.addElements(elements, length);
+        return length;
+    }
+
+    private int withinFrame(int length) {
+        return BoundedReadable.checkLength(length, frame.remaining());
+    }
+
+    private int stringLength() {
+        return flexible ? unsignedVarint() - 1 : frame.getShort();
+    }
+
+    private int length() {
+        return flexible ? unsignedVarint() - 1 : frame.getInt();
+    }
+
+    private int unsignedVarint() {
+        byte first = frame.get();
+        return first >= 0 ? first : ByteUtils.readUnsignedVarint(frame.position(frame.position() - 1));
+    }
+}

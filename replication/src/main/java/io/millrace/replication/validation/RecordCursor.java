@@ -52,7 +52,7 @@ final class RecordCursor {
 
     /**
      * Reads records whose varints have at most two bytes, and returns the index of the first other one. One long holds their fields before the
-     * key, which saves a third of the time. It is one method because the broker's JVM would not inline its parts (decision 0005).
+     * key, which saves a third of the time. It is one method because the broker's JVM might not inline its parts (decision 0005).
      */
     private int readSmall(int first, int count, Visitor visitor) {
         int index = first;

@@ -32,7 +32,7 @@ final class RecordValidation {
         this.logAppendTime = logAppendTime;
     }
 
-    /** Stays below 100 bytes of bytecode, so that the broker's JVM inlines it (decision 0005). */
+    /** Stays small, so that the broker's JVM inlines it (decision 0005). */
     void check(int batchIndex, long timestamp, boolean hasKey) {
         maxTimestamp = Math.max(maxTimestamp, timestamp);
         if (settings.compacted() && !hasKey) {

@@ -24,6 +24,8 @@ final class DiskWaits {
             <?xml version="1.0" encoding="UTF-8"?>
             <configuration version="2.0">
               <event name="jdk.FileWrite"><setting name="enabled">true</setting><setting name="threshold">0 ms</setting></event>
+              <!-- JDK 25 records writes at a position only while this event is enabled. -->
+              <event name="jdk.FileRead"><setting name="enabled">true</setting><setting name="threshold">1 d</setting></event>
               <event name="jdk.FileForce"><setting name="enabled">true</setting><setting name="threshold">0 ms</setting></event>
               <event name="jdk.GCPhasePause"><setting name="enabled">true</setting><setting name="threshold">0 ms</setting></event>
             </configuration>

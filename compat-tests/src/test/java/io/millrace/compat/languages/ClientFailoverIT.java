@@ -97,6 +97,8 @@ class ClientFailoverIT {
         try (ContinuousProducer load = new ContinuousProducer(
                         cluster.clients(), cluster.createTopic("load", PARTITIONS, Map.of()), failures);
                 KafkaProducer<String, String> producer = cluster.clients().producer()) {
+            produce(producer, topic, "all-running");
+            awaitRead("all-running"); // KafkaJS does not retry if it loses its connection while it subscribes
             for (StartedBroker broker : cluster.brokers()) {
                 broker.stop();
                 String stem = "stopped-" + broker.port();

@@ -68,8 +68,10 @@ final class ListenerVotes {
             throws IOException {
         String candidate = request.getServerRequest().getRequestorId().toStringUtf8();
         Vote vote = new Vote(request.getCandidateTerm(), candidate);
-        if (last != null && last.term() == vote.term() && !request.getPreVote()) {
-            return reply(division, request, last.equals(vote));
+        if (last != null && last.term() >= vote.term() && !request.getPreVote()) {
+            return reply(division, request, last.equals(vote)).toBuilder()
+                    .setTerm(Math.max(last.term(), division.getInfo().getCurrentTerm()))
+                    .build();
         }
         if (!division.getInfo().isListener()) {
             return voter.requestVote(request);

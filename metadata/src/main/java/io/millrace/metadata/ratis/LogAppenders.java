@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -15,6 +19,7 @@ import org.apache.ratis.server.leader.LogAppender;
 /** The log appenders of Ratis: on the leader, each sends the log to one follower. Thread-safe. */
 final class LogAppenders {
     private final List<LogAppender> all = new CopyOnWriteArrayList<>();
+    private final Set<RaftPeerId> awaitingSecond = ConcurrentHashMap.newKeySet();
 
     void add(LogAppender appender, Set<String> members) {
         all.removeIf(known -> !known.isRunning());
@@ -23,14 +28,19 @@ final class LogAppenders {
     }
 
     /**
-     * Whether a new leader has an appender for the follower already. That happens while a change is in progress that makes a listener a voter or the
-     * other way round.
+     * Whether an appender must be a {@link SurplusLogAppender}. Of two for one follower that is the first, because Ratis commits entries by the
+     * progress of the second. To be called once for each appender.
      */
-    boolean isSecondOfNewLeader(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-        return !server.getInfo().isLeaderReady()
-                && all.stream()
-                        .anyMatch(known -> leader.equals(known.getLeaderState())
-                                && known.getFollowerId().equals(follower.getId()));
+    boolean isSurplus(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+        RaftPeerId id = follower.getId();
+        if (id.equals(server.getId())) {
+            return true; // the leader itself was the listener
+        }
+        boolean isOfNewLeader = !leader.isFollowerBootstrapping(follower);
+        RaftConfiguration members = server.getRaftConf();
+        boolean hasBothRoles = members.getPeer(id, RaftPeerRole.FOLLOWER) != null
+                && members.getPeer(id, RaftPeerRole.LISTENER) != null;
+        return isOfNewLeader && hasBothRoles && !awaitingSecond.remove(id) && awaitingSecond.add(id);
     }
 
     private List<LogAppender> running() {

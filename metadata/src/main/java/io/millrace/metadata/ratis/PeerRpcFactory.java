@@ -47,8 +47,8 @@ final class PeerRpcFactory implements ServerFactory {
     @Override
     public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         LogAppender appender = ServerFactory.super.newLogAppender(server, state, follower);
-        if (dependencies.appenders().isSecondOfNewLeader(server, state, follower)) {
-            return SecondLogAppender.of(appender);
+        if (dependencies.appenders().isSurplus(server, state, follower)) {
+            return SurplusLogAppender.of(appender);
         }
         dependencies.appenders().add(appender, PeerIds.of(server.getRaftConf()));
         return appender;

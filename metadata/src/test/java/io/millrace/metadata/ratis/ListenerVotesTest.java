@@ -18,6 +18,12 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,32 +52,77 @@ class ListenerVotesTest {
     @Test
     void electsTheLeaderAgainThatWasIsolatedWhileItPromotedAListener(@TempDir Path directory) throws Exception {
         try (TestQuorum group = new TestQuorum(directory)) {
-            RatisMetadataLog first = group.create(0, ClusterImage.EMPTY);
-            for (MetadataCommand command : RandomCommands.newCluster()) {
-                TestQuorum.apply(first, command);
-            }
-            group.start(1);
-            List<QuorumMember> withListener = List.of(group.member(0, Role.VOTER), group.member(1, Role.LISTENER));
-            List<QuorumMember> withVoter = List.of(group.member(0, Role.VOTER), group.member(1, Role.VOTER));
-            group.change(withListener);
-
-            group.slowDown(
-                    Duration.ofMillis(100), TestQuorum.FAST); // the entry is still on its way when the network fails
-            var promotion = first.membership().change(withVoter);
-            await("the new voter in the leader's log")
-                    .pollDelay(Duration.ZERO)
-                    .pollInterval(Duration.ofMillis(1))
-                    .until(() -> first.membership().members().stream().allMatch(each -> each.role() == Role.VOTER));
-            group.isolate(1);
-            await("the end of its leadership").until(() -> !first.membership().isLeader());
-            group.slowDown(Duration.ZERO, TestQuorum.FAST);
-            group.heal();
-
-            assertThat(group.leader()).isBetween(0, 1);
-            assertThat(promotion.handle((done, failure) -> true).get(60, TimeUnit.SECONDS))
-                    .isTrue();
+            interruptPromotion(group);
             TestQuorum.apply(group.log(1), new AllocateProducerIds(0, 1));
             assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(1);
         }
+    }
+
+    /** The next change stops the {@link SurplusLogAppender}. The leader must go on counting the confirmations of the promoted broker. */
+    @Test
+    void commitsTheNextChangeOfMembersAfterAnInterruptedPromotion(@TempDir Path directory) throws Exception {
+        try (TestQuorum group = new TestQuorum(directory)) {
+            interruptPromotion(group);
+            group.start(2);
+            group.change(
+                    List.of(group.member(0, Role.VOTER), group.member(1, Role.VOTER), group.member(2, Role.LISTENER)));
+            TestQuorum.apply(group.log(2), new AllocateProducerIds(0, 1));
+            assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(1);
+        }
+    }
+
+    /** A late request must not make it forget its vote in term 7. */
+    @Test
+    void refusesACandidateOfAnEarlierTerm(@TempDir Path directory) throws IOException {
+        try (TestQuorum group = new TestQuorum(directory)) {
+            RaftServer.Division listener = group.start(1).node().division();
+            var votes = new ListenerVotes(directory);
+            assertThat(vote(votes, listener, "a", 7).getServerReply().getSuccess())
+                    .isTrue();
+            RequestVoteReplyProto late = vote(votes, listener, "b", 6);
+            assertThat(late.getServerReply().getSuccess()).isFalse();
+            assertThat(late.getTerm()).isEqualTo(7);
+            assertThat(vote(votes, listener, "b", 7).getServerReply().getSuccess())
+                    .isFalse();
+            assertThat(vote(votes, listener, "b", 8).getServerReply().getSuccess())
+                    .isTrue();
+        }
+    }
+
+    private static RequestVoteReplyProto vote(
+            ListenerVotes votes, RaftServer.Division listener, String candidate, long term) throws IOException {
+        var request = RequestVoteRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(RaftPeerId.valueOf(candidate).toByteString()))
+                .setCandidateTerm(term)
+                .setCandidateLastEntry(TermIndex.valueOf(1, 1).toProto());
+        return votes.vote(listener, request.build(), listener.getRaftServer()::requestVote);
+    }
+
+    /** Creates a group of two voters whose leader was elected during the promotion of broker 1. */
+    private static void interruptPromotion(TestQuorum group) throws Exception {
+        RatisMetadataLog first = group.create(0, ClusterImage.EMPTY);
+        for (MetadataCommand command : RandomCommands.newCluster()) {
+            TestQuorum.apply(first, command);
+        }
+        group.start(1);
+        List<QuorumMember> withListener = List.of(group.member(0, Role.VOTER), group.member(1, Role.LISTENER));
+        List<QuorumMember> withVoter = List.of(group.member(0, Role.VOTER), group.member(1, Role.VOTER));
+        group.change(withListener);
+
+        group.slowDown(Duration.ofMillis(100), TestQuorum.FAST); // the entry is still on its way when the network fails
+        var promotion = first.membership().change(withVoter);
+        await("the new voter in the leader's log")
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> first.membership().members().stream().allMatch(each -> each.role() == Role.VOTER));
+        group.isolate(1);
+        await("the end of its leadership").until(() -> !first.membership().isLeader());
+        group.slowDown(Duration.ZERO, TestQuorum.FAST);
+        group.heal();
+
+        assertThat(group.leader()).isBetween(0, 1);
+        assertThat(promotion.handle((done, failure) -> true).get(60, TimeUnit.SECONDS))
+                .isTrue();
     }
 }

@@ -6,15 +6,16 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Gives the second appender for a follower an id of its own. While a change is in progress that makes a listener a voter, Ratis 3.3.0 creates two
- * appenders for it when a leader starts, and then fails because their ids are equal: the cluster would have no leader any more. When the change is
- * complete, Ratis stops this one, since no member has its id.
+ * An appender that sends nothing and has an id of its own. A leader that starts while a peer changes between listener and voter gets an appender
+ * for each of the two roles from Ratis 3.3.0, which then fails because their ids are equal: the cluster would have no leader any more. Ratis
+ * removes this one with the next change, since no member has its id.
  */
-final class SecondLogAppender {
-    private SecondLogAppender() {}
+final class SurplusLogAppender {
+    private SurplusLogAppender() {}
 
     static LogAppender of(LogAppender appender) {
-        RaftPeerId id = RaftPeerId.valueOf(appender.getFollowerId() + "-second");
+        var _ = appender.stopAsync();
+        RaftPeerId id = RaftPeerId.valueOf(appender.getFollowerId() + "-surplus");
         return (LogAppender) Proxy.newProxyInstance(
                 LogAppender.class.getClassLoader(), new Class<?>[] {LogAppender.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("getFollowerId")) {

@@ -1,0 +1,80 @@
+package io.millrace.metadata.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
+import io.millrace.metadata.RandomCommands;
+import io.millrace.metadata.TestSeed;
+import io.millrace.metadata.ratis.state.QuorumMember;
+import io.millrace.metadata.ratis.state.QuorumMember.Role;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Promotions and demotions, each interrupted by an election. */
+@Timeout(300)
+class RandomRoleChangeTest {
+    private static final int CHANGES = Integer.getInteger("changes", 6);
+    private static final int BROKERS = 3;
+
+    @Test
+    void commitsAfterEachInterruptedChange(@TempDir Path directory) throws Exception {
+        Random random = new Random(TestSeed.next());
+        try (TestQuorum group = new TestQuorum(directory)) {
+            RatisMetadataLog first = group.create(0, ClusterImage.EMPTY);
+            for (MetadataCommand command : RandomCommands.newCluster()) {
+                TestQuorum.apply(first, command);
+            }
+            group.join(1, 2);
+            for (int i = 1; i <= CHANGES; i++) {
+                interruptChange(group, random);
+                TestQuorum.apply(group.log(random.nextInt(BROKERS)), new AllocateProducerIds(0, 1));
+                assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(i);
+            }
+        }
+    }
+
+    private static void interruptChange(TestQuorum group, Random random) throws Exception {
+        int leader = group.leader();
+        QuorumMembership membership = group.log(leader).membership();
+        List<QuorumMember> to =
+                withOtherRole(membership.members(), group.peer((leader + 1 + random.nextInt(BROKERS - 1)) % BROKERS));
+        QuorumMembership last = group.log(random.nextInt(BROKERS)).membership();
+
+        group.slowDown(Duration.ofMillis(20), TestQuorum.FAST);
+        var change = membership.change(to).exceptionally(interrupted -> null);
+        await("the change on one broker")
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> change.isDone() || last.isChanging());
+        for (int broker = 0; broker < BROKERS; broker++) {
+            group.isolate(broker);
+        }
+        group.slowDown(Duration.ZERO, TestQuorum.FAST);
+        await("the end of the change or the leadership").until(() -> change.isDone() || !membership.isLeader());
+        change.get(60, TimeUnit.SECONDS);
+        for (int broker = 0; broker < BROKERS; broker++) {
+            if (random.nextInt(3) == 0) {
+                group.kill(broker);
+                group.restart(broker);
+            }
+        }
+        group.heal();
+    }
+
+    private static List<QuorumMember> withOtherRole(List<QuorumMember> members, String peer) {
+        return members.stream()
+                .map(member -> member.peer().equals(peer)
+                        ? member.withRole(member.isVoter() ? Role.LISTENER : Role.VOTER)
+                        : member)
+                .toList();
+    }
+}

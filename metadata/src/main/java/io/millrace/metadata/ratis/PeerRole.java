@@ -1,15 +1,18 @@
 package io.millrace.metadata.ratis;
 
 import java.lang.reflect.Method;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
 
 /**
- * Gives a running peer the role that a new configuration has for it. Ratis 3.3.0 gets both directions wrong:
+ * Gives a running peer the role that a new configuration has for it. Ratis 3.3.0 has three faults here:
  *
  * <ul>
  *   <li>It leaves a demoted voter a follower. At its next election timeout that finds that it has no vote, and shuts down.
  *   <li>To promote a listener it waits for the end of the election timer's thread, with the lock that this thread may be waiting for.
+ *   <li>It does not start a peer that restarts during its promotion until a leader calls. There may be no leader without its vote.
  * </ul>
  *
  * The same timer serves both roles, so changing the role is enough.
@@ -30,18 +33,36 @@ final class PeerRole {
         }
     }
 
+    /** Starts a peer whose promotion is not complete as the listener that it was. To be called after the start of Ratis. */
+    static void completeStart(RaftServer.Division division) {
+        synchronized (division) {
+            if (division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+                    && isConfiguredAs(division, RaftPeerRole.FOLLOWER)) {
+                call(division, "startAsPeer", RaftPeerRole.LISTENER);
+                update(division);
+            }
+        }
+    }
+
     private static boolean isConfiguredAs(RaftServer.Division division, RaftPeerRole role) {
         return division.getRaftConf().getCurrentPeers(role).stream()
                 .anyMatch(peer -> peer.getId().equals(division.getId()));
     }
 
     private static void setRole(RaftServer.Division division, RaftPeerRole role) {
+        call(division, "setRole", role, "a new configuration");
+    }
+
+    private static void call(RaftServer.Division division, String name, Object... arguments) {
         try {
-            Method setRole = division.getClass().getDeclaredMethod("setRole", RaftPeerRole.class, Object.class);
-            setRole.setAccessible(true);
-            setRole.invoke(division, role, "a new configuration");
+            Method method = Stream.of(division.getClass().getDeclaredMethods())
+                    .filter(each -> each.getName().equals(name))
+                    .findFirst()
+                    .orElseThrow(NoSuchMethodException::new);
+            method.setAccessible(true);
+            method.invoke(division, arguments);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Unsupported version of Ratis: its server has no method setRole", e);
+            throw new IllegalStateException("Unsupported version of Ratis: cannot call " + name + " of its server", e);
         }
     }
 }

@@ -104,6 +104,7 @@ final class RaftNode implements Closeable {
 
     void start() throws IOException {
         server.start();
+        PeerRole.completeStart(division());
     }
 
     private RaftServer server() {

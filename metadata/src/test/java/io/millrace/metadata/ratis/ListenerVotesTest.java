@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -99,8 +100,28 @@ class ListenerVotesTest {
         return votes.vote(listener, request.build(), listener.getRaftServer()::requestVote);
     }
 
-    /** Creates a group of two voters whose leader was elected during the promotion of broker 1. */
-    private static void interruptPromotion(TestQuorum group) throws Exception {
+    /** The leader has both entries of the change, and broker 1 only the first. */
+    @Test
+    void votesAfterARestartDuringItsPromotion(@TempDir Path directory) throws Exception {
+        try (TestQuorum group = new TestQuorum(directory)) {
+            var promotion = startPromotion(group);
+            QuorumMembership leader = group.log(0).membership();
+            await("the second entry in the leader's log")
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() ->
+                            promotion.isDone() || (leader.members().getLast().isVoter() && !leader.isChanging()));
+            group.kill(1);
+            group.kill(0);
+            group.slowDown(Duration.ZERO, TestQuorum.FAST);
+            group.restart(1);
+            group.restart(0);
+            TestQuorum.apply(group.log(1), new AllocateProducerIds(0, 1));
+            assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(1);
+        }
+    }
+
+    /** Creates a group with broker 1 as a listener, and asks for its promotion on a slow network. */
+    private static CompletableFuture<Void> startPromotion(TestQuorum group) throws Exception {
         RatisMetadataLog first = group.create(0, ClusterImage.EMPTY);
         for (MetadataCommand command : RandomCommands.newCluster()) {
             TestQuorum.apply(first, command);
@@ -111,7 +132,13 @@ class ListenerVotesTest {
         group.change(withListener);
 
         group.slowDown(Duration.ofMillis(100), TestQuorum.FAST); // the entry is still on its way when the network fails
-        var promotion = first.membership().change(withVoter);
+        return first.membership().change(withVoter);
+    }
+
+    /** Creates a group of two voters whose leader was elected during the promotion of broker 1. */
+    private static void interruptPromotion(TestQuorum group) throws Exception {
+        var promotion = startPromotion(group);
+        RatisMetadataLog first = group.log(0);
         await("the new voter in the leader's log")
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(1))

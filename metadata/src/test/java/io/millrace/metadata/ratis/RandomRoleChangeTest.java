@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,10 +52,11 @@ class RandomRoleChangeTest {
 
         group.slowDown(Duration.ofMillis(20), TestQuorum.FAST);
         var change = membership.change(to).exceptionally(interrupted -> null);
-        await("the change on one broker")
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(1))
-                .until(() -> change.isDone() || last.isChanging());
+        ConditionFactory promptly = await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1));
+        promptly.until(() -> change.isDone() || last.isChanging());
+        if (random.nextBoolean()) { // a change has two entries
+            promptly.until(() -> change.isDone() || !membership.isChanging());
+        }
         for (int broker = 0; broker < BROKERS; broker++) {
             group.isolate(broker);
         }
@@ -62,7 +64,7 @@ class RandomRoleChangeTest {
         await("the end of the change or the leadership").until(() -> change.isDone() || !membership.isLeader());
         change.get(60, TimeUnit.SECONDS);
         for (int broker = 0; broker < BROKERS; broker++) {
-            if (random.nextInt(3) == 0) {
+            if (random.nextBoolean()) {
                 group.kill(broker);
                 group.restart(broker);
             }

@@ -11,17 +11,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Emulates a full page cache: holds memory, and frees as much of it as the page cache grows. A server then gets pages that were in use a moment
+ * Emulates a full page cache: holds memory, and frees as much of it as the machine takes. A server then gets pages that were in use a moment
  * ago, as when Linux evicts old ones. Used by one thread at a time.
  */
 final class EvictedMemory implements AutoCloseable {
     static final int PAGE_BYTES =
             Function.getFunction(Platform.C_LIBRARY_NAME, "getpagesize").invokeInt(new Object[0]);
 
-    private static final Duration INTERVAL = Duration.ofMillis(20);
+    private static final Duration INTERVAL = Duration.ofMillis(10);
     private static final int HUGE_PAGE_BYTES = 2 << 20;
     private static final int MADV_DONTNEED = 4;
     private static final int MADV_HUGEPAGE = 14;
+
+    /** At most this share of the memory is freed beyond the growth of the page cache. */
+    private static final int LEAD_SHARE = 5;
 
     private final Function madvise = Function.getFunction(Platform.C_LIBRARY_NAME, "madvise");
     private final long capacity;
@@ -42,11 +45,15 @@ final class EvictedMemory implements AutoCloseable {
     /** Takes all its memory, and evicts until the result is closed. */
     LoadThreads fill() throws IOException {
         takeAll();
-        long sum = held + cachedOrScatteredBytes();
+        long sum = held + cachedBytes() - capacity / LEAD_SHARE;
+        long freeAtStart = largeFreeBytes();
         var eviction = new LoadThreads();
         eviction.start(() -> {
+            long freeMax = freeAtStart;
             while (eviction.isRunning()) {
-                shrinkTo(sum - cachedOrScatteredBytes());
+                long free = largeFreeBytes();
+                freeMax = Math.max(freeMax, free);
+                shrinkTo(Math.max(held - (freeMax - free), sum - cachedBytes()));
                 Thread.sleep(INTERVAL);
             }
         });
@@ -58,15 +65,22 @@ final class EvictedMemory implements AutoCloseable {
         held = capacity;
     }
 
-    /** Linux uses its small free blocks first. What is freed before they are gone would stay unused, and go back to a virtual machine's host. */
-    private long cachedOrScatteredBytes() throws IOException {
-        long bytes = ServerProcesses.procBytes("meminfo", "Cached");
+    private static long cachedBytes() throws IOException {
+        return ServerProcesses.procBytes("meminfo", "Cached");
+    }
+
+    /**
+     * The free memory that a virtual machine returns to its host. Linux uses the last freed block first, so no server gets returned memory while this
+     * does not fall. The growth of the page cache is no measure for that: hundreds of MB of what is freed stay in lists of each CPU.
+     */
+    private static long largeFreeBytes() throws IOException {
+        long bytes = 0;
         for (String zone : Files.readAllLines(Path.of("/proc/buddyinfo"))) {
             // "Node 0, zone Normal", and the number of free blocks of 1, 2, 4, ... pages
-            String[] fields = zone.split(" +", -1);
-            int field = 4;
-            for (long block = PAGE_BYTES; block < HUGE_PAGE_BYTES; block *= 2) {
-                bytes += block * Long.parseLong(fields[field++]);
+            String[] fields = zone.strip().split(" +", -1);
+            long block = PAGE_BYTES;
+            for (int field = 4; field < fields.length; field++, block *= 2) {
+                bytes += block < HUGE_PAGE_BYTES ? 0 : block * Long.parseLong(fields[field]);
             }
         }
         return bytes;

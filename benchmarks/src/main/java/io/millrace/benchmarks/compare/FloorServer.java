@@ -85,7 +85,7 @@ public final class FloorServer {
         try (socket) {
             socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
             socket.setOption(StandardSocketOptions.SO_SNDBUF, 256 << 10);
-            ByteBuffer in = ByteBuffer.allocateDirect(BUFFER_BYTES);
+            ByteBuffer in = WireConnection.receiveBuffer(BUFFER_BYTES);
             if (!awaitFrame(socket, in)) {
                 return;
             }

@@ -26,6 +26,12 @@ final class WireConnection implements AutoCloseable {
         socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
     }
 
+    /** Returns a buffer of at least this size that starts at a cache line, as those of the broker do. */
+    static ByteBuffer receiveBuffer(int bytes) {
+        int cacheLineBytes = 64;
+        return ByteBuffer.allocateDirect(bytes + 2 * cacheLineBytes).alignedSlice(cacheLineBytes);
+    }
+
     static InetSocketAddress address(int port) {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
@@ -102,7 +108,7 @@ final class WireConnection implements AutoCloseable {
             return;
         }
         received = received.capacity() < bytes
-                ? ByteBuffer.allocateDirect(bytes + bytes / 4).put(received)
+                ? receiveBuffer(bytes + bytes / 4).put(received)
                 : received.compact();
         while (received.position() < bytes) {
             if (socket.read(received) < 0) {

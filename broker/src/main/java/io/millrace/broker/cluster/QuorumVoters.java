@@ -32,6 +32,8 @@ final class QuorumVoters {
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    private static final long UNSETTLED = -1;
+
     private final QuorumMembership membership;
     private final VoterChangeBackoff backoff = new VoterChangeBackoff();
     private final Map<Integer, Long> fencedSince = new HashMap<>();
@@ -40,6 +42,9 @@ final class QuorumVoters {
 
     private boolean lastChangeFailed;
     private long retryAtNanos = System.nanoTime();
+
+    /** Version of an image whose brokers are all reachable and have the right roles. The loss of one changes the image. */
+    private long settledVersion = UNSETTLED;
 
     private record Change(
             List<QuorumMember> from, List<QuorumMember> to, long startNanos, CompletableFuture<Void> outcome) {}
@@ -52,7 +57,9 @@ final class QuorumVoters {
     void tick(ClusterImage image, long nowNanos, boolean mayChange) throws IOException {
         updateFenced(image, nowNanos);
         boolean idle = isIdle(nowNanos);
-        if (mayChange && idle) {
+        if (!mayChange) {
+            settledVersion = UNSETTLED;
+        } else if (idle && image.version() != settledVersion) {
             startNextChange(image, nowNanos);
         }
     }
@@ -104,6 +111,10 @@ final class QuorumVoters {
                 candidates.isEmpty() ? Optional.empty() : VoterPlan.next(members, candidates);
         if (next.isPresent()) {
             change = new Change(members, next.get(), nowNanos, membership.step(members, next.get()));
+        } else if (!candidates.isEmpty()
+                && fencedSince.isEmpty()
+                && candidates.stream().allMatch(each -> each.availability() == Availability.REACHABLE)) {
+            settledVersion = image.version();
         }
     }
 

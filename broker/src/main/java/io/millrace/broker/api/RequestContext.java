@@ -58,6 +58,9 @@ public interface RequestContext {
         return true;
     }
 
+    /** Reports that a follower fetches over this connection. Called on the event loop. */
+    default void markFollower() {}
+
     /** The largest response that the client's quota allows for a fetch. Called on the event loop. */
     default int fetchBytesMax() {
         return Integer.MAX_VALUE;

@@ -11,6 +11,7 @@ import io.millrace.broker.network.ConnectionState.HandedOver;
 import io.millrace.broker.network.ConnectionState.Unidentified;
 import io.millrace.broker.network.frame.FrameReader;
 import io.millrace.broker.network.frame.ResponseMemory;
+import io.millrace.broker.network.frame.SendBuffer;
 import io.millrace.broker.network.stats.CloseReason;
 import io.millrace.broker.network.stats.ConnectionUsage;
 import io.millrace.security.BrokerKey;
@@ -56,6 +57,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final FrameReader reader;
     private final ConnectionThrottle throttle;
     private final ResponseQueue responses;
+    private final SendBuffer sendBuffer;
     private final ConnectionUsage usage;
     private final RequestIntake requests;
     /** Null at listeners without SASL. */
@@ -77,6 +79,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.channel = channel;
         this.clientAddress = clientAddress;
         this.reader = reader;
+        this.sendBuffer = new SendBuffer(channel, listener.config().sendBufferBytes());
         this.usage = new ConnectionUsage(listener.stats().clients(), this::mayBeBroker);
         this.throttle = new ConnectionThrottle(listener.quotas(), channel.eventLoop(), this::writeResponses);
         this.responses = new ResponseQueue(listener, channel, clientAddress, throttle, this::writeResponses);
@@ -322,6 +325,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     // ---- responses
+
+    SendBuffer sendBuffer() {
+        return sendBuffer;
+    }
 
     private void writeResponses() {
         if (!isOpen()) {

@@ -212,6 +212,11 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
     }
 
     @Override
+    public void markFollower() {
+        connection.sendBuffer().growForFollower();
+    }
+
+    @Override
     public boolean mayBeBroker() {
         return connection.mayBeBroker();
     }

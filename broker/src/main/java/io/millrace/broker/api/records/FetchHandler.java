@@ -62,6 +62,9 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         if (request.isolationLevel() < 0 || request.isolationLevel() > IsolationLevel.READ_COMMITTED.id()) {
             throw new InvalidRequestException("Unknown isolation level " + request.isolationLevel() + ".");
         }
+        if (Fetcher.isFollower(request, context.apiVersion())) {
+            context.markFollower();
+        }
         boolean byTopicId = context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS;
         if (request.sessionEpoch() == INITIAL_EPOCH || request.sessionEpoch() == FINAL_EPOCH) {
             return start(context, request, fullFetch(request, byTopicId));

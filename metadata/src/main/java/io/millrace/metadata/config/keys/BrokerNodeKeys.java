@@ -72,7 +72,8 @@ final class BrokerNodeKeys {
                                 + " Raise it together with message.max.bytes."),
                 broker(BrokerConfigs.SOCKET_SEND_BUFFER_BYTES, INT, "262144", ValidValues.positiveOrUnlimited())
                         .doc("Send buffer of a connection in bytes (SO_SNDBUF); -1 means the default of the"
-                                + " operating system. Raise it for clients with a high network latency."),
+                                + " operating system. Raise it for clients with a high network latency."
+                                + " A fixed size is at least 2 MB for followers."),
                 broker(BrokerConfigs.SOCKET_RECEIVE_BUFFER_BYTES, INT, "-1", ValidValues.positiveOrUnlimited())
                         .doc("Receive buffer of a connection in bytes (SO_RCVBUF); -1 means the default of the"
                                 + " operating system. Linux then grows it for large batches, which saves CPU."),

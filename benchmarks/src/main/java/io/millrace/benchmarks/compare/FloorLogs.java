@@ -17,7 +17,7 @@ import java.util.Optional;
 final class FloorLogs implements AutoCloseable {
     static final String SUFFIX = ".log";
 
-    private static final int WRITE_BYTES_MAX = 128 << 10;
+    private static final int WRITE_BYTES_MAX = 256 << 10;
     private static final long PREALLOCATED_BYTES = 1L << 30;
     private static final Disk DISK = new FileDisk();
 

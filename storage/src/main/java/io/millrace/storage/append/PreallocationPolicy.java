@@ -13,6 +13,7 @@ final class PreallocationPolicy {
 
     private final BusyPeriod busy;
     private long bytesSinceStep;
+    private long lastAhead;
     private long congestedMs = -CONGESTION_BACKOFF_MS;
 
     /**
@@ -44,12 +45,14 @@ final class PreallocationPolicy {
         if (config.durability() == LogConfig.Durability.DISK) {
             ahead = Math.min(ahead, aheadMaxAtDurabilityDisk(space, stepBytes));
         } else {
-            leftMin = Math.max(leftMin, ahead / 2); // early, because write-back can congest the disk for seconds
+            // early, because write-back can congest the disk for seconds
+            leftMin = Math.max(leftMin, Math.min(ahead, lastAhead) / 2);
         }
         boolean backsOff = Math.abs(nowMs - congestedMs) < CONGESTION_BACKOFF_MS; // the clock may be set back
         if (backsOff || space.tailEnd - space.writtenEnd >= leftMin) {
             return 0;
         }
+        lastAhead = ahead;
         long end = space.writtenEnd + ahead;
         // Each allocation may wait for the disk, so a small rest of the segment does not get one of its own.
         boolean takesRest = end + ahead / 4 >= config.segmentBytes();

@@ -5,12 +5,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /**
- * Splits large writes into pieces of 128 KB. For one write call Linux allocates blocks of page cache of about that size. The largest free
+ * Splits large writes into pieces of 256 KB. For one write call Linux allocates blocks of page cache of about that size. The largest free
  * blocks of a virtual machine are often memory that it has returned to its host, and getting a page back costs many times more than
  * writing to it. Smaller blocks come from memory that the machine still has, and are as fast as one large write in the best case.
  */
 public final class Writes {
-    static final int PIECE_BYTES = 128 << 10;
+    static final int PIECE_BYTES = 256 << 10;
 
     /** Java gathers only at the channel's position, and setting that costs about as much as a second write. */
     private static final int GATHERED_MIN = 3;

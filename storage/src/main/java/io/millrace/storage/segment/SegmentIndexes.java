@@ -28,8 +28,8 @@ final class SegmentIndexes {
 
     private static final int TAIL_ENTRIES = 512;
 
-    /** Lookups scan at most this much if the entries in memory were lost with the process. */
-    static final int TAIL_BYTES = 4 << 20;
+    /** Lookups read the batch headers of at most so many bytes if the entries in memory were lost with the process. */
+    static final int TAIL_BYTES = 16 << 20;
 
     private static final int POSITION = 4;
     private static final int TIME_OFFSET = 8;

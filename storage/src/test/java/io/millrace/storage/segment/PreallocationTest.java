@@ -25,6 +25,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -194,6 +195,18 @@ class PreallocationTest {
                     .isBetween(10L * batch().remaining(), 32L * batch().remaining());
         }
         assertThat(sim.disk().size(firstFile(log)) - log.sizeInBytes()).isLessThan(31L * batch().remaining());
+    }
+
+    @Test
+    void allocatesAgainOnlyWhenHalfOfTheSpaceIsUsed() throws IOException {
+        PartitionLog log = sim.log(0, TestConfigs.memory());
+        Set<Long> fileSizes = new HashSet<>();
+        for (int i = 0; i < 200; i++) {
+            sim.append(log, batch());
+            sim.runWorkers();
+            fileSizes.add(sim.disk().size(firstFile(log)));
+        }
+        assertThat(fileSizes).hasSize(2);
     }
 
     @Test

@@ -22,9 +22,6 @@ public final class Comparison {
     private static final String START = "Start to the first answer, ms";
     private static final Duration IDLE = Duration.ofSeconds(3);
 
-    /** The compilers of three brokers share the cores with each other and the load, so the first rounds of a load measure mostly them. */
-    private static final int UNCOUNTED_FACTOR_OF_CLUSTER = 4;
-
     private final int rounds = Integer.parseInt(setting("ROUNDS", "7"));
     private final int uncounted = Integer.parseInt(setting("UNCOUNTED", "3"));
     private final int port = Integer.parseInt(setting("PORT", "19400"));
@@ -120,7 +117,7 @@ public final class Comparison {
                 contenders.add(floor);
             }
             for (Measurements.Point point : chosen) {
-                measure(point, contenders, brokers == 1 ? uncounted : UNCOUNTED_FACTOR_OF_CLUSTER * uncounted);
+                measure(point, contenders, point.uncountedFactor() * uncounted);
             }
         }
     }

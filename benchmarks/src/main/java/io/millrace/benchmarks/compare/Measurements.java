@@ -20,7 +20,16 @@ final class Measurements {
         void run(Contender servers, LoadTopic topic, ObjDoubleConsumer<String> figures) throws Exception;
     }
 
-    record Point(String name, int partitions, boolean durable, Load load) {
+    record Point(String name, int partitions, boolean durable, Load load, int uncountedFactor) {
+        Point(String name, int partitions, boolean durable, Load load) {
+            this(name, partitions, durable, load, 1);
+        }
+
+        /** For a load with few requests per broker and round. The compilers would take a tenth or more of the CPU in the rounds that count. */
+        Point warmedLonger(int factor) {
+            return new Point(name, partitions, durable, load, factor);
+        }
+
         void measure(Contender servers, ObjDoubleConsumer<String> figures) throws Exception {
             LoadTopic topic = servers.createTopic(partitions, durable);
             ServerProcesses.run("sync");
@@ -41,8 +50,8 @@ final class Measurements {
         return List.of(
                 new Point("10,000 records/s, `memory`", PARTITIONS, false, this::deliver),
                 new Point("10,000 records/s, `disk`", PARTITIONS, true, this::deliver),
-                new Point("16 KB batches, `disk`", PARTITIONS, true, flushed(ProduceLoad.USUAL)),
-                new Point("1 MB batches, `disk`", PARTITIONS, true, flushed(ProduceLoad.LARGE_BATCHES)),
+                new Point("16 KB batches, `disk`", PARTITIONS, true, flushed(ProduceLoad.USUAL)).warmedLonger(4),
+                new Point("1 MB batches, `disk`", PARTITIONS, true, flushed(ProduceLoad.LARGE_BATCHES)).warmedLonger(4),
                 new Point("16 KB batches, `memory`", PARTITIONS, false, burst(ProduceLoad.USUAL)),
                 new Point(
                         "16 KB batches of 100-byte records, `memory`",
@@ -63,9 +72,10 @@ final class Measurements {
 
     List<Point> ofThreeBrokers() {
         return List.of(
-                new Point("Three brokers, 16 KB batches, `memory`", PARTITIONS, false, burst(ProduceLoad.USUAL)),
-                new Point(
-                        "Three brokers, 1 MB batches, `memory`", PARTITIONS, false, burst(ProduceLoad.LARGE_BATCHES)));
+                new Point("Three brokers, 16 KB batches, `memory`", PARTITIONS, false, burst(ProduceLoad.USUAL))
+                        .warmedLonger(4),
+                new Point("Three brokers, 1 MB batches, `memory`", PARTITIONS, false, burst(ProduceLoad.LARGE_BATCHES))
+                        .warmedLonger(10));
     }
 
     /** Sends many small requests, so that the servers' code is compiled. */

@@ -107,9 +107,8 @@ final class WireConnection implements AutoCloseable {
         if (received.remaining() >= bytes) {
             return;
         }
-        received = received.capacity() < bytes
-                ? receiveBuffer(bytes + bytes / 4).put(received)
-                : received.compact();
+        received =
+                received.capacity() < bytes ? receiveBuffer(bytes + bytes / 4).put(received) : received.compact();
         while (received.position() < bytes) {
             if (socket.read(received) < 0) {
                 throw new EOFException("The server has closed the connection");

@@ -172,6 +172,12 @@ class LauncherTest {
     }
 
     @Test
+    void alignsTheNetworkBuffersOfABroker() throws Exception {
+        sandbox.run(launcher, "start");
+        assertThat(sandbox.calls("java").getLast()).contains("-Dio.netty.allocator.directMemoryCacheAlignment=64");
+    }
+
+    @Test
     void createsAotCacheOnce() throws Exception {
         sandbox.with("MILLRACE_AOT", "");
         sandbox.run(launcher, "start");

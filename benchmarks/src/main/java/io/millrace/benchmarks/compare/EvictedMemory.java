@@ -45,7 +45,7 @@ final class EvictedMemory implements AutoCloseable {
     /** Takes all its memory, and evicts until the result is closed. */
     LoadThreads fill() throws IOException {
         takeAll();
-        long sum = held + cachedBytes() - capacity / LEAD_SHARE;
+        long sum = held + cachedBytes();
         long freeAtStart = largeFreeBytes();
         var eviction = new LoadThreads();
         eviction.start(() -> {
@@ -53,7 +53,9 @@ final class EvictedMemory implements AutoCloseable {
             while (eviction.isRunning()) {
                 long free = largeFreeBytes();
                 freeMax = Math.max(freeMax, free);
-                shrinkTo(Math.max(held - (freeMax - free), sum - cachedBytes()));
+                long unused = sum - cachedBytes();
+                long keptMin = Math.max(0, unused - capacity / LEAD_SHARE);
+                shrinkTo(unused < 0 ? unused : Math.max(held - (freeMax - free), keptMin));
                 Thread.sleep(INTERVAL);
             }
         });

@@ -105,19 +105,21 @@ final class Measurements {
     private Load produce(ProduceLoad load, Duration timeMax, Callable<Long> writtenBytesMax) {
         return (servers, topic, figures) -> {
             var latenciesNanos = new Recorder(3);
+            LoadThreads.Rates rates;
+            Histogram measuredNanos;
             try (var _ = pageCache.fill();
                     LoadThreads threads = load.start(topic, latenciesNanos)) {
                 long bytesMax = writtenBytesMax.call() / topic.replicas();
                 threads.await(SETTLING, bytesMax / 4);
                 latenciesNanos.reset();
-                LoadThreads.Rates rates = threads.measure(servers.processes(), timeMax, bytesMax);
-                figures.accept(CPU, rates.cpuSecondsPerGb());
-                figures.accept("MB/s", rates.mbPerSecond());
-                if (load.equals(ProduceLoad.LARGE_BATCHES)) {
-                    figures.accept(
-                            "acknowledgement p99.9, ms",
-                            latenciesNanos.getIntervalHistogram().getValueAtPercentile(99.9) / 1e6);
-                }
+                rates = threads.measure(servers.processes(), timeMax, bytesMax);
+                measuredNanos = latenciesNanos.getIntervalHistogram();
+            }
+            // After the load, which would go on while output to a file waits for write-back.
+            figures.accept(CPU, rates.cpuSecondsPerGb());
+            figures.accept("MB/s", rates.mbPerSecond());
+            if (load.equals(ProduceLoad.LARGE_BATCHES)) {
+                figures.accept("acknowledgement p99.9, ms", measuredNanos.getValueAtPercentile(99.9) / 1e6);
             }
         };
     }

@@ -227,6 +227,7 @@ public final class Partition implements LogListener {
                 current.leaderEpoch(),
                 append.origin(),
                 append.transactionTerms(),
+                current.isNeededOnlyWhenDurable(append),
                 append.writes(),
                 append));
     }

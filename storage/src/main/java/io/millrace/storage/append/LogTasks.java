@@ -1,5 +1,6 @@
 package io.millrace.storage.append;
 
+import io.millrace.storage.flush.DeferredWrites;
 import io.millrace.storage.log.LogState.Refusal;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.work.Inbox;
@@ -29,6 +30,7 @@ public final class LogTasks {
     private final LogWriter log;
     private final Volume volume;
     private final Appender appender;
+    private final DeferredWrites deferredWrites;
     private final Inbox<LogTask> inbox = new Inbox<>(LogTask.class);
     private final AtomicInteger role = new AtomicInteger(IDLE);
 
@@ -39,11 +41,16 @@ public final class LogTasks {
         this.log = log;
         this.volume = directory.volume();
         this.appender = directory.appender();
+        this.deferredWrites = directory.flusher().deferredWrites();
     }
 
     /** Queues a task for the appender. Safe for any thread. Never blocks. */
     public void put(LogTask task) {
         inbox.put(task);
+        startAppender();
+    }
+
+    private void startAppender() {
         if (takeRole()) {
             appender.ready(this);
         }
@@ -54,11 +61,37 @@ public final class LogTasks {
      */
     public void putAndRun(AppendTask task, Executor writes) {
         inbox.put(task);
-        writes.execute(() -> {
-            if (!task.isTaken() && takeRole()) {
-                runRounds(MAX_ROUNDS_OF_CALLER);
-            }
-        });
+        writes.execute(() -> runUnlessTaken(task, MAX_ROUNDS_OF_CALLER));
+    }
+
+    /** Queues a task for the flusher's next round. It runs earlier if another task follows that does not wait. */
+    public void putForFlusher(AppendTask task, Executor writes) {
+        inbox.put(task);
+        writes.execute(() -> deferredWrites.add(new DeferredAppend(task), task.sizeInBytes()));
+    }
+
+    private final class DeferredAppend implements DeferredWrites.Write {
+        private final AppendTask task;
+
+        DeferredAppend(AppendTask task) {
+            this.task = task;
+        }
+
+        @Override
+        public void run() {
+            runUnlessTaken(task, 1);
+        }
+
+        @Override
+        public void passToAppender() {
+            startAppender();
+        }
+    }
+
+    private void runUnlessTaken(AppendTask task, int roundsMax) {
+        if (!task.isTaken() && takeRole()) {
+            runRounds(roundsMax);
+        }
     }
 
     /** Runs a round, or starts a resize. Called on the appender thread, which the writer role was passed to. */

@@ -108,6 +108,7 @@ public final class LogDirectory {
 
     /** Stops the appender after it has processed everything queued before. */
     public void stopAppending() {
+        workers.flusher().deferredWrites().close();
         workers.appender().stop();
     }
 

@@ -26,6 +26,7 @@ public final class Flusher implements Worker.Step {
     private final List<LogFlush> round = new ArrayList<>();
     private final List<Request> settling = new ArrayList<>();
     private final DirectFlushPolicy directFlushes = new DirectFlushPolicy();
+    private final DeferredWrites deferredWrites = new DeferredWrites(this::wake);
     private final BackgroundFlushes background;
 
     /** Requests from the inbox. Between rounds only those for the log that is being flushed in the background. */
@@ -62,6 +63,11 @@ public final class Flusher implements Worker.Step {
         worker.wake();
     }
 
+    /** Safe for any thread. */
+    public DeferredWrites deferredWrites() {
+        return deferredWrites;
+    }
+
     /** Requests a flush of everything written to a log so far. */
     public void request(LogFlush log) {
         if (log.request()) {
@@ -86,12 +92,13 @@ public final class Flusher implements Worker.Step {
 
     @Override
     public boolean isIdle() {
-        return inbox.isEmpty() && !background.hasFinished();
+        return inbox.isEmpty() && deferredWrites.isEmpty() && !background.hasFinished();
     }
 
     @Override
     public void died(Throwable cause) {
         volume.fail(cause);
+        deferredWrites.close();
     }
 
     @Override
@@ -100,6 +107,7 @@ public final class Flusher implements Worker.Step {
         if (hasWork) {
             finishBackgroundFlush();
         }
+        hasWork |= deferredWrites.runAll();
         @Nullable Request request;
         while ((request = inbox.take()) != null) {
             hasWork = true;

@@ -27,13 +27,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class Journal {
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
-    private static final int MAX_APPEND_BYTES = 32 << 10;
+    static final int MAX_APPEND_BYTES = 32 << 10;
 
     /** A round of several logs up to this size goes to the journal as a whole: to flush its larger appends directly would take a second flush. */
     private static final int MAX_WHOLE_ROUND_BYTES = 1 << 20;
 
     /** From this size on the journal continues in the other file, if the logs of that one are flushed. */
     private static final long SWITCH_BYTES = 8 << 20;
+
+    /** Under heavy load a file is used for this long, because fewer and larger flushes of the logs cost less. */
+    private static final long SWITCH_INTERVAL_MS = 250;
+
+    /** From this size on the interval does not count. */
+    private static final long SWITCH_BYTES_MAX = 24 << 20;
 
     /** At this size appends wait until the logs are flushed. */
     private static final long MAX_FILE_BYTES = 32 << 20;
@@ -46,6 +52,7 @@ public final class Journal {
     private @Nullable ByteBuffer buffer;
     private long generation;
     private long directRounds;
+    private long switchedMs = -SWITCH_INTERVAL_MS;
 
     /** Receives the entries. */
     private @Nullable JournalPart current;
@@ -144,18 +151,24 @@ public final class Journal {
         JournalPart part = current;
         if (part == null) {
             part = createPart();
-        } else if (part.file().size() >= SWITCH_BYTES && (other == null || other.logsAreFlushed())) {
+        } else if (isSwitchDue(part.file().size()) && (other == null || other.logsAreFlushed())) {
             JournalPart next = other == null ? createPart() : other;
             next.releaseLogs();
             if (next == other) {
                 next.restart(++generation);
             }
             part.flushLogs(volume);
+            switchedMs = volume.nowMs();
             other = part;
             part = next;
         }
         current = part;
         return part;
+    }
+
+    private boolean isSwitchDue(long fileBytes) {
+        return fileBytes >= SWITCH_BYTES_MAX
+                || (fileBytes >= SWITCH_BYTES && Math.abs(volume.nowMs() - switchedMs) >= SWITCH_INTERVAL_MS);
     }
 
     private JournalPart createPart() throws IOException {

@@ -126,9 +126,11 @@ public final class SegmentedLog {
     /** Queues an append, like {@link #append}. The caller can take the returned task back. */
     AppendTask submit(LogAppend append) {
         AppendTask task = new AppendTask(writer, append);
-        if (append.origin() != LogAppend.Origin.COORDINATOR
-                && state.config().durability() == LogConfig.Durability.MEMORY) {
+        boolean isMemory = state.config().durability() == LogConfig.Durability.MEMORY;
+        if (isMemory && append.origin() != LogAppend.Origin.COORDINATOR) {
             writer.tasks().putAndRun(task, append.writes());
+        } else if (!isMemory && append.deferrable()) {
+            writer.tasks().putForFlusher(task, append.writes());
         } else {
             writer.tasks().put(task);
         }

@@ -200,6 +200,7 @@ public final class DiskLogStore implements LogStore {
     /** Checks the free space, deletes files that are due, and continues moves. */
     public void tick() {
         for (LogDirectory directory : directories.all()) {
+            directory.workers().flusher().deferredWrites().passAllToAppender();
             directory.volume().checkSpace();
             directory.workers().maintenance().deleteDue();
         }

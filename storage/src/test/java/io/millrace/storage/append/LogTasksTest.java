@@ -84,6 +84,7 @@ class LogTasksTest {
                     0,
                     Origin.CLIENT,
                     TransactionVerificationState.NONE,
+                    false,
                     writes::add,
                     outcomes::add));
         }

@@ -21,13 +21,13 @@ final class WritesTest {
         Random random = new Random(seed);
         SimDisk disk = new SimDisk(() -> 0, random);
         disk.shortWrites(true);
-        ByteBuffer expected = ByteBuffer.allocate(4 << 20);
+        ByteBuffer expected = ByteBuffer.allocate(64 * Writes.PIECE_BYTES);
         try (FileChannel file = disk.openToWrite(FILE)) {
             for (int round = 0; round < 5; round++) {
                 ByteBuffer[] buffers = new ByteBuffer[4];
                 int from = expected.position();
                 for (int i = 0; i < buffers.length; i++) {
-                    byte[] bytes = new byte[random.nextInt(random.nextBoolean() ? 1_000 : 200_000)];
+                    byte[] bytes = new byte[random.nextInt(random.nextBoolean() ? 1_000 : 3 * Writes.PIECE_BYTES)];
                     random.nextBytes(bytes);
                     expected.put(bytes);
                     buffers[i] = ByteBuffer.wrap(bytes);

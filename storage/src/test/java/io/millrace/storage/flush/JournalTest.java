@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -42,7 +43,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class JournalTest {
     private static final int LOGS = 40;
@@ -105,22 +105,30 @@ class JournalTest {
         assertThat(after.list(DATA.resolve("journal"))).isEmpty();
     }
 
-    /** A round writes 1.2 MB, so the files are reused in the second case. */
+    /** A round writes 1.2 MB. The files are reused in the longer cases, after 8 MB or under heavy load after 24 MB. */
     @ParameterizedTest
-    @ValueSource(ints = {9, 24})
-    void restoresAppendsFromBothFiles(int rounds) throws IOException {
+    @CsvSource({"9, 100, 8", "24, 100, 8", "32, 0, 24"})
+    void restoresAppendsFromBothFiles(int rounds, long roundMs, long largestFileMb) throws IOException {
         SimDisk disk = new SimDisk(() -> 1_000, random);
         ManualWorkers workers = new ManualWorkers();
-        List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers);
+        var nowMs = new AtomicLong(1_000);
+        LogStoreConfig config = LogStoreConfig.of(DATA).withClock(() -> Instant.ofEpochMilli(nowMs.get()));
+        List<PartitionLog> logs = logs(DiskLogStore.open(config, disk, workers), workers);
         String large = "v".repeat(30_000);
         for (int round = 0; round < rounds; round++) {
+            nowMs.addAndGet(roundMs);
             for (PartitionLog log : logs) {
                 log.append(new LogAppend(Batches.batch(1_000, large), 0, Origin.CLIENT, outcome -> {}));
             }
             workers.drain(random);
         }
 
-        assertThat(disk.list(DATA.resolve("journal"))).hasSize(2);
+        List<Long> sizesMb = new ArrayList<>();
+        for (String file : disk.list(DATA.resolve("journal"))) {
+            sizesMb.add(disk.size(DATA.resolve("journal").resolve(file)) >> 20);
+        }
+        assertThat(sizesMb).hasSize(2);
+        assertThat(Collections.max(sizesMb)).isEqualTo(largestFileMb);
         assertThat(logs).allSatisfy(log -> assertThat(log.durableEnd()).isEqualTo(log.end()));
         SimDisk after = disk.afterPowerFailure();
         ManualWorkers fresh = new ManualWorkers();

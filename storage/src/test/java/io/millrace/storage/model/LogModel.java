@@ -241,6 +241,7 @@ final class LogModel {
                 epoch,
                 origin,
                 TestStore.verified(log, bytes),
+                random.nextBoolean(), // deferrable
                 writes,
                 outcome -> appended(log, batch, outcome)));
     }

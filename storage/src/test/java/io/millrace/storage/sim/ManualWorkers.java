@@ -4,7 +4,10 @@ import io.millrace.storage.work.Worker;
 import io.millrace.storage.work.Workers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.Executor;
@@ -14,6 +17,7 @@ public final class ManualWorkers implements Workers {
     private final DelayedTasks delayed = new DelayedTasks();
     private final List<Worker.Step> steps = new ArrayList<>(List.of(delayed));
     private final List<Runnable> held = new ArrayList<>();
+    private final Map<String, Worker.Step> stepsByName = new HashMap<>();
     private boolean holding;
 
     private static final class DelayedTasks implements Worker.Step {
@@ -44,6 +48,7 @@ public final class ManualWorkers implements Workers {
     @Override
     public Worker start(String name, Worker.Step step) {
         steps.add(step);
+        stepsByName.put(name, step);
         return new Worker() {
             @Override
             public void wake() {
@@ -74,6 +79,11 @@ public final class ManualWorkers implements Workers {
         while (step(random)) {
             Thread.onSpinWait();
         }
+    }
+
+    /** Runs only the named worker, until it has nothing to do. */
+    public void drain(String name) {
+        finish(Objects.requireNonNull(stepsByName.get(name), name));
     }
 
     @Override

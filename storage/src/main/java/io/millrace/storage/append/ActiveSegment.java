@@ -54,6 +54,7 @@ final class ActiveSegment {
     /** Starts a new segment, and with the first one the log's directory. The log then ends at the segment's base offset. */
     SegmentWriter start(long baseOffset) throws IOException {
         if (writer == null) {
+            volume.cleanedOffsets().prepareForNew(state.partition());
             volume.disk().createDirectories(state.path());
             PartitionMetadata.write(
                     volume.disk(), state.path(), state.partition().topicId());

@@ -10,8 +10,10 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -46,6 +48,9 @@ public final class CleanedOffsets {
 
     /** Whether the file lacks a change. Guarded by this. */
     private boolean unsaved;
+
+    /** Forgotten logs that the file still has. */
+    private final Set<TopicIdPartition> stale = ConcurrentHashMap.newKeySet();
 
     private record Progress(long cleanedTo, long changedTo) {}
 
@@ -138,19 +143,30 @@ public final class CleanedOffsets {
         save();
     }
 
-    /**
-     * Forgets a deleted log. {@link #save} must follow before the partition comes back to this directory: its new records would count as
-     * flushed, so that the journal would not restore them.
-     */
+    /** Forgets a deleted log. The file keeps it until the next {@link #save}. */
     public synchronized void remove(TopicIdPartition log) {
-        unsaved |= logs.remove(nameless(log.topicId(), log.partition())) != null;
+        TopicIdPartition key = nameless(log.topicId(), log.partition());
+        if (logs.remove(key) != null) {
+            stale.add(key);
+            unsaved = true;
+        }
     }
 
     /** As {@link #remove}, for all other logs. */
     public synchronized void retain(Collection<TopicIdPartition> present) {
         Set<TopicIdPartition> known = new HashSet<>();
         present.forEach(each -> known.add(nameless(each.topicId(), each.partition())));
-        unsaved |= logs.keySet().retainAll(known);
+        List.copyOf(logs.keySet()).stream().filter(log -> !known.contains(log)).forEach(this::remove);
+    }
+
+    /**
+     * Must be called before a log gets its first file. With the entry of a deleted log of the same partition, its records would count as flushed, and
+     * the journal would not restore them. Waits for the disk only if a save has failed or is still due.
+     */
+    public void prepareForNew(TopicIdPartition log) throws IOException {
+        if (stale.contains(nameless(log.topicId(), log.partition()))) {
+            save();
+        }
     }
 
     /** Makes all changes durable. */
@@ -166,5 +182,6 @@ public final class CleanedOffsets {
                 .putLong(to.changedTo));
         FORMAT.write(disk, file, contents.flip());
         unsaved = false;
+        stale.clear();
     }
 }

@@ -219,7 +219,11 @@ public final class CompactionStore {
     }
 
     void restart(boolean losesPageCache) throws IOException {
-        disk = losesPageCache ? disk.afterPowerFailure() : disk.afterKill();
+        startOn(losesPageCache ? disk.afterPowerFailure() : disk.afterKill());
+    }
+
+    void startOn(SimDisk next) throws IOException {
+        disk = next;
         workers = new ManualWorkers();
         store = open();
     }

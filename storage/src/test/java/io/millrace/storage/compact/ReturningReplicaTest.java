@@ -7,9 +7,13 @@ import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.log.CleanedOffsets;
+import io.millrace.storage.sim.SimDisk;
+import io.millrace.storage.sim.SimFault;
+import io.millrace.storage.sim.SimOp;
 import io.millrace.storage.sim.SimulatedCrash;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +48,27 @@ class ReturningReplicaTest {
         assertThat(crashes).isGreaterThan(5);
     }
 
+    /** The deletion cannot remove the log's entry from the cleaner's checkpoint, and the next start cannot either. */
+    @Test
+    void keepsItsRecordsIfItWasDeletedFromAFullDisk() throws IOException {
+        var full = new SimFault(
+                Set.of(SimOp.WRITE),
+                path -> path.toString().contains("cleaner-checkpoint"),
+                1,
+                "No space left on device",
+                false);
+        CompactionStore store = withCompactedLog();
+        store.disk.add(full);
+        var _ = store.store.delete(CompactionStore.partition(0));
+        store.runWorkers();
+        SimDisk next = store.disk.afterKill();
+        next.add(full);
+        store.startOn(next);
+        store.runWorkers();
+
+        assertThatTheJournalRestoresNewRecords(store);
+    }
+
     private static CompactionStore withCompactedLog() throws IOException {
         CompactionStore store = new CompactionStore();
         PartitionLog log = store.log(0);
@@ -65,12 +90,19 @@ class ReturningReplicaTest {
 
     private static void assertThatTheJournalRestoresNewRecords(CompactionStore store) throws IOException {
         List<PartitionLog> logs = IntStream.range(0, LOGS).mapToObj(store::log).toList();
+        store.disk.repair();
+        store.store.tick(); // finds the free space
         for (int i = 0; i < APPENDS; i++) {
             logs.forEach(log ->
                     log.append(new LogAppend(Batches.keyed(store.nowMs, "key", "new"), 0, Origin.CLIENT, _ -> {})));
-            store.runWorkers();
+            // The maintenance thread may be late.
+            store.workers.drain("log-appender " + CompactionStore.DATA);
+            store.workers.drain("log-flusher " + CompactionStore.DATA);
         }
         assertThat(logs.getFirst().durableEnd().offset()).isEqualTo(APPENDS);
+        assertThat(CleanedOffsets.in(store.disk, CompactionStore.DATA).changedTo(CompactionStore.partition(0)))
+                .as("the offset before which the journal would restore nothing")
+                .isZero();
 
         store.restart(true);
 

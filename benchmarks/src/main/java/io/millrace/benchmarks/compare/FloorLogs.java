@@ -4,6 +4,7 @@ import io.millrace.storage.LogConfig.Durability;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.FileDisk;
 import io.millrace.storage.disk.Preallocator;
+import io.millrace.storage.disk.Writes;
 import io.millrace.storage.segment.PreallocatedTail;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,7 +18,6 @@ import java.util.Optional;
 final class FloorLogs implements AutoCloseable {
     static final String SUFFIX = ".log";
 
-    private static final int WRITE_BYTES_MAX = 256 << 10;
     private static final long PREALLOCATED_BYTES = 1L << 30;
     private static final Disk DISK = new FileDisk();
 
@@ -50,7 +50,7 @@ final class FloorLogs implements AutoCloseable {
             preallocate(preallocator.get(), sizes[last] + bytes.limit());
         }
         for (int at = 0; at < bytes.limit(); ) {
-            int piece = Math.min(bytes.limit() - at, WRITE_BYTES_MAX - (int) (sizes[last] % WRITE_BYTES_MAX));
+            int piece = Math.min(bytes.limit() - at, Writes.PIECE_BYTES - (int) (sizes[last] % Writes.PIECE_BYTES));
             int written = files[last].write(bytes.slice(at, piece));
             at += written;
             sizes[last] += written;

@@ -1,7 +1,6 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.ratis.peer.PeerPosition;
-import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +30,7 @@ final class LogAppenders {
      * Whether an appender must be a {@link SurplusLogAppender}. Of two for one follower that is the first, because Ratis commits entries by the
      * progress of the second. To be called once for each appender.
      */
-    boolean isSurplus(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+    boolean countAndCheckIfSurplus(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
         RaftPeerId id = follower.getId();
         if (id.equals(server.getId())) {
             return true; // the leader itself was the listener
@@ -63,17 +62,7 @@ final class LogAppenders {
 
     private static void markIfMember(LogAppender appender, Set<String> members) {
         if (members.contains(appender.getFollowerId().toString())) {
-            markCaughtUp(appender.getFollower());
-        }
-    }
-
-    private static void markCaughtUp(FollowerInfo follower) {
-        try {
-            Method catchUp = follower.getClass().getDeclaredMethod("catchUp");
-            catchUp.setAccessible(true);
-            catchUp.invoke(follower);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Unsupported version of Ratis: FollowerInfo has no method catchUp", e);
+            PeerRole.call(appender.getFollower(), "catchUp");
         }
     }
 

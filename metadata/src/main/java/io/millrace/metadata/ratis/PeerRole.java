@@ -53,16 +53,18 @@ final class PeerRole {
         call(division, "setRole", role, "a new configuration");
     }
 
-    private static void call(RaftServer.Division division, String name, Object... arguments) {
+    /** Calls a method that Ratis does not make public. */
+    static void call(Object target, String name, Object... arguments) {
         try {
-            Method method = Stream.of(division.getClass().getDeclaredMethods())
+            Method method = Stream.of(target.getClass().getDeclaredMethods())
                     .filter(each -> each.getName().equals(name))
                     .findFirst()
                     .orElseThrow(NoSuchMethodException::new);
             method.setAccessible(true);
-            method.invoke(division, arguments);
+            method.invoke(target, arguments);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Unsupported version of Ratis: cannot call " + name + " of its server", e);
+            throw new IllegalStateException(
+                    "Unsupported version of Ratis: cannot call " + name + " of " + target.getClass(), e);
         }
     }
 }

@@ -47,7 +47,7 @@ final class PeerRpcFactory implements ServerFactory {
     @Override
     public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         LogAppender appender = ServerFactory.super.newLogAppender(server, state, follower);
-        if (dependencies.appenders().isSurplus(server, state, follower)) {
+        if (dependencies.appenders().countAndCheckIfSurplus(server, state, follower)) {
             return SurplusLogAppender.of(appender);
         }
         dependencies.appenders().add(appender, PeerIds.of(server.getRaftConf()));

@@ -10,7 +10,7 @@ import java.nio.channels.FileChannel;
  * writing to it. Smaller blocks come from memory that the machine still has, and are as fast as one large write in the best case.
  */
 public final class Writes {
-    static final int PIECE_BYTES = 256 << 10;
+    public static final int PIECE_BYTES = 256 << 10;
 
     /** Java gathers only at the channel's position, and setting that costs about as much as a second write. */
     private static final int GATHERED_MIN = 3;

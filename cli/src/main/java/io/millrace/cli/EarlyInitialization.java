@@ -5,6 +5,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.Type;
+import org.apache.kafka.common.utils.Utils;
 import org.slf4j.LoggerFactory;
 
 /** Initialises slow classes of libraries on a second core, while the starting broker sets up Netty (decision 0005). */
@@ -26,5 +27,6 @@ final class EarlyInitialization {
         var _ = Uuid.randomUuid();
         var _ = Errors.values();
         var _ = ChannelInitializer.class.getAnnotations();
+        var _ = Utils.NL;
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.broker.activity;
 
+import java.util.Comparator;
+
 /** The rows of the reports. Their component names are JSON fields. Rates are averages of the last 30 to 60 seconds. */
 public final class ActivityRows {
     /** Stands for a number that is not known, or for a time that never comes. */
@@ -14,6 +16,11 @@ public final class ActivityRows {
             double bytesInPerSecond,
             double recordsInPerSecond,
             double bytesOutPerSecond) {
+        static final Comparator<TopicRow> FASTEST_FIRST = Comparator.comparingDouble(TopicRow::bytesInPerSecond)
+                .thenComparingLong(TopicRow::sizeBytes)
+                .reversed()
+                .thenComparing(TopicRow::topic);
+
         TopicRow plus(TopicRow other) {
             return new TopicRow(
                     topic,

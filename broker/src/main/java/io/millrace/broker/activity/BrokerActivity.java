@@ -162,7 +162,7 @@ public final class BrokerActivity implements AutoCloseable {
         Predicate<String> selected =
                 name -> query.argument().isEmpty() || query.argument().equals(name);
         return switch (query.subject()) {
-            case TOPICS -> topics(selected).sorted(ClusterActivity.FASTEST_TOPIC);
+            case TOPICS -> topics(selected).sorted(TopicRow.FASTEST_FIRST);
             case WRITERS -> writers().filter(row -> selected.test(row.topic()));
             case CLIENTS -> clients();
             case DISKS -> logs.directories().stream().map(this::disk);

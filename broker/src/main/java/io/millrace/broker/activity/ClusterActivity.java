@@ -47,11 +47,6 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
     private static final short VERSION = 4;
     private static final long RESPONSE_SECONDS_MAX = 5;
 
-    static final Comparator<TopicRow> FASTEST_TOPIC = Comparator.comparingDouble(TopicRow::bytesInPerSecond)
-            .thenComparingLong(TopicRow::sizeBytes)
-            .reversed()
-            .thenComparing(TopicRow::topic);
-
     /** Returns sizes and rates, the topic that receives most first. */
     public ActivityReport<TopicRow> topics(ClientAccess access, String topic) {
         return collect(
@@ -59,7 +54,7 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
                 Subject.TOPICS,
                 topic,
                 TopicRow.class,
-                rows -> sum(rows, TopicRow::topic, TopicRow::plus).sorted(FASTEST_TOPIC));
+                rows -> sum(rows, TopicRow::topic, TopicRow::plus).sorted(TopicRow.FASTEST_FIRST));
     }
 
     /** Returns the writers of a topic, the latest first. */

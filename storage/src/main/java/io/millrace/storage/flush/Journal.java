@@ -2,6 +2,7 @@ package io.millrace.storage.flush;
 
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
+import io.millrace.storage.disk.HugePage;
 import io.millrace.storage.disk.PatientDisk;
 import io.millrace.storage.journal.JournalFile;
 import io.millrace.storage.log.Volume;
@@ -49,7 +50,11 @@ public final class Journal {
 
     private final Volume volume;
     private final Disk disk;
-    private @Nullable ByteBuffer buffer;
+
+    /** Shared by both files. Another thread replaces it with a {@link HugePage} when the first file is full. */
+    private volatile @Nullable ByteBuffer buffer;
+
+    private boolean hugePageRequested;
     private long generation;
     private long directRounds;
     private long switchedMs = -SWITCH_INTERVAL_MS;
@@ -124,6 +129,7 @@ public final class Journal {
 
     private void write(List<LogFlush.Unflushed> appends, JournalPart part) throws IOException {
         JournalFile file = part.file();
+        file.use(buffer());
         long sizeBefore = file.size();
         for (LogFlush.Unflushed append : appends) {
             file.add(append.entry(), append.bytes(), append.writer()::read);
@@ -159,6 +165,7 @@ public final class Journal {
             }
             part.flushLogs(volume);
             switchedMs = volume.nowMs();
+            requestHugePage();
             other = part;
             part = next;
         }
@@ -171,11 +178,25 @@ public final class Journal {
                 || (fileBytes >= SWITCH_BYTES && Math.abs(volume.nowMs() - switchedMs) >= SWITCH_INTERVAL_MS);
     }
 
+    private void requestHugePage() {
+        if (!hugePageRequested) {
+            hugePageRequested = true;
+            volume.helpers().execute(() -> HugePage.allocate().ifPresent(page -> buffer = page));
+        }
+    }
+
+    private ByteBuffer buffer() {
+        ByteBuffer shared = buffer;
+        if (shared == null) {
+            shared = JournalFile.buffer();
+            buffer = shared;
+        }
+        return shared;
+    }
+
     private JournalPart createPart() throws IOException {
-        ByteBuffer shared = buffer == null ? JournalFile.buffer() : buffer;
-        buffer = shared;
         generation++;
-        return JournalPart.create(disk, JournalReplay.pathOf(volume.journal(), generation), generation, shared);
+        return JournalPart.create(disk, JournalReplay.pathOf(volume.journal(), generation), generation, buffer());
     }
 
     /** Whether the journal must be emptied, because it is large or incomplete. */

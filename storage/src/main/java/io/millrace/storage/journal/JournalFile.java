@@ -27,7 +27,7 @@ public final class JournalFile implements AutoCloseable {
     private final int blockBytes;
 
     /** Has the start of the file's last block, and behind it the frame that is being filled. */
-    private final ByteBuffer buffer;
+    private ByteBuffer buffer;
 
     /** The start of the file's last block. It is written again with the next frame. */
     private final byte[] lastBlock;
@@ -46,6 +46,12 @@ public final class JournalFile implements AutoCloseable {
     /** Allocates a buffer, which all files of a journal can use one after the other. */
     public static ByteBuffer buffer() {
         return BlockFile.buffer(FRAME_BYTES_MAX + NAME_BYTES_MAX + ENTRY_BYTES_MAX + BlockFile.BLOCK_BYTES_MAX);
+    }
+
+    /** Continues with another buffer, which is aligned like a {@link #buffer()} and at least as large. */
+    public void use(ByteBuffer other) throws IOException {
+        writeFrame();
+        buffer = other;
     }
 
     /** Creates a file. Its name is durable when this returns. */

@@ -1,6 +1,7 @@
 package io.millrace.storage.flush;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.storage.Batches;
 import io.millrace.storage.LogAppend;
@@ -14,6 +15,7 @@ import io.millrace.storage.SimStore;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.FileDisk;
+import io.millrace.storage.disk.HugePage;
 import io.millrace.storage.journal.JournalEntry;
 import io.millrace.storage.journal.JournalFile;
 import io.millrace.storage.journal.JournalReader;
@@ -70,6 +72,22 @@ class JournalTest {
             channel.truncate(end - 1);
         }
         assertThat(positions(file)).containsExactly(0);
+    }
+
+    @Test
+    void continuesABlockInAHugePage() throws IOException {
+        assumeTrue(Files.exists(Path.of("/sys/kernel/mm/transparent_hugepage")), "the system has huge pages");
+        ByteBuffer page = HugePage.allocate().orElseThrow();
+        Path file = directory.resolve("1.journal");
+        try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
+            add(journal, 0);
+            journal.use(page);
+            add(journal, 1);
+            journal.force();
+        }
+
+        assertThat(positions(file)).containsExactly(0, 1);
+        assertThat(page.capacity()).isGreaterThan(JournalFile.buffer().capacity());
     }
 
     @Test

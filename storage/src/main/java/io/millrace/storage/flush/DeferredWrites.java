@@ -82,7 +82,7 @@ public final class DeferredWrites {
     }
 
     /** Called periodically, because an append times out only once it is written, and a flush may hang. */
-    public synchronized void passAllToAppender() {
+    public void passAllToAppender() {
         takeAll().forEach(Write::passToAppender);
     }
 

@@ -184,7 +184,7 @@ class LauncherTest {
         sandbox.run(launcher, "start");
 
         assertThat(sandbox.calls("java")).hasSize(3);
-        assertThat(sandbox.calls("java").get(0)).contains("-XX:AOTCacheOutput=").contains("Training");
+        assertThat(sandbox.calls("java").get(0)).contains("-XX:AOTCacheOutput=").contains("AotTraining");
         assertThat(sandbox.calls("java").get(2)).contains("-XX:AOTCache=").contains("broker.aot");
     }
 
@@ -209,7 +209,7 @@ class LauncherTest {
         sandbox.with("MILLRACE_AOT", "");
         sandbox.run(launcher, "topic", "list");
 
-        assertThat(sandbox.calls("java").get(0)).contains("Training").doesNotContain("TieredStopAtLevel");
+        assertThat(sandbox.calls("java").get(0)).contains("AotTraining").doesNotContain("TieredStopAtLevel");
         assertThat(sandbox.calls("java").get(1)).contains("TieredStopAtLevel", "millrace.aot");
     }
 
@@ -220,7 +220,7 @@ class LauncherTest {
         sandbox.with("JAVA_HOME", sandbox.fakeJdk("newer", "26").toString()).run(launcher, "start");
 
         assertThat(sandbox.calls("java"))
-                .filteredOn(call -> call.contains("Training"))
+                .filteredOn(call -> call.contains("AotTraining"))
                 .hasSize(2);
     }
 

@@ -17,7 +17,7 @@ import jdk.jfr.consumer.RecordingFile;
  *
  * <pre>java benchmarks/DiskWaits.java PID [SECONDS=5] [SLOWEST=3]</pre>
  *
- * <p>An acknowledgement takes a write by the appender, the rest of the flush that is running, and one more flush by the flusher.
+ * <p>An acknowledgement takes the rest of the flush that is running, a write by the flusher or the appender, and one more flush.
  */
 final class DiskWaits {
     private static final String SETTINGS = """

@@ -35,7 +35,7 @@ final class DiskWaitsIT {
                 }
 
                 assertThat(trace.result(JavaClients.LIMIT).assertSucceeded().out())
-                        .contains("log-appender: write *.log", "log-flusher: flush *.", "At the same time:");
+                        .contains("log-flusher: write *.log", "log-flusher: flush *.", "At the same time:");
             }
         }
     }

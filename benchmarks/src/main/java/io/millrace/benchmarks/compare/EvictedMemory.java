@@ -23,9 +23,6 @@ final class EvictedMemory implements AutoCloseable {
     private static final int MADV_DONTNEED = 4;
     private static final int MADV_HUGEPAGE = 14;
 
-    /** At most this share of the memory is freed beyond the growth of the page cache. */
-    private static final int LEAD_SHARE = 5;
-
     private final Function madvise = Function.getFunction(Platform.C_LIBRARY_NAME, "madvise");
     private final long capacity;
     private final Memory allocation;
@@ -42,8 +39,12 @@ final class EvictedMemory implements AutoCloseable {
         }
     }
 
-    /** Takes all its memory, and evicts until the result is closed. */
-    LoadThreads fill() throws IOException {
+    /**
+     * Takes all its memory, and evicts until the result is closed.
+     *
+     * @param leadBytesMax how much may be freed beyond the growth of the page cache
+     */
+    LoadThreads fill(long leadBytesMax) throws IOException {
         takeAll();
         long sum = held + cachedBytes();
         long freeAtStart = largeFreeBytes();
@@ -53,13 +54,21 @@ final class EvictedMemory implements AutoCloseable {
             while (eviction.isRunning()) {
                 long free = largeFreeBytes();
                 freeMax = Math.max(freeMax, free);
-                long unused = sum - cachedBytes();
-                long keptMin = Math.max(0, unused - capacity / LEAD_SHARE);
-                shrinkTo(unused < 0 ? unused : Math.max(held - (freeMax - free), keptMin));
+                shrinkTo(keptBytes(held - (freeMax - free), sum - cachedBytes(), leadBytesMax));
                 Thread.sleep(INTERVAL);
             }
         });
         return eviction;
+    }
+
+    /**
+     * Returns how much to keep. Negative if the page cache has grown by more than the capacity.
+     *
+     * @param unneeded what is left after the free memory is restored
+     * @param uncached the capacity less the growth of the page cache
+     */
+    static long keptBytes(long unneeded, long uncached, long leadBytesMax) {
+        return uncached < 0 ? uncached : Math.max(unneeded, Math.max(0, uncached - leadBytesMax));
     }
 
     void takeAll() {

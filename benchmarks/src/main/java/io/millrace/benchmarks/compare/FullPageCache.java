@@ -26,6 +26,9 @@ final class FullPageCache implements AutoCloseable {
     /** Less cannot be measured. On a machine that starts write-back earlier, bursts include it. */
     private static final long BURST_BYTES_MIN = 512 << 20;
 
+    /** At most this share of the emulated memory is freed beyond the growth of the page cache. */
+    private static final int LEAD_SHARE = 5;
+
     enum Mode {
         /** The page cache is left as it is. */
         NO,
@@ -72,13 +75,25 @@ final class FullPageCache implements AutoCloseable {
 
     /** Fills the page cache. The caller closes the result after its load. */
     LoadThreads fill() throws IOException {
+        return fill(emulatedBytes() / LEAD_SHARE);
+    }
+
+    /**
+     * As {@link #fill}, but the emulation frees no more than the page cache grows. A slow load would leave the rest unused. Every two seconds
+     * Linux would report that to the host of a virtual machine, whose disk can then pause for 200 ms.
+     */
+    LoadThreads fillForSlowLoad() throws IOException {
+        return fill(0);
+    }
+
+    private LoadThreads fill(long leadBytesMax) throws IOException {
         if (mode == Mode.YES) {
             cache(memory("MemFree"));
         }
         if (mode == Mode.EMULATED && emulation == null) {
             emulation = new EvictedMemory(emulatedBytes());
         }
-        return emulation == null ? new LoadThreads() : emulation.fill();
+        return emulation == null ? new LoadThreads() : emulation.fill(leadBytesMax);
     }
 
     /** Bytes that servers can write before Linux starts write-back, less a margin. Valid after {@link #fill} and a sync. */

@@ -152,7 +152,7 @@ final class Measurements {
 
     /** Takes longer than other loads, so that it meets the work that a broker does only every few seconds. */
     private void deliver(Contender servers, LoadTopic topic, ObjDoubleConsumer<String> figures) throws Exception {
-        try (var _ = pageCache.fill()) {
+        try (var _ = pageCache.fillForSlowLoad()) {
             Histogram latenciesNanos = new DeliveryLoad(topic, period.multipliedBy(4)).run(servers.deliversRecords());
             figures.accept("delivery p99, ms", latenciesNanos.getValueAtPercentile(99) / 1e6);
         }

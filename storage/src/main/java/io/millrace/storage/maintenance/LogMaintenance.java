@@ -225,11 +225,21 @@ public final class LogMaintenance implements Worker.Step {
                 throw e;
             }
             for (MaintenanceTask.AdvanceStart newStart : newStarts) {
-                deleteSegments(newStart);
+                deleteSegmentsInOrder(newStart);
             }
             deletedLogs.rename();
             deletes.freeAll();
             checkpoint.write();
+        }
+    }
+
+    /** Without the checkpoint, a power failure must not bring a segment back whose successor stays deleted: the log would have a gap. */
+    private void deleteSegmentsInOrder(MaintenanceTask.AdvanceStart newStart) throws IOException {
+        for (Segment segment : newStart.deleted) {
+            if (disk.exists(SegmentName.path(segment.directory(), segment.baseOffset(), SegmentName.LOG))) {
+                disk.syncDirectory(segment.directory());
+            }
+            deletes.add(segment, volume.nowMs());
         }
     }
 

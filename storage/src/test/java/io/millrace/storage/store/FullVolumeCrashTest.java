@@ -9,11 +9,15 @@ import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.SimStore;
+import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
+import io.millrace.storage.sim.SimFault;
+import io.millrace.storage.sim.SimOp;
 import io.millrace.storage.sim.SimulatedCrash;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -41,6 +45,36 @@ class FullVolumeCrashTest {
             assertThat(TestStore.values(sim.log(0, LogConfig.DEFAULTS), 0))
                     .as("seed %d", seed)
                     .containsExactly("a");
+        }
+    }
+
+    /** There was no space to save the new log start offset. */
+    @Test
+    void leavesNoGapBetweenTheSegmentsThatItWasDeleting() throws Exception {
+        LogConfig config = TestConfigs.segmentBytes(100);
+        List<String> values = List.of("a", "b", "c", "d", "e");
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            SimStore sim = new SimStore(seed, "/a/data");
+            PartitionLog log = sim.log(0, config);
+            values.forEach(value -> sim.append(log, Batches.batch(1, value)));
+            sim.disk()
+                    .add(new SimFault(
+                            Set.of(SimOp.WRITE),
+                            path -> path.endsWith("checkpoint.tmp"),
+                            1,
+                            "No space left on device",
+                            false));
+            var start = log.advanceStart(4);
+            sim.runWorkers();
+            assertThat(start).isNotDone();
+
+            sim.losePower();
+
+            PartitionLog recovered = sim.log(0, config);
+            assertThat(TestStore.values(recovered, recovered.logStartOffset()))
+                    .as("seed %d", seed)
+                    .isEqualTo(values.subList((int) recovered.logStartOffset(), values.size()))
+                    .endsWith("e");
         }
     }
 

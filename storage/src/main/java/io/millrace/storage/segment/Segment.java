@@ -308,7 +308,7 @@ public final class Segment {
         boolean matches = log.using(channel -> {
             int position = firstBatchReaching(entry.offset(), size, start, channel);
             if (position == NONE) {
-                return !sealed;
+                return !sealed && entry.offset() <= index.latestAdded().offset();
             }
             BatchCursor cursor = new BatchCursor(channel, position, size, 0);
             return cursor.next()

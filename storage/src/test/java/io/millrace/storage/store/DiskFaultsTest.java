@@ -291,6 +291,19 @@ class DiskFaultsTest {
         assertThat(sim.append(log, Batches.sized(9, 150))).isInstanceOf(AppendOutcome.Appended.class);
     }
 
+    /** The damaged entry must not count as that of a batch that is still being written. */
+    @Test
+    void findsATimestampIfTheActiveTimeIndexPointsBehindTheEnd() throws Exception {
+        PartitionLog log = sim.log(0, TestConfigs.memory());
+        int batches = 520; // enough entries to be written to the file
+        for (int i = 0; i < batches; i++) {
+            sim.append(log, Batches.sized(i, 5_000));
+        }
+        sim.disk().flipBit(SimStore.file(log, 0, SegmentName.TIME_INDEX), Long.BYTES, 0);
+
+        assertThat(log.firstAtOrAfter(1, batches).orElseThrow().offset()).isEqualTo(1);
+    }
+
     @Test
     void readsTheBatchesBeforeACorruptOne() throws Exception {
         PartitionLog log = sim.log(0, LogConfig.DEFAULTS);

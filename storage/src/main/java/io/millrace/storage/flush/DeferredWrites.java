@@ -18,6 +18,9 @@ public final class DeferredWrites {
     /** Held by the flusher while it writes. */
     private final Object writing = new Object();
 
+    /** Held while writes are passed on, so that the appender does not end before it has them. */
+    private final Object passing = new Object();
+
     private final List<Write> waiting = new ArrayList<>();
     private int waitingBytes;
     private boolean closed;
@@ -83,7 +86,9 @@ public final class DeferredWrites {
 
     /** Called periodically, because an append times out only once it is written, and a flush may hang. */
     public void passAllToAppender() {
-        takeAll().forEach(Write::passToAppender);
+        synchronized (passing) {
+            takeAll().forEach(Write::passToAppender);
+        }
     }
 
     /** Passes the waiting writes and all later ones to the appender, and waits for those that the flusher has begun. */

@@ -8,6 +8,8 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FullPageCacheTest {
     private static final long MB = 1 << 20;
@@ -30,6 +32,12 @@ class FullPageCacheTest {
             assertThat(full - ownBytes()).isCloseTo(200 * MB, within(100 * MB));
             assertThatThrownBy(() -> memory.shrinkTo(-1)).hasMessageContaining("more than the 400 MB");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 350, 0, 350", "100, 350, 80, 270", "300, 350, 80, 300", "-10, 50, 80, 0", "100, -1, 80, -1"})
+    void emulationFreesAtMostItsLeadBeyondTheGrowthOfThePageCache(long unneeded, long uncached, long lead, long kept) {
+        assertThat(EvictedMemory.keptBytes(unneeded, uncached, lead)).isEqualTo(kept);
     }
 
     private static long ownBytes() throws IOException {

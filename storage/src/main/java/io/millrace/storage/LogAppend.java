@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * @param deferrable whether nothing needs the records before they are durable, so that their write may wait for the next flush
  * @param writes starts the write. It may delay that until the caller has queued further appends
  * @param completion called once with the result. Records of a successful append can be read, but may not be durable yet. Runs on
- *     the appender or the flusher thread, or with durability=memory on any thread that appends at the time, including the caller's
+ *     a thread of the log directory, or with durability=memory on any thread that appends at the time, including the caller's
  */
 public record LogAppend(
         ByteBuffer batches,

@@ -51,6 +51,7 @@ public final class TestStore implements AutoCloseable {
                 config.journalFromLogs(),
                 config.reserveBytes(),
                 config.preallocates(),
+                config.directIo(),
                 config.cleaner());
     }
 

@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * Does only the work that no broker with a page cache can avoid, with one thread per connection. It decodes no request and knows no partitions.
+ * Does only the work that no broker can avoid, with one thread per connection. It decodes no request and knows no partitions.
  *
  * <ul>
  *   <li>Produce: reads what has arrived, computes its checksum, appends it to one file, and sends fixed responses.

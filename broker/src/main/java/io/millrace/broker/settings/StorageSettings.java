@@ -3,6 +3,7 @@ package io.millrace.broker.settings;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.storage.CleanerConfig;
+import io.millrace.storage.DirectIoConfig;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.OpenFileLimits;
@@ -36,6 +37,7 @@ public final class StorageSettings {
                 defaults.journalFromLogs(),
                 values.longValue(BrokerConfigs.LOG_DIR_RESERVE_BYTES),
                 values.bool(BrokerConfigs.LOG_PREALLOCATE_BUSY_ENABLE),
+                values.bool(BrokerConfigs.LOG_DIRECT_IO_ENABLE) ? DirectIoConfig.DEFAULTS : DirectIoConfig.DISABLED,
                 cleaner(values));
     }
 

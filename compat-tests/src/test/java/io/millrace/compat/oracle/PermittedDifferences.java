@@ -58,6 +58,7 @@ final class PermittedDifferences {
             "default.replication.factor",
             "durability",
             "log.dir.reserve.bytes",
+            "log.direct.io.enable",
             "log.preallocate.busy.enable",
             "lost.replica.replace.after.ms",
             "metrics.listen",

@@ -23,6 +23,7 @@ final class ActiveSegment {
     private final LogFlush flush;
     private final LogState state;
     private final @Nullable Preallocator preallocator;
+    private final DirectIoPolicy directIo;
 
     /** Null before the first write. */
     private @Nullable PreallocationPolicy policy;
@@ -42,6 +43,7 @@ final class ActiveSegment {
         this.flush = flush;
         this.state = flush.state();
         this.preallocator = volume.preallocator().orElse(null);
+        this.directIo = new DirectIoPolicy(volume.config().directIo());
         this.writer = writer;
     }
 
@@ -77,11 +79,34 @@ final class ActiveSegment {
         return started;
     }
 
-    /** Called before the staged batches are written. Plans a preallocation if the log is busy and has little space left. */
-    void planPreallocation(SegmentWriter segment) {
+    /**
+     * Called before the staged batches are written.
+     *
+     * @param deferrable whether nothing needs them before they are durable
+     */
+    void planWrite(SegmentWriter segment, boolean deferrable) {
+        int bytes = segment.position() - segment.segment().sizeInBytes();
+        if (deferrable && directIo.suits(bytes, state.config())) {
+            directIo.suitableWrite(state.cachedTail().takeWasRead(), volume.nowMs());
+        } else {
+            directIo.otherWrite();
+        }
+        planPreallocation(segment, bytes);
+    }
+
+    /** Whether the planned write should use direct I/O. Between writes, whether the next one probably will. */
+    boolean bypassesCache() {
+        SegmentWriter segment = writer;
+        return directIo.bypassesCache()
+                && segment != null
+                && !segment.segment().isSealed()
+                && segment.canWriteDirectly();
+    }
+
+    /** Plans a preallocation if the log is busy and has little space left. */
+    private void planPreallocation(SegmentWriter segment, int writeBytes) {
         if (preallocator == null
-                || policy().grewBy(segment.position() - segment.segment().sizeInBytes(), state.config())
-                        < preallocator.stepBytes()) {
+                || policy().grewBy(writeBytes, directIo.bypassesCache(), state.config()) < preallocator.stepBytes()) {
             return;
         }
         var space = new PreallocationPolicy.Space(segment.position(), tailEnd(segment), segment.stableHash());

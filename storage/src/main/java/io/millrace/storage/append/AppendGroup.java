@@ -37,6 +37,7 @@ final class AppendGroup {
     private final ByteBuffer[] buffers = new ByteBuffer[MAX_APPENDS];
     private int count;
     private int bytes;
+    private boolean deferrable;
 
     /** The log's end and epochs before the first append of the group. */
     private long offsetBefore;
@@ -68,6 +69,11 @@ final class AppendGroup {
         return count == 0;
     }
 
+    /** Whether nothing needs the appends before they are durable. */
+    boolean isDeferrable() {
+        return deferrable;
+    }
+
     boolean isFull() {
         return count == MAX_APPENDS;
     }
@@ -81,6 +87,7 @@ final class AppendGroup {
         assignOffsets(task, segment, nowMs);
         tasks[count] = task;
         buffers[count] = task.batches();
+        deferrable = task.append().deferrable() && (count == 0 || deferrable);
         count++;
         bytes += task.sizeInBytes();
     }
@@ -137,10 +144,17 @@ final class AppendGroup {
     /**
      * Writes the appends and publishes the log's new end. Returns false if there was no space or no free file: then all are
      * rejected.
+     *
+     * @param direct whether to bypass the page cache
      */
-    boolean write(SegmentWriter segment) throws IOException {
+    boolean write(SegmentWriter segment, boolean direct) throws IOException {
         try {
-            segment.write(buffers, count);
+            if (direct) {
+                segment.writeDirectly(buffers, count);
+                state.cachedTail().startAt(nextOffset);
+            } else {
+                segment.write(buffers, count);
+            }
         } catch (IOException e) {
             if (!DiskFault.mayPass(e)) {
                 throw e;

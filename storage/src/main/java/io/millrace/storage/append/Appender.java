@@ -12,7 +12,7 @@ public final class Appender implements Worker.Step {
 
     private final Volume volume;
     private final Inbox<Ready> inbox = new Inbox<>(Ready.class);
-    private final ResizeThreads resizes;
+    private final DiskTaskThreads diskTasks;
     private final Worker worker;
     private volatile boolean ended;
 
@@ -27,8 +27,13 @@ public final class Appender implements Worker.Step {
     /** Starts the thread. */
     public Appender(Volume volume, Workers threads) {
         this.volume = volume;
-        this.resizes = new ResizeThreads(threads);
+        this.diskTasks = new DiskTaskThreads(threads);
         this.worker = threads.start("log-appender " + volume.path(), this);
+    }
+
+    /** Safe for any thread. */
+    DiskTaskThreads diskTasks() {
+        return diskTasks;
     }
 
     /** Passes the writer role of a log to the appender. Safe for any thread. */
@@ -58,14 +63,14 @@ public final class Appender implements Worker.Step {
         @Nullable Ready log;
         while (taken < MAX_ROUND && (log = inbox.take()) != null) {
             taken++;
-            log.tasks.run(resizes);
+            log.tasks.run();
         }
         return taken > 0;
     }
 
     /** Stops the thread after it has processed everything queued before. Tasks that arrive later are refused. */
     public void stop() {
-        resizes.stop();
+        diskTasks.stop();
         worker.stop();
         end();
     }

@@ -6,17 +6,21 @@ import io.millrace.storage.log.Volume;
 import io.millrace.storage.work.Inbox;
 import java.io.IOException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The queue of tasks for one log. They run in the order in which they were queued, on one thread at a time: the thread that holds
  * the log's writer role. A thread takes the role by changing {@link #role} from IDLE to BUSY. It runs rounds of tasks, and
  * passes the role to the directory's appender if tasks are left after the last one, or a {@link Resize} is due. The appender passes
- * it on to {@link ResizeThreads} for that.
+ * it on to {@link DiskTaskThreads} for that. Those also run the rounds of a log that bypasses the page cache.
  */
 public final class LogTasks {
+    private static final Logger LOG = LoggerFactory.getLogger(LogTasks.class);
     private static final int MAX_TASKS_PER_ROUND = 1024;
 
     /** A further round costs less than waking the appender. But the other connections of an event loop wait meanwhile. */
@@ -50,9 +54,28 @@ public final class LogTasks {
         startAppender();
     }
 
+    /** Called by the thread that holds the writer role. */
+    boolean isEmpty() {
+        return inbox.isEmpty();
+    }
+
     private void startAppender() {
-        if (takeRole()) {
+        if (takeRole() && !tryToStartDirectRound()) {
             appender.ready(this);
+        }
+    }
+
+    /** Returns whether the writer role was passed on. */
+    private boolean tryToStartDirectRound() {
+        try {
+            return log.bypassesCache()
+                    && appender.diskTasks().tryToStartDirectWrite(() -> runRounds(MAX_ROUNDS_OF_CALLER, true));
+        } catch (RejectedExecutionException | OutOfMemoryError e) {
+            LOG.debug(
+                    "No thread for a direct write to {}. It uses the page cache",
+                    log.state().path(),
+                    e);
+            return false;
         }
     }
 
@@ -67,7 +90,9 @@ public final class LogTasks {
     /** Queues a task for the flusher's next round. It runs earlier if another task follows that does not wait. */
     public void putForFlusher(AppendTask task, Executor writes) {
         inbox.put(task);
-        writes.execute(() -> deferredWrites.add(new DeferredAppend(task), task.sizeInBytes()));
+        var write = new DeferredAppend(task);
+        boolean mayBeDirect = task.sizeInBytes() > volume.config().directIo().aboveBytes();
+        writes.execute(mayBeDirect ? write::passToAppender : () -> deferredWrites.add(write, task.sizeInBytes()));
     }
 
     private final class DeferredAppend implements DeferredWrites.Write {
@@ -84,23 +109,25 @@ public final class LogTasks {
 
         @Override
         public void passToAppender() {
-            startAppender();
+            if (!task.isTaken()) {
+                startAppender();
+            }
         }
     }
 
     private void runUnlessTaken(AppendTask task, int roundsMax) {
         if (!task.isTaken() && takeRole()) {
-            runRounds(roundsMax);
+            runRounds(roundsMax, false);
         }
     }
 
     /** Runs a round, or starts a resize. Called on the appender thread, which the writer role was passed to. */
-    void run(ResizeThreads resizes) {
+    void run() {
         Resize resize = dueResize();
-        if (resize == null) {
-            runRounds(1);
-        } else {
-            resizes.start(resize, () -> resize(resize));
+        if (resize != null) {
+            appender.diskTasks().start(resize, () -> resize(resize));
+        } else if (!tryToStartDirectRound()) {
+            runRounds(1, false);
         }
     }
 
@@ -139,12 +166,12 @@ public final class LogTasks {
     }
 
     /** Ends without the role: it is free if no work is left, and passed to the appender otherwise. */
-    private void runRounds(int roundsMax) {
+    private void runRounds(int roundsMax, boolean mayWait) {
         boolean returned = false;
         try {
             for (int round = 0; round < roundsMax && !returned; round++) {
                 role.set(BUSY);
-                runRound();
+                runRound(mayWait);
                 if (afterTrim != null || dueResize() != null) {
                     break;
                 }
@@ -178,13 +205,13 @@ public final class LogTasks {
         return task;
     }
 
-    private void runRound() {
+    private void runRound(boolean mayWait) {
         try {
             @Nullable LogTask task;
             for (int taken = 0; taken < MAX_TASKS_PER_ROUND && (task = nextTask()) != null; taken++) {
                 run(task);
             }
-            writeAppends();
+            writeAppends(mayWait);
         } catch (RuntimeException e) {
             volume.fail(e);
         } catch (Error e) {
@@ -215,11 +242,11 @@ public final class LogTasks {
         }
     }
 
-    private void writeAppends() {
+    private void writeAppends(boolean mayWait) {
         Refusal why = refusal();
         if (why == null) {
             try {
-                log.write();
+                log.write(mayWait);
             } catch (IOException | RuntimeException e) {
                 volume.fail(e);
                 why = offline();

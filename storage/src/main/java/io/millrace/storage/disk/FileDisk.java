@@ -43,7 +43,7 @@ public final class FileDisk implements Disk {
     public BlockFile openToWriteBlocks(Path file) throws IOException {
         try {
             long blockBytes =
-                    fileStore(file.toAbsolutePath().resolveSibling("")).getBlockSize();
+                    Files.getFileStore(file.toAbsolutePath().resolveSibling("")).getBlockSize();
             if (blockBytes > 0 && BlockFile.BLOCK_BYTES_MAX % blockBytes == 0) {
                 return new BlockFile(
                         FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.CREATE, directIo()),

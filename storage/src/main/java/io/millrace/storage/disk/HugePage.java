@@ -10,10 +10,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Memory for direct I/O that a disk reads in one piece, instead of one for each 4 KB (decision 0008). */
+/** Memory for direct I/O that a disk reads in one piece, instead of one for each 4 KB (decisions 0008 and 0034). */
 public final class HugePage {
     private static final Logger LOG = LoggerFactory.getLogger(HugePage.class);
-    private static final int BYTES = 2 << 20;
+    public static final int BYTES = 2 << 20;
     private static final int MADV_HUGEPAGE = 14;
 
     private HugePage() {}

@@ -161,12 +161,17 @@ public final class CleanedOffsets {
 
     /**
      * Must be called before a log gets its first file. With the entry of a deleted log of the same partition, its records would count as flushed, and
-     * the journal would not restore them. Waits for the disk only if a save has failed or is still due.
+     * the journal would not restore them. Waits for the disk only with {@link #hasStaleEntry}.
      */
     public void prepareForNew(TopicIdPartition log) throws IOException {
-        if (stale.contains(nameless(log.topicId(), log.partition()))) {
+        if (hasStaleEntry(log)) {
             save();
         }
+    }
+
+    /** Whether the file still has a deleted log of a partition, because a save has failed or is still due. Never waits. */
+    public boolean hasStaleEntry(TopicIdPartition log) {
+        return !stale.isEmpty() && stale.contains(nameless(log.topicId(), log.partition()));
     }
 
     /** Makes all changes durable. */

@@ -127,7 +127,7 @@ public final class SegmentedLog {
     AppendTask submit(LogAppend append) {
         AppendTask task = new AppendTask(writer, append);
         boolean isMemory = state.config().durability() == LogConfig.Durability.MEMORY;
-        if (isMemory && append.origin() != LogAppend.Origin.COORDINATOR) {
+        if (isMemory && append.origin() != LogAppend.Origin.COORDINATOR && !appendNeedsAFlush()) {
             writer.tasks().putAndRun(task, append.writes());
         } else if (!isMemory && append.deferrable()) {
             writer.tasks().putForFlusher(task, append.writes());
@@ -137,12 +137,17 @@ public final class SegmentedLog {
         return task;
     }
 
+    /** An event loop must not wait for that. */
+    private boolean appendNeedsAFlush() {
+        return state.segments().isEmpty() && directory.volume().cleanedOffsets().hasStaleEntry(state.partition());
+    }
+
     /** Queues an append, like {@link #append}, and never runs it on the calling thread. */
     void queue(LogAppend append) {
         writer.tasks().put(new AppendTask(writer, append));
     }
 
-    /** Runs something with the log's writer on the appender thread. Fails if the log is paused or closed. */
+    /** Runs something with the log's writer, on a thread of the directory. Fails if the log is paused or closed. */
     public <T> CompletableFuture<T> withWriter(LogQuery.Body<T> body) {
         return withWriter(LogQuery.Purpose.USE, body);
     }
@@ -208,6 +213,7 @@ public final class SegmentedLog {
     }
 
     LogSlice read(long offset, int maxBytes, LogPosition limit, boolean atLeastOneBatch) {
+        state.cachedTail().markRead();
         return reader.read(offset, maxBytes, reader.locate(limit), atLeastOneBatch);
     }
 

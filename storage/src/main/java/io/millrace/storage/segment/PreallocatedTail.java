@@ -22,7 +22,7 @@ public final class PreallocatedTail {
     /** A flush writes the zeros too, so a file whose acknowledgements wait for flushes gets smaller blocks. */
     private static final int FLUSHED_BLOCKS_PER_BLOCK = 4;
 
-    /** The zeros reach at most to here. 0 if the file ends with its last batch. */
+    /** The zeros reach at most to here, or to the end of that block after a direct write. 0 if the file ends with its last batch. */
     private volatile long end;
 
     /** Less than the end after a failed allocation. */
@@ -36,6 +36,11 @@ public final class PreallocatedTail {
 
     public long end() {
         return end;
+    }
+
+    /** Whether the file certainly has space up to a position. */
+    boolean reaches(long position) {
+        return position <= allocatedEnd;
     }
 
     /** Extends the file. A failure is only logged, because appends work without the tail. */

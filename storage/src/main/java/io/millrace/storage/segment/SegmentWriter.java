@@ -3,6 +3,7 @@ package io.millrace.storage.segment;
 import io.millrace.protocol.OsError;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.LogConfig.Durability;
+import io.millrace.storage.disk.BlockFile;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.PatientDisk;
@@ -36,6 +37,10 @@ public final class SegmentWriter {
     private volatile @Nullable FileChannel channel;
     private final List<AbortedTransaction> aborted = new ArrayList<>();
     private final PreallocatedTail tail = new PreallocatedTail();
+
+    /** Only while there is a tail. */
+    private volatile @Nullable DirectWriter direct;
+
     private int position;
     private long firstTimestampMs = UNKNOWN;
     private volatile boolean dirty;
@@ -162,6 +167,35 @@ public final class SegmentWriter {
         FileChannel file = openChannel();
         tail.prepareWrite(file, segment.sizeInBytes(), position);
         Writes.fully(file, buffers, count, segment.sizeInBytes());
+        finishWrite();
+    }
+
+    /** Whether the preallocated tail has room for the staged batches, which {@link #writeDirectly} needs. */
+    public boolean canWriteDirectly() {
+        // With the zeros of the last block, the size of the file must still be an int.
+        return tail.reaches(position) && position <= Integer.MAX_VALUE - BlockFile.BLOCK_BYTES_MAX;
+    }
+
+    /** As {@link #write}, but without the page cache. Waits for the disk. */
+    public void writeDirectly(ByteBuffer[] buffers, int count) throws IOException {
+        DirectWriter writer = direct;
+        if (writer == null) {
+            writer = new DirectWriter(disk.openToWriteBlocks(segment.log().path()));
+            direct = writer;
+        }
+        writer.write(openChannel(), buffers, count, segment.sizeInBytes());
+        finishWrite();
+    }
+
+    private void closeDirectWriter() throws IOException {
+        DirectWriter writer = direct;
+        if (writer != null) {
+            direct = null;
+            writer.close();
+        }
+    }
+
+    private void finishWrite() throws IOException {
         if (!aborted.isEmpty()) {
             writeAborted();
         }
@@ -187,6 +221,7 @@ public final class SegmentWriter {
     /** Removes the preallocated tail. Called by the writing thread until the segment is sealed. */
     public void trim() throws IOException {
         if (tail.end() > 0) {
+            closeDirectWriter();
             openChannel().truncate(segment.sizeInBytes());
             tail.removed();
         }
@@ -224,6 +259,7 @@ public final class SegmentWriter {
     private void truncateToLastWrite() throws IOException {
         boolean interrupted = Thread.interrupted(); // an interrupt would close the file
         try {
+            closeDirectWriter();
             if (channel != null) {
                 FileChannel file = openChannel();
                 SegmentRecovery.truncateDurably(file, segment.sizeInBytes());
@@ -396,6 +432,7 @@ public final class SegmentWriter {
         } finally {
             forcing.unlock();
         }
+        closeDirectWriter();
         segment.transactions().close();
     }
 }

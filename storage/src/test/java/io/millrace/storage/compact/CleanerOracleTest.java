@@ -134,6 +134,7 @@ class CleanerOracleTest {
                 defaults.journalFromLogs(),
                 defaults.reserveBytes(),
                 false,
+                defaults.directIo(),
                 defaults.cleaner());
         return DiskLogStore.open(config, disk, workers);
     }

@@ -102,6 +102,7 @@ public final class CompactionStore {
                 defaults.journalFromLogs(),
                 0,
                 true,
+                defaults.directIo(),
                 cleaner);
         return DiskLogStore.open(storeConfig, disk, workers);
     }

@@ -6,6 +6,7 @@ import io.millrace.storage.Batches;
 import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.TestConfigs;
 import io.millrace.storage.log.CleanedOffsets;
 import io.millrace.storage.sim.SimDisk;
 import io.millrace.storage.sim.SimFault;
@@ -48,9 +49,29 @@ class ReturningReplicaTest {
         assertThat(crashes).isGreaterThan(5);
     }
 
-    /** The deletion cannot remove the log's entry from the cleaner's checkpoint, and the next start cannot either. */
     @Test
     void keepsItsRecordsIfItWasDeletedFromAFullDisk() throws IOException {
+        assertThatTheJournalRestoresNewRecords(withStaleEntry());
+    }
+
+    @Test
+    void doesNotFlushTheCheckpointOnTheThreadOfAnAppend() throws IOException {
+        CompactionStore store = withStaleEntry();
+        PartitionLog log = store.store
+                .open(CompactionStore.partition(0), TestConfigs.memory())
+                .join();
+        store.disk.repair();
+        store.store.tick();
+        int changes = store.disk.changes();
+
+        log.append(new LogAppend(Batches.batch(1, "new"), 0, Origin.CLIENT, _ -> {}));
+        assertThat(store.disk.changes()).isEqualTo(changes);
+        store.runWorkers();
+        assertThat(log.end().offset()).isEqualTo(1);
+    }
+
+    /** The deletion cannot remove the log's entry from the cleaner's checkpoint, and the next start cannot either. */
+    private static CompactionStore withStaleEntry() throws IOException {
         var full = new SimFault(
                 Set.of(SimOp.WRITE),
                 path -> path.toString().contains("cleaner-checkpoint"),
@@ -65,8 +86,7 @@ class ReturningReplicaTest {
         next.add(full);
         store.startOn(next);
         store.runWorkers();
-
-        assertThatTheJournalRestoresNewRecords(store);
+        return store;
     }
 
     private static CompactionStore withCompactedLog() throws IOException {

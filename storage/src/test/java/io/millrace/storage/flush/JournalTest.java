@@ -305,6 +305,7 @@ class JournalTest {
                 defaults.journalFromLogs(),
                 bytes,
                 true,
+                defaults.directIo(),
                 defaults.cleaner());
     }
 

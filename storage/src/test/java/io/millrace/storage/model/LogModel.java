@@ -241,7 +241,7 @@ final class LogModel {
                 epoch,
                 origin,
                 TestStore.verified(log, bytes),
-                random.nextBoolean(), // deferrable
+                random.nextInt(8) > 0, // deferrable. Direct I/O needs several in a row
                 writes,
                 outcome -> appended(log, batch, outcome)));
     }

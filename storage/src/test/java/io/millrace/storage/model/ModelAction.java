@@ -45,7 +45,18 @@ interface ModelAction {
             new Weighted(4, "tick", run -> run.store().tick()),
             new Weighted(12, "move a log", new MoveLogAction()),
             new Weighted(6, "damage an index", new DamageIndexAction()),
-            new Weighted(4, "write-back starts or ends", run -> run.disk().congested(run.random.nextInt(3) == 0)));
+            new Weighted(4, "write-back starts or ends", run -> run.disk().congested(run.random.nextInt(3) == 0)),
+            new Weighted(12, "append steadily", ModelAction::appendSteadily));
+
+    /** Each append gets a write of its own, as direct I/O needs. */
+    private static void appendSteadily(ModelRun run) {
+        run.onRandomLog(model -> {
+            for (int left = run.random.nextInt(16); left > 0 && !run.disk().hasCrashed(); left--) {
+                model.append(run.log(model), run.nowMs());
+                run.runWorkers();
+            }
+        });
+    }
 
     private static void runSomeWorkers(ModelRun run) {
         int steps = run.random.nextInt(6);

@@ -3,6 +3,7 @@ package io.millrace.storage.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.storage.CleanerConfig;
+import io.millrace.storage.DirectIoConfig;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogConfig.Cleanup;
 import io.millrace.storage.LogConfig.Compaction;
@@ -45,6 +46,7 @@ final class ModelRun {
     final Random random;
     private final int actions;
     private final boolean preallocates;
+    private final DirectIoConfig directIo;
     private final Random diskRandom;
     private final Consumer<SimDisk> defects;
     private final List<LogModel> models = new ArrayList<>();
@@ -75,6 +77,7 @@ final class ModelRun {
         disk = new SimDisk(() -> nowMs, diskRandom);
         disk.shortWrites(random.nextBoolean());
         preallocates = seed % 3 != 0;
+        directIo = seed % 6 == 1 ? new DirectIoConfig(0, 0) : DirectIoConfig.DISABLED;
         defects.accept(disk);
         store = open();
         for (int i = 0; i < 3; i++) {
@@ -97,11 +100,13 @@ final class ModelRun {
         }
     }
 
+    /** Direct I/O needs a log without compaction, and many writes to one segment. */
     private LogConfig logConfig() {
+        boolean direct = !directIo.equals(DirectIoConfig.DISABLED);
         return new LogConfig(
                 random.nextInt(3) == 0 ? LogConfig.Durability.MEMORY : LogConfig.Durability.DISK,
-                cleanup(),
-                1_500 + random.nextInt(4_000),
+                direct ? Cleanup.DELETE : cleanup(),
+                1_500 + random.nextInt(direct ? 20_000 : 4_000),
                 60_000,
                 0,
                 random.nextBoolean() ? 10 << 20 : 64,
@@ -140,6 +145,7 @@ final class ModelRun {
                 1 + random.nextInt(3),
                 0,
                 preallocates,
+                directIo,
                 new CleanerConfig(
                         1 + random.nextInt(2),
                         Double.MAX_VALUE,

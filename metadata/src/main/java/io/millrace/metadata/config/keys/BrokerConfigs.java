@@ -46,6 +46,7 @@ public final class BrokerConfigs {
     public static final String CONSOLE_LISTEN = "console.listen";
     public static final String LOG_DIR_RESERVE_BYTES = "log.dir.reserve.bytes";
     public static final String LOG_PREALLOCATE_BUSY_ENABLE = "log.preallocate.busy.enable";
+    public static final String LOG_DIRECT_IO_ENABLE = "log.direct.io.enable";
     public static final String LOG_CLEANER_ENABLE = "log.cleaner.enable";
     public static final String LOG_CLEANER_THREADS = "log.cleaner.threads";
     public static final String LOG_CLEANER_IO_MAX_BYTES_PER_SECOND = "log.cleaner.io.max.bytes.per.second";

@@ -41,7 +41,11 @@ final class BrokerNodeKeys {
                 broker(BrokerConfigs.LOG_PREALLOCATE_BUSY_ENABLE, BOOLEAN, "true", ValidValues.any())
                         .doc("Extends the active segment of a busy partition with zeros ahead of its records, which"
                                 + " makes appends faster on ext4 and XFS. Disable it if other programs read the"
-                                + " segment files of a running broker."));
+                                + " segment files of a running broker."),
+                broker(BrokerConfigs.LOG_DIRECT_IO_ENABLE, BOOLEAN, "true", ValidValues.any())
+                        .doc("At durability=disk, large appends to a busy partition with one replica bypass the page"
+                                + " cache if nobody has read it for a minute. This saves CPU and memory. Disable it if"
+                                + " consumers that start later should find those records in memory."));
     }
 
     static List<ConfigKey> network() {

@@ -37,6 +37,7 @@ class CatalogueAgainstKafkaTest {
             "console.listen",
             "durability",
             "log.dir.reserve.bytes",
+            "log.direct.io.enable",
             "log.preallocate.busy.enable",
             "lost.replica.replace.after.ms",
             "metrics.listen",

@@ -9,11 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class ResizeThreadsTest {
+class DiskTaskThreadsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final ThreadWorkers workers = new ThreadWorkers("test");
-    private final ResizeThreads resizes = new ResizeThreads(workers);
+    private final DiskTaskThreads diskTasks = new DiskTaskThreads(workers);
     private final CompletableFuture<Void> slowDisk = new CompletableFuture<>();
 
     @AfterEach
@@ -25,7 +25,7 @@ class ResizeThreadsTest {
     @Test
     void anAllocationDoesNotWaitBehindManyTrims() {
         for (int i = 0; i < 100; i++) {
-            resizes.start(Resize.TRIM, slowDisk::join);
+            diskTasks.start(Resize.TRIM, slowDisk::join);
         }
 
         assertThat(threadOfAnAllocation()).succeedsWithin(PATIENCE).isNotSameAs(Thread.currentThread());
@@ -33,8 +33,8 @@ class ResizeThreadsTest {
 
     @Test
     void aStopWaitsForStartedTasksAndLeavesLaterOnesToTheCaller() throws InterruptedException {
-        resizes.start(Resize.TRIM, slowDisk::join);
-        Thread stopping = Thread.ofPlatform().start(resizes::stop);
+        diskTasks.start(Resize.TRIM, slowDisk::join);
+        Thread stopping = Thread.ofPlatform().start(diskTasks::stop);
         await().atMost(PATIENCE).until(() -> stopping.getState() == Thread.State.WAITING);
 
         assertThat(threadOfAnAllocation()).isCompletedWithValue(Thread.currentThread());
@@ -43,6 +43,6 @@ class ResizeThreadsTest {
     }
 
     private CompletableFuture<Thread> threadOfAnAllocation() {
-        return CompletableFuture.supplyAsync(Thread::currentThread, task -> resizes.start(Resize.ALLOCATE, task));
+        return CompletableFuture.supplyAsync(Thread::currentThread, task -> diskTasks.start(Resize.ALLOCATE, task));
     }
 }

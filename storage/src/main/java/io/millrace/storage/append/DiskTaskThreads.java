@@ -7,10 +7,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
 /**
- * Allocates and frees the preallocated space of a directory's logs. Behind write-back either can take seconds, and only the log itself should
- * wait for that. Safe for any thread.
+ * Runs the work of a directory's log writers that waits for the disk: direct writes, and changes to preallocated space. Behind write-back these can
+ * take seconds, and only the log itself should wait for that. Safe for any thread.
  */
-final class ResizeThreads {
+final class DiskTaskThreads {
+    private final Executor directWrites;
     private final Executor allocations;
 
     /** Separate, so that a busy log does not wait behind the partitions of a deleted topic. */
@@ -19,25 +20,40 @@ final class ResizeThreads {
     private final Set<Semaphore> unfinished = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
-    ResizeThreads(Workers threads) {
+    DiskTaskThreads(Workers threads) {
+        this.directWrites = threads.blocking();
         this.allocations = threads.blocking();
         this.trims = threads.blocking();
     }
 
     /** Starts a task. After {@link #stop} it runs on the calling thread. */
     void start(Resize type, Runnable task) {
+        if (!tryToStart(type == Resize.ALLOCATE ? allocations : trims, task)) {
+            task.run();
+        }
+    }
+
+    /** Returns false after {@link #stop}. */
+    boolean tryToStartDirectWrite(Runnable task) {
+        return tryToStart(directWrites, task);
+    }
+
+    private boolean tryToStart(Executor pool, Runnable task) {
         var done = new Semaphore(0);
         unfinished.add(done); // first, so that a stop either waits for the task or is seen below
-        Executor pool = type == Resize.ALLOCATE ? allocations : trims;
-        Executor executor = stopped ? Runnable::run : pool;
+        if (stopped) {
+            finish(done);
+            return false;
+        }
         try {
-            executor.execute(() -> {
+            pool.execute(() -> {
                 try {
                     task.run();
                 } finally {
                     finish(done);
                 }
             });
+            return true;
         } catch (RuntimeException | Error notStarted) {
             finish(done);
             throw notStarted;

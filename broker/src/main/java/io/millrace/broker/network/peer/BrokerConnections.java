@@ -23,9 +23,12 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -38,6 +41,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.IntFunction;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -61,9 +66,15 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     private final long responseNanosMax;
     private final Map<Integer, Queue<BrokerConnection>> idle = new ConcurrentHashMap<>();
     private final Set<BrokerConnection> open = ConcurrentHashMap.newKeySet();
+    /** Also has the channels that are still connecting. */
+    private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+
     private final AtomicInteger correlationIds = new AtomicInteger();
     /** Null before the first request. Guarded by this object. */
     private @Nullable EventLoopGroup eventLoop;
+
+    /** Senders share this lock, so that none of them uses an event loop that has stopped. Guards {@link #closed}. */
+    private final ReadWriteLock closing = new ReentrantReadWriteLock();
 
     private boolean closed;
 
@@ -137,6 +148,18 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     }
 
     private <T> CompletableFuture<T> send(int brokerId, ByteBuffer frame, ResponseDecoder<T> decoder) {
+        closing.readLock().lock();
+        try {
+            return closed
+                    ? CompletableFuture.failedFuture(new IOException(
+                            "Cannot send a request to broker " + brokerId + ": this broker is shutting down"))
+                    : sendOnIdleConnection(brokerId, frame, decoder);
+        } finally {
+            closing.readLock().unlock();
+        }
+    }
+
+    private <T> CompletableFuture<T> sendOnIdleConnection(int brokerId, ByteBuffer frame, ResponseDecoder<T> decoder) {
         Queue<BrokerConnection> ofBroker = idle.computeIfAbsent(brokerId, _ -> new ConcurrentLinkedQueue<>());
         for (BrokerConnection next = ofBroker.poll(); next != null; next = ofBroker.poll()) {
             if (next.isAuthenticated() != canAuthenticate()) {
@@ -154,21 +177,20 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
 
     private CompletableFuture<BrokerConnection> connect(int brokerId, Queue<BrokerConnection> ofBroker) {
         Optional<InetSocketAddress> address = addresses.apply(brokerId);
-        EventLoopGroup group = eventLoop();
-        if (address.isEmpty() || group == null) {
+        if (address.isEmpty()) {
             return CompletableFuture.failedFuture(
                     new IOException("Cannot connect to broker " + brokerId + ": its address is not known"));
         }
         BrokerConnection connection = new BrokerConnection(canAuthenticate(), ofBroker::add);
         CompletableFuture<BrokerConnection> connected = new CompletableFuture<>();
-        var _ = bootstrap(group, connection).connect(address.get()).addListener((ChannelFutureListener)
+        var _ = bootstrap(connection).connect(address.get()).addListener((ChannelFutureListener)
                 done -> opened(done, connection, connected));
         return connected;
     }
 
-    private Bootstrap bootstrap(EventLoopGroup group, BrokerConnection connection) {
+    private Bootstrap bootstrap(BrokerConnection connection) {
         return new Bootstrap()
-                .group(group)
+                .group(eventLoop())
                 .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
@@ -177,6 +199,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        channels.add(channel);
                         if (tls == null) {
                             channel.config().setRecvByteBufAllocator(new FrameAllocator(connection.reader()));
                             channel.pipeline().addLast(connection);
@@ -210,9 +233,8 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
                 : CompletableFuture.completedFuture(null);
     }
 
-    /** Null after close. */
-    private synchronized @Nullable EventLoopGroup eventLoop() {
-        if (eventLoop == null && !closed) {
+    private synchronized EventLoopGroup eventLoop() {
+        if (eventLoop == null) {
             IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
             eventLoop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("brokers", true), io);
             var _ = eventLoop.scheduleWithFixedDelay(
@@ -226,14 +248,25 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
         open.forEach(connection -> connection.closeIfTimedOut(responseNanosMax));
     }
 
+    /** Fails the requests in flight, and all later ones. */
     @Override
     public void close() {
+        closing.writeLock().lock();
+        try {
+            closed = true;
+        } finally {
+            closing.writeLock().unlock();
+        }
         EventLoopGroup group;
         synchronized (this) {
-            closed = true;
             group = eventLoop;
+            eventLoop = null;
         }
         if (group != null) {
+            // An event loop that stops does not close the channels that its last tasks open.
+            group.execute(() -> {
+                var _ = channels.close();
+            });
             group.shutdownGracefully(0, SHUTDOWN_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
         }
     }

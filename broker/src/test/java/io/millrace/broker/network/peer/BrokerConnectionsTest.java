@@ -23,6 +23,7 @@ import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 class BrokerConnectionsTest {
@@ -85,6 +86,27 @@ class BrokerConnectionsTest {
         assertThatThrownBy(() -> heartbeat(BROKER + 1, 0).get(60, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasRootCauseMessage("Cannot connect to broker 4: its address is not known");
+    }
+
+    @Test
+    void failsAfterItIsClosed() throws Exception {
+        heartbeat(BROKER, 0).get(60, TimeUnit.SECONDS);
+        connections.close();
+
+        assertThatThrownBy(() -> heartbeat(BROKER, 1).getNow(new HeartbeatResponseData()))
+                .hasRootCauseMessage("Cannot send a request to broker 3: this broker is shutting down");
+    }
+
+    @RepeatedTest(50)
+    void completesRequestsThatAreSentWhileItCloses() throws Exception {
+        heartbeat(BROKER, 0).get(60, TimeUnit.SECONDS);
+        Thread closing = Thread.ofPlatform().start(connections::close);
+        List<CompletableFuture<HeartbeatResponseData>> responses = IntStream.range(0, 20)
+                .mapToObj(number -> heartbeat(BROKER, number))
+                .toList();
+        closing.join();
+
+        assertThat(responses).allMatch(CompletableFuture::isDone);
     }
 
     @Test

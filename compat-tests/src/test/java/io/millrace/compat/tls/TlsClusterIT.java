@@ -92,7 +92,7 @@ final class TlsClusterIT {
     @Test
     void survivesRollingRestartAndRejectsBrokerWithWrongClusterKey() throws IOException {
         brokers.add(StartedBroker.start(hosts.getFirst(), "tls-0", settings));
-        var key = clusterKey(brokers.getFirst());
+        var key = brokers.getFirst().home().resolve("data/meta/cluster.key");
         while (brokers.size() < SIZE) {
             brokers.add(StartedBroker.start(hosts.get(brokers.size()), "tls-" + brokers.size(), joinSettings(key)));
         }
@@ -146,13 +146,5 @@ final class TlsClusterIT {
                                         .isr()
                                         .size()
                                 == SIZE);
-    }
-
-    private static Path clusterKey(StartedBroker broker) throws IOException {
-        try (var files = Files.walk(broker.home())) {
-            return files.filter(file -> file.endsWith("cluster.key"))
-                    .findFirst()
-                    .orElseThrow();
-        }
     }
 }

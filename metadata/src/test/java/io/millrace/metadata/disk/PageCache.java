@@ -72,6 +72,9 @@ public final class PageCache {
     }
 
     void flushed(Path real) throws IOException {
+        if (!real.startsWith(root)) {
+            return; // the parent is not simulated, and other processes change it
+        }
         if (!Files.isDirectory(real)) {
             contents.put(key(real), Files.readAllBytes(real));
             return;

@@ -357,14 +357,21 @@ class SegmentedLogTest {
                 .join();
     }
 
+    /** Reads only names: a walk fails if a temporary file is renamed meanwhile. */
     private long segmentsOfAll() throws Exception {
-        try (var files = Files.walk(data.resolve("topics"))) {
-            return files.filter(file -> file.toString().endsWith(".log")).count();
+        long segments = 0;
+        for (int partition = 0; partition < 40; partition++) {
+            segments += logFiles("jittered-" + partition).size();
         }
+        return segments;
     }
 
     private List<Path> logFiles() throws Exception {
-        try (var files = Files.list(data.resolve("topics/events-0"))) {
+        return logFiles("events-0");
+    }
+
+    private List<Path> logFiles(String partition) throws Exception {
+        try (var files = Files.list(data.resolve("topics").resolve(partition))) {
             return files.filter(file -> file.toString().endsWith(".log")).toList();
         }
     }

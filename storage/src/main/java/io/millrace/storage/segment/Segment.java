@@ -320,10 +320,12 @@ public final class Segment {
         }
     }
 
-    /** Whether the last entry of the time index matches its batch. */
-    boolean matchesBatches(MaxTimestamp entry) throws IOException {
+    /** Whether the last entry of the time index matches its batch, and no batch from there to a position has a larger timestamp. */
+    boolean matchesBatches(MaxTimestamp entry, int endPosition) throws IOException {
+        SegmentIndexes index = indexes.current();
         try {
-            requireMatch(entry, indexes.current());
+            requireMatch(entry, index);
+            requireMaxTimestamp(entry, index, index.floorByOffset(entry.offset()), endPosition);
             return true;
         } catch (CorruptIndexException | CorruptRecordException e) {
             LOG.debug("The time index of {} does not match its batches", log.path(), e);
@@ -399,20 +401,20 @@ public final class Segment {
             MaxTimestamp latest = index.latest();
             if (!latestChecked) {
                 requireMatch(latest, index);
-                requireMaxTimestamp(latest, index);
+                requireMaxTimestamp(latest, index, index.floorByPosition(size), size);
                 latestChecked = true;
             }
             return latest;
         });
     }
 
-    /** Requires that no batch behind the last entry of the offset index has a larger timestamp than the time index. */
-    private void requireMaxTimestamp(MaxTimestamp latest, SegmentIndexes index) throws IOException {
-        OffsetEntry last = index.floorByPosition(size);
-        int from = last == null ? 0 : last.position();
+    /** Requires that no batch between an entry of the offset index and a position has a larger timestamp than the time index. */
+    private void requireMaxTimestamp(MaxTimestamp latest, SegmentIndexes index, @Nullable OffsetEntry start, int end)
+            throws IOException {
+        int from = start == null ? 0 : start.position();
         long found = log.using(channel -> {
             long max = NONE;
-            BatchCursor cursor = new BatchCursor(channel, from, size, BatchCursor.LOOKUP_BYTES);
+            BatchCursor cursor = new BatchCursor(channel, from, end, BatchCursor.LOOKUP_BYTES);
             while (cursor.next() && cursor.position() - from < MAX_SCAN_BYTES) {
                 max = Math.max(max, cursor.maxTimestamp());
             }

@@ -179,7 +179,7 @@ public final class SegmentRecovery {
                     && cursor.lastOffset() == last.lastOffset()
                     && cursor.maxTimestamp() <= latest.timestampMs();
         });
-        matches &= segment.matchesBatches(latest);
+        matches = matches && segment.matchesBatches(latest, last.position());
         if (!matches) {
             LOG.warn("The index of {} is damaged. Rebuilding it", segment.log().path());
             segment.indexes().truncateTo(disk, 0, 0);

@@ -304,6 +304,24 @@ class DiskFaultsTest {
         assertThat(log.firstAtOrAfter(1, batches).orElseThrow().offset()).isEqualTo(1);
     }
 
+    /** The last batches are older than those of the lost entry, so they do not show that it is missing. */
+    @Test
+    void findsTheLargestTimestampAfterTruncatingASegmentWhoseTimeIndexLostItsEnd() throws Exception {
+        LogConfig config = TestConfigs.segmentBytes(6 * 5_000);
+        PartitionLog log = sim.log(0, config);
+        for (int timestamp : new int[] {1, 2, 9, 1, 1, 1, 1}) {
+            sim.append(log, Batches.sized(timestamp, 5_000));
+        }
+        sim.restart();
+        Damage.TRUNCATED_IN_AN_ENTRY.apply(sim, SimStore.file(log, 0, SegmentName.TIME_INDEX));
+        log = sim.log(0, config);
+        var truncation = log.truncate(5);
+        sim.runWorkers();
+
+        assertThat(truncation).isCompleted();
+        assertThat(log.firstAtOrAfter(9, 5).orElseThrow().offset()).isEqualTo(2);
+    }
+
     @Test
     void readsTheBatchesBeforeACorruptOne() throws Exception {
         PartitionLog log = sim.log(0, LogConfig.DEFAULTS);

@@ -12,6 +12,7 @@ import io.millrace.storage.SimStore;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.TransactionVerificationState;
+import io.millrace.storage.compact.CompactionStore;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.sim.SimFault;
 import io.millrace.storage.sim.SimOp;
@@ -103,6 +104,15 @@ class DirectIoTest {
         assertThat(bypassesCacheInABurst(sim.log(1, TestConfigs.memory()))).isFalse();
         sim.disk().congested(true);
         assertThat(bypassesCacheInABurst(sim.log(2, LogConfig.DEFAULTS))).isFalse();
+    }
+
+    @Test
+    void leavesACompactedLogInThePageCacheForTheCleaner() {
+        DirectIoPolicy policy = new DirectIoPolicy(LIMITS);
+        LogConfig compacted = CompactionStore.compacted(1 << 30, new LogConfig.Compaction(0, Long.MAX_VALUE, 0, 0));
+
+        assertThat(policy.suits(1 << 20, LogConfig.DEFAULTS)).isTrue();
+        assertThat(policy.suits(1 << 20, compacted)).isFalse();
     }
 
     @Test

@@ -300,13 +300,19 @@ final class ModelRun {
         }
         List<Long> before =
                 models.stream().map(model -> log(model).logStartOffset()).toList();
+        // A truncation that has waited for space can complete meanwhile, and move the start too.
+        List<LogModel> truncating =
+                models.stream().filter(LogModel::isBeingTruncated).toList();
         retention.run();
         if (!areAllOnline()) {
             return;
         }
         for (int i = 0; i < before.size(); i++) {
-            new ModelRetention(models.get(i))
-                    .check(before.get(i), log(models.get(i)).logStartOffset(), nowMs);
+            LogModel model = models.get(i);
+            long start = log(model).logStartOffset();
+            if (!truncating.contains(model)) {
+                new ModelRetention(model).check(before.get(i), start, nowMs);
+            }
         }
     }
 

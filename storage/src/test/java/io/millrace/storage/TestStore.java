@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -73,6 +74,18 @@ public final class TestStore implements AutoCloseable {
         CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
         log.append(new LogAppend(batches, leaderEpoch, origin, verified(log, batches), outcome::complete));
         return outcome.join();
+    }
+
+    /** Queues a record that nothing needs before it is durable. */
+    public static void queueDeferrable(PartitionLog log, String value, Consumer<AppendOutcome> completion) {
+        log.append(new LogAppend(
+                Batches.batch(1, value),
+                0,
+                Origin.CLIENT,
+                TransactionVerificationState.NONE,
+                true,
+                Runnable::run,
+                completion));
     }
 
     /** Returns a verification as the transaction coordinator would confirm it, if a batch needs one. */

@@ -144,16 +144,16 @@ final class AppendGroup {
     /**
      * Writes the appends and publishes the log's new end. Returns false if there was no space or no free file: then all are
      * rejected.
-     *
-     * @param direct whether to bypass the page cache
      */
-    boolean write(SegmentWriter segment, boolean direct) throws IOException {
+    boolean write(SegmentWriter segment, WriteMode mode) throws IOException {
         try {
-            if (direct) {
-                segment.writeDirectly(buffers, count);
-                state.cachedTail().startAt(nextOffset);
-            } else {
-                segment.write(buffers, count);
+            switch (mode) {
+                case PAGE_CACHE -> segment.write(buffers, count);
+                case BUFFERED -> segment.writeBuffered(buffers, count, volume.writeBuffers());
+                case DIRECT -> {
+                    segment.writeDirectly(buffers, count);
+                    state.cachedTail().startAt(nextOffset);
+                }
             }
         } catch (IOException e) {
             if (!DiskFault.mayPass(e)) {
@@ -170,7 +170,7 @@ final class AppendGroup {
             unstableChanged = false;
             state.unstable(unstable.view(state.committed()));
         }
-        state.grewTo(tasks[count - 1].end());
+        state.grewTo(tasks[count - 1].end(), mode == WriteMode.BUFFERED);
         return true;
     }
 

@@ -142,21 +142,20 @@ public final class LogWriter {
             return true;
         }
         boolean opens = !segment.isOpen();
-        active.planWrite(segment, appends.isDeferrable());
-        boolean direct = mayWait && active.bypassesCache();
-        boolean written = appends.write(segment, direct);
+        WriteMode mode = active.planWrite(segment, appends.isDeferrable(), mayWait);
+        boolean written = appends.write(segment, mode);
         if (opens && segment.isOpen()) {
             directory.openWriters().opened(segment, this);
         } else if (opens) {
             releaseFilesOfOtherLogs();
         }
-        if (written && direct && tasks.isEmpty()) {
+        if (written && mode == WriteMode.DIRECT && tasks.isEmpty()) {
             // With further appends the flusher flushes, while this thread writes them.
             appends.complete();
             flush.flushBeforeRequest(segment);
             requestFlush();
         } else if (written) {
-            if (state.config().durability() == LogConfig.Durability.DISK) {
+            if (mode == WriteMode.BUFFERED || state.config().durability() == LogConfig.Durability.DISK) {
                 requestFlush();
             }
             appends.complete();
@@ -251,6 +250,7 @@ public final class LogWriter {
         if (appends.bytesSinceSnapshot() >= snapshotBytes && appends.bytesSinceSnapshot() > 0) {
             saveProducers();
         }
+        active.finishBuffering();
         active.planTrimIfUnneeded();
         if (appends.bytesSinceFlush() >= MAX_UNFLUSHED_BYTES) {
             appends.requestedFlush();

@@ -108,7 +108,7 @@ public final class JournalReplay {
         return owner.equals(Optional.of(entry.partition().topicId()));
     }
 
-    /** Whether the file has the entry's bytes already. It does if only the process ended, not the machine. */
+    /** Whether the file has the entry's bytes already. It mostly does if only the process ended, not the machine. */
     private boolean contains(Path file, JournalEntry entry) throws IOException {
         try (FileChannel channel = disk.openToRead(file)) {
             ByteBuffer present = ByteBuffer.allocate(entry.bytes().remaining());

@@ -197,13 +197,17 @@ public final class LogState {
         return cachedTail;
     }
 
-    /** Publishes the new end after a write. */
-    public void grewTo(LogPosition newEnd) {
+    /**
+     * Publishes the new end after a write.
+     *
+     * @param buffered whether the file may lack the batches. They then need a flush, even if the durability has just changed to memory
+     */
+    public void grewTo(LogPosition newEnd, boolean buffered) {
         cachedTail.grew(newEnd.offset(), newEnd.position() - end.position());
         end = newEnd;
         inform(observer -> observer.appended(newEnd));
         flushTarget = newEnd;
-        if (config.durability() == LogConfig.Durability.MEMORY) {
+        if (!buffered && config.durability() == LogConfig.Durability.MEMORY) {
             advanceDurable(newEnd);
         }
     }

@@ -43,6 +43,11 @@ public final class PreallocatedTail {
         return position <= allocatedEnd;
     }
 
+    /** The size of a write that creates a large block of page cache by itself. 0 if there are no such blocks. */
+    int largeWriteBytes() {
+        return filledWriteBytesMax;
+    }
+
     /** Extends the file. A failure is only logged, because appends work without the tail. */
     public void extend(Preallocator preallocator, Path path, long writtenBytes, long to, Durability durability) {
         long from = Math.max(writtenBytes, allocatedEnd);

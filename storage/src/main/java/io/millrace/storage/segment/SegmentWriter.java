@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ public final class SegmentWriter {
     private volatile @Nullable FileChannel channel;
     private final List<AbortedTransaction> aborted = new ArrayList<>();
     private final PreallocatedTail tail = new PreallocatedTail();
+    private final WriteBuffer buffer;
 
     /** Only while there is a tail. */
     private volatile @Nullable DirectWriter direct;
@@ -63,6 +65,7 @@ public final class SegmentWriter {
     private SegmentWriter(Disk disk, Segment segment, long createdMs) {
         this.disk = disk;
         this.segment = segment;
+        this.buffer = new WriteBuffer(disk, segment.log());
         this.createdMs = createdMs;
         this.stableHash = hashOf(segment);
         this.position = segment.sizeInBytes();
@@ -164,10 +167,32 @@ public final class SegmentWriter {
 
     /** Writes the staged batches. They can be read when this returns. */
     public void write(ByteBuffer[] buffers, int count) throws IOException {
+        finishBuffering();
         FileChannel file = openChannel();
         tail.prepareWrite(file, segment.sizeInBytes(), position);
         Writes.fully(file, buffers, count, segment.sizeInBytes());
         finishWrite();
+    }
+
+    /** As {@link #write}, but small batches may stay in memory until they are read or flushed. Only if the file has the space for them. */
+    public void writeBuffered(ByteBuffer[] buffers, int count, WriteBufferPool pool) throws IOException {
+        var append = new WriteBuffer.Append(Arrays.asList(buffers).subList(0, count), segment.sizeInBytes(), position);
+        // A failed write of the transaction index could not take the batches back.
+        if (aborted.isEmpty()
+                && tail.reaches(position)
+                && buffer.tryToAdd(openChannel(), append, pool, tail.largeWriteBytes())) {
+            finishWrite();
+        } else {
+            write(buffers, count);
+        }
+    }
+
+    /** Writes the batches that are only in memory. Called by the writing thread. */
+    public void finishBuffering() throws IOException {
+        if (buffer.isInUse()) {
+            buffer.writeTo(openChannel());
+            buffer.discard();
+        }
     }
 
     /** Whether the preallocated tail has room for the staged batches, which {@link #writeDirectly} needs. */
@@ -178,6 +203,7 @@ public final class SegmentWriter {
 
     /** As {@link #write}, but without the page cache. Waits for the disk. */
     public void writeDirectly(ByteBuffer[] buffers, int count) throws IOException {
+        finishBuffering();
         DirectWriter writer = direct;
         if (writer == null) {
             writer = new DirectWriter(disk.openToWriteBlocks(segment.log().path()));
@@ -220,6 +246,7 @@ public final class SegmentWriter {
 
     /** Removes the preallocated tail. Called by the writing thread until the segment is sealed. */
     public void trim() throws IOException {
+        finishBuffering();
         if (tail.end() > 0) {
             closeDirectWriter();
             openChannel().truncate(segment.sizeInBytes());
@@ -295,6 +322,7 @@ public final class SegmentWriter {
     public void writeLongIndexTails() throws IOException {
         if (segment.indexes().hasLongTail()) {
             try {
+                finishBuffering();
                 segment.indexes().writeTails(disk);
             } catch (IOException e) {
                 if (!DiskFault.mayPass(e)) {
@@ -316,6 +344,7 @@ public final class SegmentWriter {
 
     /** Completes the indexes. No more batches may be written. */
     public void seal() throws IOException {
+        finishBuffering();
         segment.indexes().addTimeEntry();
         segment.indexes().writeTails(disk);
         segment.seal();
@@ -324,7 +353,7 @@ public final class SegmentWriter {
     /** Fills a buffer with written bytes, from a position on. */
     public void read(ByteBuffer into, int from) throws IOException {
         FileChannel file = channel;
-        if (file == null || !Reads.fully(file, into, from)) {
+        if (file == null || !Reads.fully(file, buffer.read(into, from), from)) {
             throw new EOFException(segment.log().path() + " is shorter than the " + segment.sizeInBytes()
                     + " bytes that were written");
         }
@@ -339,6 +368,7 @@ public final class SegmentWriter {
     public void force() throws IOException {
         flushIfDirty(file -> {
             dirty = false;
+            buffer.writeTo(file);
             file.force(false);
             segment.transactions().force();
         });
@@ -426,6 +456,7 @@ public final class SegmentWriter {
         try {
             FileChannel file = channel;
             if (file != null) {
+                buffer.discard(); // has unwritten batches only if the directory is offline
                 channel = null;
                 file.close();
             }

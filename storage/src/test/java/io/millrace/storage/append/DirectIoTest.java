@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.Batches;
 import io.millrace.storage.DirectIoConfig;
-import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.SimStore;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
-import io.millrace.storage.TransactionVerificationState;
 import io.millrace.storage.compact.CompactionStore;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.sim.SimFault;
@@ -21,7 +19,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** The model test adds random faults to direct writes. */
@@ -42,32 +39,21 @@ class DirectIoTest {
 
     private boolean bypassesCache(PartitionLog target, String value) {
         long before = target.end().offset();
-        queue(target, value, _ -> {});
+        TestStore.queueDeferrable(target, value, _ -> {});
         sim.runWorkers();
         assertThat(target.durableEnd().offset()).isEqualTo(before + 1);
         return !target.isRecent(before);
     }
 
     private boolean bypassesCacheInABurst(PartitionLog target) {
-        for (int i = 0; i < DirectIoPolicy.LARGE_WRITES_MIN; i++) {
+        for (int i = 0; i < WritePolicy.LARGE_WRITES_MIN; i++) {
             assertThat(bypassesCache(target, LARGE)).isFalse();
         }
         return bypassesCache(target, LARGE);
     }
 
     private void queueLargeAppend() {
-        queue(log, LARGE, outcomes::add);
-    }
-
-    private static void queue(PartitionLog target, String value, Consumer<AppendOutcome> completion) {
-        target.append(new LogAppend(
-                Batches.batch(1, value),
-                0,
-                LogAppend.Origin.CLIENT,
-                TransactionVerificationState.NONE,
-                true,
-                Runnable::run,
-                completion));
+        TestStore.queueDeferrable(log, LARGE, outcomes::add);
     }
 
     private void assertSurvivesAPowerFailure() throws IOException {
@@ -108,11 +94,10 @@ class DirectIoTest {
 
     @Test
     void leavesACompactedLogInThePageCacheForTheCleaner() {
-        DirectIoPolicy policy = new DirectIoPolicy(LIMITS);
         LogConfig compacted = CompactionStore.compacted(1 << 30, new LogConfig.Compaction(0, Long.MAX_VALUE, 0, 0));
 
-        assertThat(policy.suits(1 << 20, LogConfig.DEFAULTS)).isTrue();
-        assertThat(policy.suits(1 << 20, compacted)).isFalse();
+        assertThat(WritePolicy.suits(LogConfig.DEFAULTS)).isTrue();
+        assertThat(WritePolicy.suits(compacted)).isFalse();
     }
 
     @Test
@@ -136,7 +121,7 @@ class DirectIoTest {
         failWithoutSpace(SimOp.WRITE);
         assertThat(outcomes).hasExactlyElementsOfTypes(AppendOutcome.Refused.class);
 
-        for (int i = 0; i < DirectIoPolicy.LARGE_WRITES_MIN; i++) {
+        for (int i = 0; i < WritePolicy.LARGE_WRITES_MIN; i++) {
             queueLargeAppend();
             sim.runWorkers();
         }

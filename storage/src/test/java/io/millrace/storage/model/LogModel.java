@@ -441,10 +441,12 @@ final class LogModel {
 
     private void checkEnd(long end, boolean lostPageCache) {
         assertThat(end).as("end of %s", partition).isLessThanOrEqualTo(end());
-        if (!lostPageCache) {
+        if (config.durability() == LogConfig.Durability.DISK
+                && (lostPageCache || !config.cleanup().compacts())) {
+            // A kill loses the appends that were only in a write buffer, and so not acknowledged.
+            assertThat(end).as("end of %s after a crash", partition).isGreaterThanOrEqualTo(durableEnd);
+        } else if (!lostPageCache) {
             assertThat(end).as("end of %s after a kill", partition).isEqualTo(end());
-        } else if (config.durability() == LogConfig.Durability.DISK) {
-            assertThat(end).as("end of %s after a power failure", partition).isGreaterThanOrEqualTo(durableEnd);
         }
     }
 

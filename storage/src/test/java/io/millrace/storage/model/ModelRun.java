@@ -77,7 +77,11 @@ final class ModelRun {
         disk = new SimDisk(() -> nowMs, diskRandom);
         disk.shortWrites(random.nextBoolean());
         preallocates = seed % 3 != 0;
-        directIo = seed % 6 == 1 ? new DirectIoConfig(0, 0) : DirectIoConfig.DISABLED;
+        directIo = switch (Math.floorMod(seed, 6)) {
+            case 1 -> new DirectIoConfig(0, 0);
+            case 2 -> new DirectIoConfig(300, 0); // smaller appends are buffered
+            default -> DirectIoConfig.DISABLED;
+        };
         defects.accept(disk);
         store = open();
         for (int i = 0; i < 3; i++) {
@@ -100,7 +104,7 @@ final class ModelRun {
         }
     }
 
-    /** Direct I/O needs a log without compaction, and many writes to one segment. */
+    /** Direct I/O and write buffers need a log without compaction, and many writes to one segment. */
     private LogConfig logConfig() {
         boolean direct = !directIo.equals(DirectIoConfig.DISABLED);
         return new LogConfig(

@@ -79,9 +79,6 @@ final class BrokerStartup {
     private final ExecutorService blocking;
     private final PushedMetrics pushedMetrics = new PushedMetrics();
 
-    /** The client port. Its listeners are opened when their addresses are needed. */
-    private record Network(NetworkServer server, BrokerListeners listeners, PeerConnectionRouter router) {}
-
     /** The identity of this broker and the cluster metadata. */
     private record Metadata(ClusterNode node, MetadataLog log, EffectiveConfig config) {
         int brokerId() {
@@ -132,13 +129,13 @@ final class BrokerStartup {
         if (config.console().isPresent() && !config.console().get().isLoopback()) {
             ConsoleServer.limitConnections();
         }
-        Network network = openNetwork();
+        StartingNetwork network = openNetwork();
         Metadata metadata = openMetadata(network);
-        Storage storage = openStorage(metadata);
-        Brokers brokers = openBrokers(network, metadata, storage);
+        Storage storage = openStorage(network, metadata);
         CompletableFuture<String> failure = watch(metadata, storage);
         KeysWithoutEffect.warning(config.properties().withoutEffect()).ifPresent(LOG::warn);
         foundClusterIfNew(metadata);
+        Brokers brokers = openBrokers(network, metadata, storage);
         CoordinatorSetup coordinators = openCoordinators(metadata, storage);
         ShareGroups shares = coordinators.shares(metadata.brokerId(), brokers.requests(), blocking);
         BrokerServices services = openServices(metadata, storage, brokers, coordinators, shares);
@@ -162,15 +159,17 @@ final class BrokerStartup {
                 startConsole(network, metadata, storage, dispatcher, activity));
     }
 
-    private Network openNetwork() throws IOException {
+    private StartingNetwork openNetwork() throws IOException {
         BrokerListeners listeners = new BrokerListeners(config);
         PeerConnectionRouter router = new PeerConnectionRouter(listeners.brokerSockets(), listeners.brokerKey());
-        NetworkServer server = opened.add(
-                new NetworkServer(NetworkSettings.network(values, !config.hasTlsBetweenBrokers()), router, blocking));
-        return new Network(server, listeners, router);
+        return new StartingNetwork(
+                listeners,
+                router,
+                NetworkSettings.network(values, !config.hasTlsBetweenBrokers()),
+                settings -> opened.add(new NetworkServer(settings, router, blocking)));
     }
 
-    private Metadata openMetadata(Network network) throws IOException {
+    private Metadata openMetadata(StartingNetwork network) throws IOException {
         ClusterNode node = openNode(network);
         MetadataLog log = opened.add(node.metadata());
         opened.add(node);
@@ -183,7 +182,7 @@ final class BrokerStartup {
                         brokerId, config.properties().with(BrokerConfigs.NODE_ID, Integer.toString(brokerId))));
     }
 
-    private ClusterNode openNode(Network network) throws IOException {
+    private ClusterNode openNode(StartingNetwork network) throws IOException {
         NodeSettings settings = config.node();
         if (!settings.isMember()) {
             return ClusterNode.openStandalone(settings, network.router());
@@ -208,9 +207,9 @@ final class BrokerStartup {
         }
     }
 
-    private Storage openStorage(Metadata metadata) throws IOException {
+    private Storage openStorage(StartingNetwork network, Metadata metadata) throws IOException {
         FileDescriptors descriptors =
-                FileDescriptors.ofProcess(config.directories().size());
+                FileDescriptors.ofProcess(config.directories().size(), network.unopenedEventLoops());
         TopicSettingsResolver settings = new TopicSettingsResolver(metadata.brokerId(), metadata.config());
         LocalLogDirs logDirs =
                 LocalLogDirs.open(config, metadata.node().identity(), metadata.log(), settings, descriptors.logFiles());
@@ -218,7 +217,8 @@ final class BrokerStartup {
         return new Storage(logDirs, settings, descriptors.connections());
     }
 
-    private Brokers openBrokers(Network network, Metadata metadata, Storage storage) {
+    private Brokers openBrokers(StartingNetwork network, Metadata metadata, Storage storage) {
+        network.awaitNetty();
         BrokerConnections connections = opened.add(new BrokerConnections(
                 new BrokerAddresses(metadata.brokerId(), metadata.log()::image, network.listeners()::firstAddress),
                 network.listeners().brokerTls(),
@@ -287,7 +287,7 @@ final class BrokerStartup {
     }
 
     /** Registers the broker. Returns the file with client properties, if one has been written for the first user. */
-    private Optional<Path> register(Network network, Metadata metadata, Storage storage) throws IOException {
+    private Optional<Path> register(StartingNetwork network, Metadata metadata, Storage storage) throws IOException {
         if (config.listeners().stream().anyMatch(listener -> listener.port() == 0)) {
             network.listeners().open(network.server());
         }
@@ -319,7 +319,7 @@ final class BrokerStartup {
      * topics.
      */
     private void follow(
-            Network network,
+            StartingNetwork network,
             Metadata metadata,
             Storage storage,
             CoordinatorSetup coordinators,
@@ -353,7 +353,7 @@ final class BrokerStartup {
     }
 
     private RequestDispatcher serve(
-            Network network,
+            StartingNetwork network,
             Metadata metadata,
             Storage storage,
             Brokers brokers,
@@ -384,7 +384,11 @@ final class BrokerStartup {
     }
 
     private CompletableFuture<Optional<InetSocketAddress>> startConsole(
-            Network network, Metadata metadata, Storage storage, RequestDispatcher dispatcher, ClusterActivity activity)
+            StartingNetwork network,
+            Metadata metadata,
+            Storage storage,
+            RequestDispatcher dispatcher,
+            ClusterActivity activity)
             throws IOException {
         if (config.console().isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());

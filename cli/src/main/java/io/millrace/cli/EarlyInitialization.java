@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.utils.Utils;
 import org.slf4j.LoggerFactory;
 
-/** Initialises slow classes of libraries on a second core, while the starting broker sets up Netty (decision 0005). */
+/** Initialises slow classes of libraries on a second core, while the starting broker reads its configuration (decision 0005). */
 final class EarlyInitialization {
     private EarlyInitialization() {}
 

@@ -31,17 +31,20 @@ import org.apache.ratis.util.ProtoUtils;
  */
 final class PeerRequestHandler implements PeerNetwork.Handler {
     private final Supplier<RaftServer> server;
+    private final PeerRequestGate gate;
     private final DurableFileNames names;
     private final ListenerVotes votes;
     private final ControllerRequestHandler controller;
     private final ExecutorService threads = new BlockingPool("peer-request", BlockingPool.MANY_TASKS);
 
     PeerRequestHandler(
+            PeerRequestGate gate,
             Supplier<RaftServer> server,
             DurableFileNames names,
             ListenerVotes votes,
             ControllerRequestHandler controller) {
         this.server = server;
+        this.gate = gate;
         this.names = names;
         this.votes = votes;
         this.controller = controller;
@@ -68,7 +71,12 @@ final class PeerRequestHandler implements PeerNetwork.Handler {
 
     private CompletableFuture<byte[]> handle(PeerRequestType type, byte[] body) {
         try {
-            return dispatch(server.get(), type, body);
+            gate.enter();
+            try {
+                return dispatch(server.get(), type, body);
+            } finally {
+                gate.leave();
+            }
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

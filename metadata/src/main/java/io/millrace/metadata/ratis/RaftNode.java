@@ -48,6 +48,7 @@ final class RaftNode implements Closeable {
     private final RaftGroupId group;
     private final Duration timeout;
     private final PeerNetwork network;
+    private final PeerRequestGate peerRequests = new PeerRequestGate();
     private final MetadataStateMachine machine;
     private final LogAppenders appenders = new LogAppenders();
     private final RaftServer server;
@@ -73,6 +74,7 @@ final class RaftNode implements Closeable {
                 settings.peers(),
                 new ConfirmedPositions(this, listener),
                 new PeerRequestHandler(
+                        peerRequests,
                         () -> this.server(),
                         names,
                         new ListenerVotes(settings.metaDirectory()),
@@ -329,6 +331,9 @@ final class RaftNode implements Closeable {
     /** Writes a snapshot of the committed entries, and closes the files and connections. */
     @Override
     public void close() {
+        if (!peerRequests.close(Duration.ofSeconds(2)).join()) {
+            LOG.debug("Closing the metadata quorum while the request of a peer is running");
+        }
         try {
             server.close();
         } catch (IOException e) {

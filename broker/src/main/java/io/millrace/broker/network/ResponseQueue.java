@@ -13,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
-import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -142,7 +141,7 @@ final class ResponseQueue {
         RequestHeader header = request.request().header();
         try {
             return new ResponseFrame(header, response);
-        } catch (ApiException tooLarge) {
+        } catch (InvalidRequestException tooLarge) {
             ApiMessage error = errorResponse(request, tooLarge);
             if (error == null) {
                 throw tooLarge;

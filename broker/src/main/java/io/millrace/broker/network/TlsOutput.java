@@ -25,6 +25,7 @@ final class TlsOutput extends ChunkedWriteHandler {
 
         private final LogSliceRegion region;
         private int sent;
+        private boolean closed;
 
         Pieces(LogSliceRegion region) {
             this.region = region;
@@ -54,9 +55,13 @@ final class TlsOutput extends ChunkedWriteHandler {
             return sent == region.count();
         }
 
+        /** Netty calls this once for each piece whose write fails. */
         @Override
         public void close() {
-            region.release();
+            if (!closed) {
+                closed = true;
+                region.release();
+            }
         }
 
         @Override

@@ -46,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  * complete on any thread, each with its own part of the response.
  */
 final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
+    private static final short FIRST_VERSION_WITH_CURRENT_LEADER = 10;
+
     private final RequestContext context;
     private final short acks;
     private final Origin origin;
@@ -206,6 +208,9 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
     }
 
     private void addLeader(String topicName, int index, PartitionProduceResponse result) {
+        if (context.apiVersion() < FIRST_VERSION_WITH_CURRENT_LEADER) {
+            return;
+        }
         CurrentLeaders leaders = new CurrentLeaders(image.get(), context.listenerName());
         CurrentLeaders.Leader leader = leaders.leader(topicName, index);
         result.setCurrentLeader(new LeaderIdAndEpoch().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch()));

@@ -189,6 +189,13 @@ class LauncherTest {
     }
 
     @Test
+    void neitherStoresNorLoadsMachineCodeInAotCache() throws Exception {
+        sandbox.with("MILLRACE_AOT", "").run(launcher, "start");
+
+        assertThat(sandbox.calls("java")).hasSize(2).allMatch(call -> call.contains("-XX:-AOTAdapterCaching"));
+    }
+
+    @Test
     void trainsWithoutSettingsOfTheUser() throws Exception {
         sandbox.with("MILLRACE_AOT", "").with("MILLRACE_JOIN", "127.0.0.1:1").run(launcher, "start");
 

@@ -18,10 +18,9 @@
       <artifactId>millrace-metadata</artifactId>
     </dependency>
     <dependency>
-      <!-- kafka-clients verifies JSON Web Tokens with it, but does not bring it along -->
+      <!-- verifies JSON Web Tokens -->
       <groupId>org.bitbucket.b_c</groupId>
       <artifactId>jose4j</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Opens the listeners of a broker. They are usually opened last. A free port must be open before it can be advertised,
  * and a member of a cluster must be reachable for the others before it has metadata. Safe for any thread.
  */
-final class BrokerListeners {
+final class BrokerListeners implements AutoCloseable {
     private final BrokerConfig config;
     /** Null if no listener uses TLS. */
     private final @Nullable TlsSetup tls;
@@ -36,6 +37,7 @@ final class BrokerListeners {
     private final @Nullable BrokerKey brokerKey;
 
     private final Map<String, InetSocketAddress> addresses = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final List<SaslListener> logins = new CopyOnWriteArrayList<>();
     private volatile @Nullable ConsoleSecurity firstSecurity;
     private volatile Supplier<ClusterImage> image = () -> ClusterImage.EMPTY;
 
@@ -63,6 +65,9 @@ final class BrokerListeners {
                 TlsListener encrypted = tls != null && listener.isTls() ? tls.listener(listener) : null;
                 SaslListener authenticated =
                         listener.isSasl() ? SaslSetup.listener(config, listener, tls, () -> image.get()) : null;
+                if (authenticated != null) {
+                    logins.add(authenticated);
+                }
                 if (addresses.isEmpty()) {
                     firstSecurity = new ConsoleSecurity(encrypted == null ? null : encrypted.clients(), authenticated);
                 }
@@ -114,5 +119,11 @@ final class BrokerListeners {
     /** See {@link SaslSetup#clientProperties}. */
     String clientProperties(Endpoint endpoint, String user, String password) throws IOException {
         return SaslSetup.clientProperties(config, endpoint, tls, user, password);
+    }
+
+    /** Ends the background work of logins. The network server closes the sockets. */
+    @Override
+    public void close() {
+        logins.forEach(SaslListener::close);
     }
 }

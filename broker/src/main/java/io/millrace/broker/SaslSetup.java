@@ -22,9 +22,12 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Sets up SASL authentication. This class is loaded only if a listener uses it. */
 final class SaslSetup {
+    private static final Logger LOG = LoggerFactory.getLogger(SaslSetup.class);
     private static final String LOGIN_MODULES = "org.apache.kafka.common.security.";
 
     /**
@@ -59,6 +62,14 @@ final class SaslSetup {
         }
         if (!values.bool(BrokerBearerTokenKeys.ANY_ISSUER)) {
             require(values, BrokerBearerTokenKeys.ISSUER, ", or " + BrokerBearerTokenKeys.ANY_ISSUER + "=true");
+        }
+        if (values.list(BrokerBearerTokenKeys.AUDIENCE).isEmpty()
+                || values.find(BrokerBearerTokenKeys.ISSUER).isEmpty()) {
+            LOG.warn(
+                    "Listener {} can accept tokens that were issued for other services. Set both {} and {}",
+                    listener,
+                    BrokerBearerTokenKeys.AUDIENCE,
+                    BrokerBearerTokenKeys.ISSUER);
         }
         return new BearerTokens(bearerTokenSettings(values));
     }

@@ -275,7 +275,9 @@ final class BrokerKeyEffects {
 
     /** Kafka's validator of tokens receives all of its keys as they are. */
     private void bearerTokens() {
-        for (ConfigKey key : BrokerBearerTokenKeys.bearerTokens()) {
+        for (ConfigKey key : BrokerBearerTokenKeys.bearerTokens().stream()
+                .filter(ConfigKey::hasEffect)
+                .toList()) {
             String value = switch (key.type()) {
                 case BOOLEAN -> "true";
                 case INT, LONG -> "5";

@@ -6,6 +6,7 @@ import io.millrace.broker.audit.AuditLog;
 import io.millrace.broker.network.frame.SaslTokenDecoder;
 import io.millrace.broker.network.stats.CloseReason;
 import io.millrace.protocol.ErrorMapping;
+import io.millrace.security.sasl.BearerTokens;
 import io.millrace.security.sasl.ConfiguredUsers;
 import io.millrace.security.sasl.SaslExchange;
 import io.millrace.security.sasl.SaslServers;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * authentication needs, in small frames and for a few seconds. One thread checks all passwords, so that guessing does
  * not slow down authenticated clients.
  */
-public final class SaslListener {
+public final class SaslListener implements AutoCloseable {
     static final RateLimitedLogger REFUSALS = new RateLimitedLogger(LoggerFactory.getLogger(SaslListener.class));
 
     /** From the start of the connection to the end of authentication. */
@@ -40,6 +41,12 @@ public final class SaslListener {
     static final long FAILURE_DELAY_MS = 100;
     /** Largest request before authentication. A user and a password take some hundred bytes. */
     static final int REQUEST_BYTES_MAX = 16 << 10;
+    /** Largest request after a client has chosen OAUTHBEARER. A token can list hundreds of groups. */
+    static final int BEARER_BYTES_MAX = 48 << 10;
+    /** The same for a few logins at a time, and for known users. It is Kafka's limit for all logins. */
+    static final int LARGE_BEARER_BYTES_MAX = 512 << 10;
+
+    private static final int LARGE_LOGINS_MAX = 8;
 
     /** Tokens that wait for the checking thread. A quarter of them may come from one network. */
     private static final int QUEUED_TOKENS_MAX = 1024;
@@ -59,6 +66,7 @@ public final class SaslListener {
     private final long authenticationMsMax;
     private final SaslServers servers;
     private final PerNetworkLimit queuedTokens = new PerNetworkLimit(QUEUED_TOKENS_MAX, QUEUED_TOKENS_MAX / 4);
+    private final PerNetworkLimit largeLogins = new PerNetworkLimit(LARGE_LOGINS_MAX, LARGE_LOGINS_MAX / 2);
     private final UnauthenticatedConnections unauthenticated =
             new UnauthenticatedConnections(UNAUTHENTICATED_MAX, System::nanoTime);
     private final ThreadPoolExecutor checks = new ThreadPoolExecutor(
@@ -139,6 +147,15 @@ public final class SaslListener {
         unauthenticated.remove(channel);
     }
 
+    /** Reserves the memory for a token of {@link #LARGE_BEARER_BYTES_MAX}, until {@link #endLargeLogin}. */
+    boolean tryBeginLargeLogin(InetAddress client) {
+        return largeLogins.tryAdd(UnauthenticatedConnections.network(client));
+    }
+
+    void endLargeLogin(InetAddress client) {
+        largeLogins.remove(UnauthenticatedConnections.network(client));
+    }
+
     /** The part of a service that clients may use before they have authenticated. */
     synchronized RequestService authenticationOnly(RequestService all) {
         Restricted present = restricted;
@@ -165,7 +182,15 @@ public final class SaslListener {
             return CompletableFuture.failedFuture(
                     new ConnectionClosedException("too many clients authenticate at the same time"));
         }
-        return CompletableFuture.supplyAsync(() -> exchange.evaluate(token), checks)
-                .whenComplete((_, _) -> queuedTokens.remove(network));
+        return exchange.evaluate(token, checks).whenComplete((_, _) -> queuedTokens.remove(network));
+    }
+
+    /** Stops reading the keys of the identity provider. */
+    @Override
+    public void close() {
+        BearerTokens tokens = servers.bearerTokens();
+        if (tokens != null) {
+            tokens.close();
+        }
     }
 }

@@ -1,6 +1,8 @@
 package io.millrace.broker.network;
 
+import static io.millrace.broker.network.SaslListener.BEARER_BYTES_MAX;
 import static io.millrace.broker.network.SaslListener.FAILURE_DELAY_MS;
+import static io.millrace.broker.network.SaslListener.LARGE_BEARER_BYTES_MAX;
 import static io.millrace.broker.network.SaslListener.REFUSALS;
 import static io.millrace.broker.network.SaslListener.REQUEST_BYTES_MAX;
 
@@ -53,6 +55,8 @@ final class SaslLogin implements SaslSession {
     private Attempt attempt = new None();
     /** Whether the client sends tokens without request headers: it knows only version 0 of SaslHandshake. */
     private boolean bareTokens;
+    /** Whether the listener has reserved memory for a large token. */
+    private boolean isLargeLogin;
     /** The last successful authentication. */
     private @Nullable SaslExchange session;
     /** Serves all requests, once the client has authenticated. */
@@ -86,7 +90,21 @@ final class SaslLogin implements SaslSession {
      */
     void serveAuthentication(@Nullable RequestService service) {
         fullService = service;
-        connection.serve(service == null ? null : listener.authenticationOnly(service), REQUEST_BYTES_MAX);
+        connection.serve(service == null ? null : listener.authenticationOnly(service), requestBytesMax());
+    }
+
+    private int requestBytesMax() {
+        if (session != null) {
+            return isBearer(session) ? LARGE_BEARER_BYTES_MAX : REQUEST_BYTES_MAX;
+        }
+        if (attempt instanceof AwaitingToken(SaslExchange exchange) && isBearer(exchange)) {
+            return isLargeLogin ? LARGE_BEARER_BYTES_MAX : BEARER_BYTES_MAX;
+        }
+        return REQUEST_BYTES_MAX;
+    }
+
+    private static boolean isBearer(SaslExchange exchange) {
+        return exchange.mechanism().equals(SaslExchange.OAUTHBEARER);
     }
 
     /** Whether the authenticated user, if any, still exists. */
@@ -101,6 +119,10 @@ final class SaslLogin implements SaslSession {
     void cancelTimeout() {
         timeout.cancel(false);
         listener.authenticated(channel);
+        if (isLargeLogin) {
+            isLargeLogin = false;
+            listener.endLargeLogin(connection.clientAddress());
+        }
     }
 
     @Override
@@ -120,8 +142,12 @@ final class SaslLogin implements SaslSession {
         }
         attempt = new AwaitingToken(new SaslExchange(mechanism, listener.servers()));
         bareTokens = version == 0;
+        if (fullService != null && session == null && mechanism.equals(SaslExchange.OAUTHBEARER)) {
+            isLargeLogin = listener.tryBeginLargeLogin(connection.clientAddress());
+            serveAuthentication(fullService);
+        }
         if (bareTokens && fullService != null) {
-            connection.serve(listener.tokensOnly(fullService), REQUEST_BYTES_MAX);
+            connection.serve(listener.tokensOnly(fullService), requestBytesMax());
         }
         return CompletableFuture.completedFuture(response);
     }

@@ -3,6 +3,7 @@ package io.millrace.compat.token;
 import static io.millrace.compat.JavaClients.done;
 import static io.millrace.compat.token.IdentityProvider.AUDIENCE;
 import static io.millrace.compat.token.IdentityProvider.ISSUER;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -80,6 +81,20 @@ final class BearerTokenIT {
         }
     }
 
+    /** More logins than may send large tokens at the same time. */
+    @Test
+    void acceptsTokensWithEmptyScopeAndThousandsOfGroups() {
+        String claims =
+                IdentityProvider.claims("ann", AUDIENCE, ISSUER, Instant.now().plusSeconds(300));
+        String token = PROVIDER.signed(
+                "{\"scope\":\"\",\"groups\":[" + "\"group\",".repeat(40_000) + "\"last\"]," + claims.substring(1));
+        for (int i = 0; i < 5; i++) {
+            try (Admin admin = admin("large", () -> token)) {
+                assertThat(done(admin.describeCluster().nodes())).hasSize(1);
+            }
+        }
+    }
+
     private static double metric(KafkaProducer<String, String> producer, String name) {
         return producer.metrics().entrySet().stream()
                 .filter(metric -> metric.getKey().name().equals(name))
@@ -102,7 +117,7 @@ final class BearerTokenIT {
                         "signed with another key", IdentityProvider.signed(claims, IdentityProvider.newKey()),
                         "signed with the public key", PROVIDER.signedWithPublicKey(claims),
                         "unsigned", IdentityProvider.unsigned(claims),
-                        "no token", "abc")
+                        "no token", "opaque-access-token")
                 .entrySet()
                 .stream()
                 .map(token -> DynamicTest.dynamicTest(token.getKey(), () -> {
@@ -110,6 +125,9 @@ final class BearerTokenIT {
                         assertThatThrownBy(() -> done(admin.listTopics().names()))
                                 .isInstanceOf(SaslAuthenticationException.class);
                     }
+                    assertThat(BROKER.broker().log())
+                            .contains("Refused to authenticate")
+                            .doesNotContain(token.getValue());
                 }));
     }
 }

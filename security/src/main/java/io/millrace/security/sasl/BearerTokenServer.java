@@ -1,7 +1,10 @@
 package io.millrace.security.sasl;
 
+import io.millrace.security.sasl.BearerTokens.Identity;
+import io.millrace.security.sasl.InvalidTokenException.Problem;
+import java.util.concurrent.CompletableFuture;
 import javax.security.sasl.SaslException;
-import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
+import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerClientInitialResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -11,26 +14,60 @@ import org.jspecify.annotations.Nullable;
  */
 final class BearerTokenServer implements SaslMechanismServer {
     private final BearerTokens tokens;
-    private @Nullable OAuthBearerToken verified;
+    /** Set when no known key verifies the token. The keys are read once for a login. */
+    private @Nullable CompletableFuture<Boolean> keysRead;
+
+    private @Nullable Identity verified;
 
     BearerTokenServer(BearerTokens tokens) {
         this.tokens = tokens;
     }
 
+    /** @throws AwaitingKeysException at most once */
     @Override
-    public byte[] evaluate(byte[] message) throws SaslException {
-        OAuthBearerClientInitialResponse response = new OAuthBearerClientInitialResponse(message);
-        OAuthBearerToken token = tokens.verify(response.tokenValue());
-        if (!response.authorizationId().isEmpty() && !response.authorizationId().equals(token.principalName())) {
-            throw new SaslException("One user cannot act for another");
+    public byte[] evaluate(byte[] message) throws InvalidTokenException {
+        OAuthBearerClientInitialResponse response = parse(message);
+        Identity identity = verify(response.tokenValue());
+        if (!response.authorizationId().isEmpty() && !response.authorizationId().equals(identity.user())) {
+            throw new InvalidTokenException("One user cannot act for another");
         }
-        verified = token;
+        verified = identity;
         return new byte[0];
+    }
+
+    private static OAuthBearerClientInitialResponse parse(byte[] message) throws InvalidTokenException {
+        try {
+            return new OAuthBearerClientInitialResponse(message);
+        } catch (SaslException _) {
+            // Its message quotes the client's.
+            throw new InvalidTokenException("The message does not have the form 'n,,^Aauth=Bearer TOKEN^A^A'");
+        }
+    }
+
+    private Identity verify(String token) throws InvalidTokenException {
+        try {
+            return tokens.verify(token);
+        } catch (InvalidTokenException e) {
+            if (e.problem() == Problem.CONTENT) {
+                throw e;
+            }
+            if (keysRead == null) {
+                keysRead = tokens.readKeysAgain();
+                if (!keysRead.isDone()) {
+                    throw new AwaitingKeysException(keysRead);
+                }
+                return verify(token);
+            }
+            if (e.problem() == Problem.UNKNOWN_KEY && !keysRead.getNow(false)) {
+                throw new NetworkException("the token needs a key of the identity provider, which cannot be read now");
+            }
+            throw e;
+        }
     }
 
     @Override
     public @Nullable String user() {
-        return verified == null ? null : verified.principalName();
+        return verified == null ? null : verified.user();
     }
 
     /** The identity provider decides who exists. */
@@ -41,6 +78,6 @@ final class BearerTokenServer implements SaslMechanismServer {
 
     @Override
     public long expiryMs() {
-        return verified == null ? Long.MAX_VALUE : verified.lifetimeMs();
+        return verified == null ? Long.MAX_VALUE : verified.expiryMs();
     }
 }

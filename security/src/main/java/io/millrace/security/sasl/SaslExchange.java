@@ -3,6 +3,8 @@ package io.millrace.security.sasl;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.errors.NetworkException;
@@ -33,7 +35,19 @@ public final class SaslExchange {
     }
 
     /**
-     * Processes the client's next token, and returns the server's. May take some milliseconds.
+     * Processes the client's next token on the given executor, and fails as {@link #evaluate(byte[])} does. No thread waits while a login
+     * needs new keys of the identity provider.
+     */
+    public CompletableFuture<byte[]> evaluate(byte[] token, Executor checks) {
+        return CompletableFuture.supplyAsync(() -> evaluate(token), checks)
+                .exceptionallyCompose(failure -> failure.getCause() instanceof AwaitingKeysException awaiting
+                        ? awaiting.read().thenApplyAsync(_ -> evaluate(token), checks)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /**
+     * Processes the client's next token, and returns the server's. May take some milliseconds. Tokens whose keys come from a URL need
+     * {@link #evaluate(byte[], Executor)}.
      *
      * @throws SaslAuthenticationException if authentication failed. The message is the same for every cause, and
      *     contains nothing of the token. The cause, which only the broker may see, says what is wrong with a JWT
@@ -47,13 +61,15 @@ public final class SaslExchange {
                 if (server.user() == null || server.isUserKnown()) {
                     return response;
                 }
+            } catch (AwaitingKeysException postponed) {
+                throw postponed;
             } catch (NetworkException tryAgain) {
                 failed = true;
                 throw tryAgain;
             } catch (SaslException | GeneralSecurityException | RuntimeException | StackOverflowError e) {
-                // The cause would help an attacker. A long token can overflow the stack of the regular expressions that
-                // parse it.
-                reason = mechanism.equals(OAUTHBEARER) ? e : null;
+                // Other causes can quote the client's secret. A long token can overflow the stack of the regular
+                // expressions that parse it.
+                reason = e instanceof InvalidTokenException ? e : null;
             }
         }
         failed = true;

@@ -16,6 +16,11 @@ public final class BrokerBearerTokenKeys {
     public static final String ANY_AUDIENCE = "sasl.oauthbearer.allow.unverified.audience";
     public static final String ISSUER = "sasl.oauthbearer.expected.issuer";
     public static final String ANY_ISSUER = "sasl.oauthbearer.allow.unverified.issuer";
+    public static final String REFRESH_MS = "sasl.oauthbearer.jwks.endpoint.refresh.ms";
+    public static final String BACKOFF_MS = "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms";
+    public static final String BACKOFF_MS_MAX = "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms";
+    public static final String CLOCK_SKEW_SECONDS = "sasl.oauthbearer.clock.skew.seconds";
+    public static final String USER_CLAIM = "sasl.oauthbearer.sub.claim.name";
 
     private BrokerBearerTokenKeys() {}
 
@@ -24,13 +29,14 @@ public final class BrokerBearerTokenKeys {
                 broker(KEYS_URL, STRING, null, ValidValues.any())
                         .doc("Address from which the broker reads the public keys of the identity provider (JWKS): an"
                                 + " https:, http: or file: URL. Needed for the mechanism OAUTHBEARER."),
-                broker("sasl.oauthbearer.jwks.endpoint.refresh.ms", LONG, "3600000", ValidValues.any())
-                        .doc("Interval in milliseconds at which the broker reads the keys of the identity provider"
-                                + " again. Lower it if the provider replaces its keys often."),
-                broker("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", LONG, "100", ValidValues.any())
+                broker(REFRESH_MS, LONG, "3600000", ValidValues.any())
+                        .doc(
+                                "Interval in milliseconds at which the broker reads the keys of the identity provider"
+                                        + " again. A token with an unknown key makes it read them at once. Lower it to stop accepting withdrawn keys sooner."),
+                broker(BACKOFF_MS, LONG, "100", ValidValues.any())
                         .doc("Time in milliseconds before the broker reads the keys of the identity provider again"
                                 + " after a first failure. Raise it if the provider limits requests."),
-                broker("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", LONG, "10000", ValidValues.any())
+                broker(BACKOFF_MS_MAX, LONG, "10000", ValidValues.any())
                         .doc("Maximum time in milliseconds between attempts to read the keys of the identity provider."
                                 + " Raise it if the provider limits requests."),
                 broker(AUDIENCE, LIST, "", ValidValues.any())
@@ -47,13 +53,13 @@ public final class BrokerBearerTokenKeys {
                         .doc(
                                 "Accepts tokens of any issuer whose signature is valid, if no issuer is set. Enable it only"
                                         + " if the identity provider names none."),
-                broker("sasl.oauthbearer.clock.skew.seconds", INT, "30", ValidValues.any())
+                broker(CLOCK_SKEW_SECONDS, INT, "30", ValidValues.any())
                         .doc("Difference in seconds that is allowed between the clocks of the broker and the identity"
                                 + " provider. Raise it if new tokens are rejected."),
                 broker("sasl.oauthbearer.scope.claim.name", STRING, "scope", ValidValues.any())
-                        .doc("Claim of a token that holds its scopes. Change it if the identity provider uses another"
-                                + " name."),
-                broker("sasl.oauthbearer.sub.claim.name", STRING, "sub", ValidValues.any())
+                        .withoutEffect()
+                        .doc("Claim of a token that holds its scopes. ACLs alone decide what a user may do."),
+                broker(USER_CLAIM, STRING, "sub", ValidValues.any())
                         .doc("Claim of a token that holds the name of the user. Change it to use another name than the"
                                 + " subject, such as preferred_username."));
     }

@@ -1,6 +1,7 @@
 package io.millrace.broker;
 
 import io.millrace.broker.cluster.NodeSettings;
+import io.millrace.broker.console.ProxySettings;
 import io.millrace.broker.settings.AuditSettings;
 import io.millrace.broker.settings.ClusterSettings;
 import io.millrace.metadata.config.EffectiveConfig;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
  * @param adminPassword the password of the first user, if the operator provides it
  * @param metrics the address of the Prometheus endpoint
  * @param console the address of the web console
+ * @param consoleProxy the console's rules for a reverse proxy
  * @param properties all keys that were set, validated
  */
 public record BrokerConfig(
@@ -40,6 +42,7 @@ public record BrokerConfig(
         Optional<Password> adminPassword,
         Optional<ListenerConfig> metrics,
         Optional<ListenerConfig> console,
+        ProxySettings consoleProxy,
         StaticConfig properties) {
     public BrokerConfig {
         directories = List.copyOf(directories);

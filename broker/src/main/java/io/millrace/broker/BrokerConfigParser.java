@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import io.millrace.broker.console.ProxySettings;
 import io.millrace.broker.metrics.export.OtlpSettings;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.ListenerKeys;
@@ -145,6 +146,10 @@ final class BrokerConfigParser {
                         .map(String.class::cast)
                         .map(text -> ListenerConfigParser.http(BrokerConfigs.METRICS_LISTEN, text, insecure)),
                 console(values.string(BrokerConfigs.CONSOLE_LISTEN).trim(), listeners.getFirst(), properties, insecure),
+                ProxySettings.of(
+                        values.string(BrokerConfigs.CONSOLE_PUBLIC_URL),
+                        listeners.getFirst().isSasl(),
+                        insecure),
                 properties);
     }
 

@@ -160,7 +160,7 @@ final class BrokerStartup {
     }
 
     private StartingNetwork openNetwork() throws IOException {
-        BrokerListeners listeners = new BrokerListeners(config);
+        BrokerListeners listeners = opened.add(new BrokerListeners(config));
         PeerConnectionRouter router = new PeerConnectionRouter(listeners.brokerSockets(), listeners.brokerKey());
         return new StartingNetwork(
                 listeners,
@@ -410,7 +410,11 @@ final class BrokerStartup {
                 activity,
                 metadata.node()::controllerId);
         ConsoleServer console = opened.add(new ConsoleServer(
-                address.address(), address.host(), sources, network.listeners().firstSecurity()));
+                address.address(),
+                address.host(),
+                sources,
+                network.listeners().firstSecurity(),
+                config.consoleProxy()));
         console.start();
         return console.address();
     }

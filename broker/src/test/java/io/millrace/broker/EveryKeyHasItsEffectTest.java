@@ -39,6 +39,7 @@ class EveryKeyHasItsEffectTest {
             "leader.replication.throttled.replicas", // ReplicationThrottleTest
             "follower.replication.throttled.replicas", // ReplicationThrottleTest
             "errors.deadletterqueue.group.enable", // ShareGroupIT
+            "console.public.url", // ConsoleIT
             "metrics.otlp.endpoint", // OtlpExporterTest
             "metrics.otlp.headers", // OtlpExporterTest
             "metrics.otlp.interval.ms", // OtlpExporterTest

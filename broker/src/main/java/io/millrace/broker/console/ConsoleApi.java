@@ -49,8 +49,8 @@ final class ConsoleApi implements AutoCloseable {
 
     /** Returns null if there is no such request. */
     @Nullable
-    JsonObject answer(HttpExchange exchange, String name, boolean change) throws ConsoleException, IOException {
-        InetAddress client = exchange.getRemoteAddress().getAddress();
+    JsonObject answer(HttpExchange exchange, InetAddress client, String name, boolean change)
+            throws ConsoleException, IOException {
         if (change && name.equals("login")) {
             return logins.logIn(client, body(exchange, LOGIN_BYTES_MAX));
         }

@@ -1,6 +1,5 @@
 package io.millrace.broker.console;
 
-import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.broker.console.groups.LagSampler;
@@ -10,6 +9,7 @@ import io.millrace.broker.console.view.JsonObject;
 import io.millrace.protocol.BlockingPool;
 import io.millrace.security.tls.ListenerTls;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class ConsoleServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
 
-    private static final String API = "/api/";
+    static final String API = "/api/";
     private static final Map<String, String> HEADERS = Map.of(
             "Content-Security-Policy",
                     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
@@ -65,9 +65,14 @@ public final class ConsoleServer implements AutoCloseable {
     }
 
     /** @param hostName the host in {@code console.listen} */
-    public ConsoleServer(InetSocketAddress address, String hostName, ConsoleSources sources, ConsoleSecurity security) {
+    public ConsoleServer(
+            InetSocketAddress address,
+            String hostName,
+            ConsoleSources sources,
+            ConsoleSecurity security,
+            ProxySettings proxy) {
         this.configured = address;
-        this.guard = new RequestGuard(hostName, security.tls() != null);
+        this.guard = new RequestGuard(hostName, security.tls() != null, proxy);
         this.sources = sources;
         this.security = security;
         this.lag = new LagSampler(sources);
@@ -124,32 +129,31 @@ public final class ConsoleServer implements AutoCloseable {
     }
 
     private Answer answer(HttpExchange exchange) throws IOException {
-        String path = exchange.getRequestURI().getPath();
+        PublicUrl url = guard.proxy().url();
+        String requested = exchange.getRequestURI().getPath();
+        String path = url == null ? requested : url.withinConsole(requested);
         boolean change = exchange.getRequestMethod().equals("POST");
         if (!change && !exchange.getRequestMethod().equals("GET")) {
             return Answer.error(405, "Only GET and POST are allowed");
         }
-        Headers headers = exchange.getRequestHeaders();
-        RequestGuard.Sender sender = new RequestGuard.Sender(
-                headers.getFirst("Host"),
-                headers.getFirst("Origin"),
-                headers.getFirst("Sec-Fetch-Site"),
-                headers.getFirst("Content-Type"));
+        RequestGuard.Sender sender = RequestGuard.Sender.of(exchange.getRequestHeaders(), exchange.getProtocol());
         Optional<String> rejection = guard.rejection(sender, path.startsWith(API), change);
         if (rejection.isPresent()) {
             return Answer.error(403, rejection.get());
         }
 
         if (path.startsWith(API)) {
-            return call(exchange, path.substring(API.length()), change);
+            InetAddress client =
+                    guard.clientAddress(sender, exchange.getRemoteAddress().getAddress());
+            return call(exchange, client, path.substring(API.length()), change);
         }
-        StaticPages.Page page = change ? null : StaticPages.find(path);
+        StaticPages.Page page = change ? null : StaticPages.find(path, url == null ? "" : url.path());
         return page == null ? Answer.error(404, "There is no such page") : new Answer(200, page.type(), page.content());
     }
 
-    private Answer call(HttpExchange exchange, String name, boolean change) {
+    private Answer call(HttpExchange exchange, InetAddress client, String name, boolean change) {
         try {
-            JsonObject json = api().answer(exchange, name, change);
+            JsonObject json = api().answer(exchange, client, name, change);
             return json == null ? Answer.error(404, "There is no such request") : Answer.json(200, json);
         } catch (AuthenticationException e) {
             exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer");

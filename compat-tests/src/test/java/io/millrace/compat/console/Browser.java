@@ -152,6 +152,10 @@ final class Browser implements AutoCloseable {
                 .until(() -> loaded.contains(navigation.path("loaderId").asText()));
     }
 
+    void downloadTo(Path folder) {
+        send("Browser.setDownloadBehavior", "", Map.of("behavior", "allow", "downloadPath", folder.toString()));
+    }
+
     /** Evaluates JavaScript in the page. */
     JsonNode evaluate(String script) {
         JsonNode result = send(

@@ -12,8 +12,13 @@ import io.millrace.compat.crash.Network;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -277,10 +282,8 @@ class ConsoleIT {
         }
     }
 
-    @Test
-    void logsInAndGrantsAccess() {
-        int port = FreePort.next();
-        Map<String, String> settings = Map.of(
+    private static Map<String, String> loginSettings(int port) {
+        return new HashMap<>(Map.of(
                 "console.listen",
                 Integer.toString(port),
                 "super.users",
@@ -290,8 +293,13 @@ class ConsoleIT {
                 "listener.security.protocol.map",
                 "PLAINTEXT:SASL_PLAINTEXT",
                 "listener.name.plaintext.plain.sasl.jaas.config",
-                PlainLoginModule.class.getName() + " required user_ops=\"secret\";");
-        try (var _ = StartedBroker.start("ConsoleIT-login", settings)) {
+                PlainLoginModule.class.getName() + " required user_ops=\"secret\";"));
+    }
+
+    @Test
+    void logsInAndGrantsAccess() {
+        int port = FreePort.next();
+        try (var _ = StartedBroker.start("ConsoleIT-login", loginSettings(port))) {
             browser.open(awaitConsole(port) + "#/access");
             logIn("ops", "wrong");
             browser.awaitText("unknown user or wrong password");
@@ -315,6 +323,78 @@ class ConsoleIT {
             logIn("reader", "other");
             browser.awaitText("cluster kafka-cluster");
             browser.awaitText("User:reader needs the operation DESCRIBE_CONFIGS");
+        }
+    }
+
+    /** Each way in which a proxy can pass on the path and the Host header. */
+    @Test
+    void worksUnderItsPathBehindNginx(@TempDir Path folder) throws Exception {
+        int port = FreePort.next();
+        int publicPort = FreePort.next();
+        String url = "http://localhost:" + publicPort + "/ops/millrace";
+        Map<String, String> settings = loginSettings(port);
+        settings.put("console.public.url", url);
+        String console = "proxy_pass http://127.0.0.1:" + port;
+        try (var _ = StartedBroker.start("ConsoleIT-proxy", settings)) {
+            var _ = awaitConsole(port);
+            try (var _ = new Nginx(folder, publicPort, "location /ops/millrace/ { " + console + "/; }")) {
+                browser.open(url + "/#/topics");
+                logIn("ops", "secret");
+                browser.press("Create topic");
+                browser.enter("Name", "proxied");
+                browser.press("Create");
+                browser.press("proxied");
+            }
+            String keepsPath = "location /ops/millrace { " + console + "; proxy_http_version 1.1;"
+                    + " proxy_set_header Host $host; proxy_set_header X-Forwarded-For $remote_addr; }";
+            try (var _ = new Nginx(folder, publicPort, keepsPath)) {
+                browser.open(url + "#/messages/proxied");
+                browser.press("Produce record");
+                browser.enter("Value", "through nginx");
+                browser.press("Produce");
+                browser.awaitText("Written to partition 0 at offset 0");
+                browser.press("Close");
+                assertThat(status(url + "/api/logout", "http://localhost")).isEqualTo(403);
+                assertThat(status(url + "/api/create-topic", "http://localhost:" + publicPort))
+                        .isEqualTo(401);
+            }
+            String stripsPath = "location /ops/millrace { rewrite ^/ops/millrace/?(.*) /$1 break; " + console
+                    + "; proxy_set_header Host $http_host; }";
+            try (var _ = new Nginx(folder, publicPort, stripsPath)) {
+                browser.open(url + "#/messages/proxied");
+                browser.awaitText("through nginx");
+                Path download = folder.resolve("proxied.jsonl");
+                browser.downloadTo(folder);
+                browser.press("Download");
+                await().atMost(JavaClients.LIMIT)
+                        .untilAsserted(() -> assertThat(download).content().contains("through nginx"));
+                browser.press("Log out");
+                browser.awaitText("Log in to Millrace");
+                assertThat(browser.evaluate("location.href").asText()).startsWith(url + "#/messages/proxied");
+            }
+        }
+    }
+
+    @Test
+    void refusesRequestsThroughNginxIfNobodyLogsIn(@TempDir Path folder) throws Exception {
+        int port = FreePort.next();
+        String location = "location / { proxy_pass " + address + "; proxy_set_header X-Forwarded-For $remote_addr; }";
+        try (var _ = new Nginx(folder, port, location)) {
+            String origin = address.substring(0, address.length() - 1);
+            assertThat(status(address + "api/logout", origin)).isEqualTo(200);
+            assertThat(status("http://127.0.0.1:" + port + "/api/logout", origin))
+                    .isEqualTo(403);
+        }
+    }
+
+    private static int status(String url, String origin) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
+                .headers("Origin", origin, "Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                .build();
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
         }
     }
 

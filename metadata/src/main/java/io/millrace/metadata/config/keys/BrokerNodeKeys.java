@@ -68,6 +68,10 @@ final class BrokerNodeKeys {
                 broker(BrokerConfigs.CONSOLE_LISTEN, STRING, "127.0.0.1:9080", ValidValues.any())
                         .doc("PORT or HOST:PORT of the web console, or off. Change it if the port is taken. The console"
                                 + " has the TLS settings, users and ACLs of the first listener."),
+                broker(BrokerConfigs.CONSOLE_PUBLIC_URL, STRING, "", ValidValues.any())
+                        .doc("URL under which browsers reach the web console, such as https://ops.example.com/millrace."
+                                + " Set it behind a reverse proxy or an Ingress. It needs a first listener with SASL, or"
+                                + " --insecure."),
                 broker(BrokerConfigs.ADVERTISED_LISTENERS, LIST, null, ValidValues.notEmpty())
                         .doc("Addresses that the broker gives to clients, as NAME://HOST:PORT. Set it if clients"
                                 + " need other addresses than those in listeners, for example behind NAT."),

@@ -35,6 +35,7 @@ class CatalogueAgainstKafkaTest {
             "audit.log.retention.days",
             "auto.replication.enable",
             "console.listen",
+            "console.public.url",
             "durability",
             "log.dir.reserve.bytes",
             "log.direct.io.enable",

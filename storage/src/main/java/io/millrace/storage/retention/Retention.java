@@ -30,10 +30,7 @@ final class Retention {
         List<RetentionRules.SegmentAge> ages = new ArrayList<>();
         try {
             for (int i = 0; i < segments.size(); i++) {
-                ages.add(age(
-                        log.volume(),
-                        segments.get(i),
-                        segments.endOf(i, state.end().offset())));
+                ages.add(age(log, segments.get(i), segments.endOf(i, state.end().offset())));
             }
         } catch (NoSuchFileException e) {
             return CompletableFuture.completedFuture(state.startOffset()); // a segment was deleted meanwhile
@@ -53,8 +50,12 @@ final class Retention {
         return log.advanceStart(newStart, newStart);
     }
 
-    private static RetentionRules.SegmentAge age(Volume volume, Segment segment, long endOffset) throws IOException {
-        long latest = segment.maxTimestampMs();
+    private static RetentionRules.SegmentAge age(SegmentedLog log, Segment segment, long endOffset) throws IOException {
+        Volume volume = log.volume();
+        long latest = segment.indexedMaxTimestampMs();
+        if (RetentionRules.isTooOld(latest, log.config(), volume.nowMs())) {
+            latest = segment.maxTimestampMs(); // may read much of the segment, so only before it is deleted
+        }
         return new RetentionRules.SegmentAge(
                 endOffset,
                 segment.sizeInBytes(),

@@ -27,12 +27,11 @@ final class RetentionRules {
         }
         long excess = segments.stream().mapToLong(SegmentAge::sizeInBytes).sum() - config.retentionBytes();
         boolean bySize = config.retentionBytes() >= 0;
-        boolean byTime = config.retentionMs() >= 0;
         long newStart = start;
         int seen = 0;
         for (SegmentAge segment : segments) {
             boolean tooLarge = bySize && excess - segment.sizeInBytes() >= 0;
-            boolean tooOld = byTime && nowMs - segment.latestMs() > config.retentionMs();
+            boolean tooOld = isTooOld(segment.latestMs(), config, nowMs);
             seen++;
             boolean emptyActive = segment.sizeInBytes() == 0 && seen == segments.size();
             if (emptyActive || segment.endOffset() > limit || !(tooLarge || tooOld)) {
@@ -42,5 +41,10 @@ final class RetentionRules {
             excess -= segment.sizeInBytes();
         }
         return newStart;
+    }
+
+    /** Whether retention.ms deletes a segment with this largest timestamp. */
+    static boolean isTooOld(long latestMs, LogConfig config, long nowMs) {
+        return config.cleanup().deletes() && config.retentionMs() >= 0 && nowMs - latestMs > config.retentionMs();
     }
 }

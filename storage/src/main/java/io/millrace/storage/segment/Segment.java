@@ -36,6 +36,7 @@ public final class Segment {
     private final CheckedRange checkedRange = new CheckedRange();
     private final RebuildableIndexes indexes;
     private volatile boolean latestChecked;
+    private volatile boolean latestProven;
     private volatile int size;
     private volatile boolean sealed;
     private final boolean cleaned;
@@ -380,9 +381,17 @@ public final class Segment {
         });
     }
 
-    /** Largest timestamp in the segment in ms, -1 if there is none. */
+    /**
+     * Largest timestamp in the segment in ms, -1 if there is none. The first call for a segment of an earlier run reads the headers of all
+     * batches behind the last entry of the time index, because only they show whether the index has lost later entries.
+     */
     public long maxTimestampMs() throws IOException {
         return latest().timestampMs();
+    }
+
+    /** As {@link #maxTimestampMs}, but reads only the last batches. The result may be too small if the time index is damaged. */
+    public long indexedMaxTimestampMs() throws IOException {
+        return sealed ? indexes.find(this, this::lastTimeEntry).timestampMs() : maxTimestampMs();
     }
 
     /** Last offset of the first batch with the largest timestamp, -1 if there is none. */
@@ -395,17 +404,26 @@ public final class Segment {
             return indexes.current().latest();
         }
         return indexes.find(this, index -> {
-            if (size > 0 && index.isEmpty() && !index.isBuiltFromBatches()) {
-                throw new CorruptIndexException(index.timeFile().file().path());
-            }
-            MaxTimestamp latest = index.latest();
-            if (!latestChecked) {
-                requireMatch(latest, index);
-                requireMaxTimestamp(latest, index, index.floorByPosition(size), size);
-                latestChecked = true;
+            MaxTimestamp latest = lastTimeEntry(index);
+            if (!latestProven && !index.isBuiltFromBatches()) {
+                requireMaxTimestamp(latest, index, index.floorByOffset(latest.offset()), size);
+                latestProven = true;
             }
             return latest;
         });
+    }
+
+    private MaxTimestamp lastTimeEntry(SegmentIndexes index) throws IOException {
+        if (size > 0 && index.isEmpty() && !index.isBuiltFromBatches()) {
+            throw new CorruptIndexException(index.timeFile().file().path());
+        }
+        MaxTimestamp latest = index.latest();
+        if (!latestChecked) {
+            requireMatch(latest, index);
+            requireMaxTimestamp(latest, index, index.floorByPosition(size), size);
+            latestChecked = true;
+        }
+        return latest;
     }
 
     /** Requires that no batch between an entry of the offset index and a position has a larger timestamp than the time index. */
@@ -415,7 +433,7 @@ public final class Segment {
         long found = log.using(channel -> {
             long max = NONE;
             BatchCursor cursor = new BatchCursor(channel, from, end, BatchCursor.LOOKUP_BYTES);
-            while (cursor.next() && cursor.position() - from < MAX_SCAN_BYTES) {
+            while (cursor.next()) {
                 max = Math.max(max, cursor.maxTimestamp());
             }
             return max;

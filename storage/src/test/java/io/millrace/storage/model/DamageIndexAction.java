@@ -44,7 +44,7 @@ final class DamageIndexAction implements ModelAction {
             case 0 -> disk.delete(file);
             case 1 -> {
                 try (FileChannel channel = disk.openToWrite(file)) {
-                    channel.truncate(size - 1 - random.nextInt(Math.min(size, 7)));
+                    channel.truncate(random.nextInt(size / 4 + 1) * 4L); // often between two entries
                 }
             }
             default -> disk.flipBit(file, random.nextInt(size), random.nextInt(8));

@@ -53,6 +53,14 @@ final class ActiveSegment {
         return writer;
     }
 
+    /**
+     * Whether {@link #start} has to flush the name of the first segment. If a power failure kept only the second one, recovery could not
+     * tell the log from one that starts there. The loss of any later segment leaves a gap, which recovery notices.
+     */
+    boolean flushesBeforeNext() {
+        return state.hasNewDirectory() && state.segments().size() == 1;
+    }
+
     /** Starts a new segment, and with the first one the log's directory. The log then ends at the segment's base offset. */
     SegmentWriter start(long baseOffset) throws IOException {
         if (writer == null) {
@@ -61,6 +69,8 @@ final class ActiveSegment {
             PartitionMetadata.write(
                     volume.disk(), state.path(), state.partition().topicId());
             state.createdDirectory();
+        } else if (flushesBeforeNext()) {
+            volume.disk().syncDirectory(state.path());
         }
         Segment segment = new Segment(
                 volume.openFiles(),

@@ -117,8 +117,13 @@ public final class AppendTask extends LogTask {
     @Override
     void run() throws IOException {
         if (tryToStart()) {
-            log().append(this);
+            log().append(this, true);
         }
+    }
+
+    @Override
+    boolean runWithoutFlush() throws IOException {
+        return !tryToStart() || log().append(this, false);
     }
 
     /** Does nothing: the thread that queued the append finds that the log was paused, and takes the append back. */

@@ -19,6 +19,12 @@ abstract class LogTask extends Inbox.Item {
     /** Runs the task. A failure of the disk takes the log directory offline. */
     abstract void run() throws IOException;
 
+    /** Runs the task on a thread that must not wait for a flush. Returns false if the appender has to run it instead. */
+    boolean runWithoutFlush() throws IOException {
+        run();
+        return true;
+    }
+
     /** Whether the task gives preallocated space back. Another thread then does that before the task runs. */
     boolean trims() {
         return false;

@@ -38,8 +38,17 @@ public final class LogTasks {
     private final Inbox<LogTask> inbox = new Inbox<>(LogTask.class);
     private final AtomicInteger role = new AtomicInteger(IDLE);
 
-    /** The next task, if it waits for a trim. */
-    private @Nullable LogTask afterTrim;
+    /** The kinds of threads that run rounds. */
+    private enum Runner {
+        /** An event loop or the flusher, which must not wait for the disk. */
+        CALLER,
+        APPENDER,
+        /** No other log waits for it. */
+        DISK_TASK
+    }
+
+    /** The next task, if it waits for a trim or for the appender. */
+    private @Nullable LogTask postponed;
 
     LogTasks(LogWriter log, LogDirWorkers directory) {
         this.log = log;
@@ -69,7 +78,8 @@ public final class LogTasks {
     private boolean tryToStartDirectRound() {
         try {
             return log.bypassesCache()
-                    && appender.diskTasks().tryToStartDirectWrite(() -> runRounds(MAX_ROUNDS_OF_CALLER, true));
+                    && appender.diskTasks()
+                            .tryToStartDirectWrite(() -> runRounds(MAX_ROUNDS_OF_CALLER, Runner.DISK_TASK));
         } catch (RejectedExecutionException | OutOfMemoryError e) {
             LOG.debug(
                     "No thread for a direct write to {}. It uses the page cache",
@@ -117,7 +127,7 @@ public final class LogTasks {
 
     private void runUnlessTaken(AppendTask task, int roundsMax) {
         if (!task.isTaken() && takeRole()) {
-            runRounds(roundsMax, false);
+            runRounds(roundsMax, Runner.CALLER);
         }
     }
 
@@ -127,7 +137,7 @@ public final class LogTasks {
         if (resize != null) {
             appender.diskTasks().start(resize, () -> resize(resize));
         } else if (!tryToStartDirectRound()) {
-            runRounds(1, false);
+            runRounds(1, Runner.APPENDER);
         }
     }
 
@@ -166,13 +176,13 @@ public final class LogTasks {
     }
 
     /** Ends without the role: it is free if no work is left, and passed to the appender otherwise. */
-    private void runRounds(int roundsMax, boolean mayWait) {
+    private void runRounds(int roundsMax, Runner runner) {
         boolean returned = false;
         try {
             for (int round = 0; round < roundsMax && !returned; round++) {
                 role.set(BUSY);
-                runRound(mayWait);
-                if (afterTrim != null || dueResize() != null) {
+                runRound(runner);
+                if (postponed != null || dueResize() != null) {
                     break;
                 }
                 returned = inbox.isEmpty() && role.compareAndSet(BUSY, IDLE);
@@ -191,27 +201,30 @@ public final class LogTasks {
 
     /** Returns null if there is no task, or if the next one has to wait for a trim. */
     private @Nullable LogTask nextTask() {
-        LogTask task = afterTrim;
+        LogTask task = postponed;
         if (task != null) {
-            afterTrim = null;
+            postponed = null;
             return task;
         }
         task = inbox.take();
         if (task != null && task.trims() && log.isPreallocated()) {
-            afterTrim = task;
+            postponed = task;
             log.planTrim();
             return null;
         }
         return task;
     }
 
-    private void runRound(boolean mayWait) {
+    private void runRound(Runner runner) {
         try {
             @Nullable LogTask task;
             for (int taken = 0; taken < MAX_TASKS_PER_ROUND && (task = nextTask()) != null; taken++) {
-                run(task);
+                run(task, runner);
+                if (postponed != null) {
+                    break;
+                }
             }
-            writeAppends(mayWait);
+            writeAppends(runner == Runner.DISK_TASK);
         } catch (RuntimeException e) {
             volume.fail(e);
         } catch (Error e) {
@@ -220,7 +233,7 @@ public final class LogTasks {
         }
     }
 
-    private void run(LogTask task) {
+    private void run(LogTask task, Runner runner) {
         boolean paused = log.isPaused();
         Refusal why = paused ? null : refusal();
         if (why != null) {
@@ -230,8 +243,10 @@ public final class LogTasks {
         try {
             if (paused) {
                 task.runPaused();
-            } else {
+            } else if (runner != Runner.CALLER) {
                 task.run();
+            } else if (!task.runWithoutFlush()) {
+                postponed = task;
             }
         } catch (IOException e) {
             task.refuse(volume.failed(e));

@@ -76,34 +76,41 @@ public final class LogWriter {
         return producers;
     }
 
-    /** Adds an append to those of the next write, or completes it at once if it is rejected or a duplicate. */
-    void append(AppendTask task) throws IOException {
+    /**
+     * Adds an append to those of the next write, or completes it at once if it is rejected or a duplicate.
+     *
+     * @return false if it has done nothing, because the append needs a flush that this thread must not wait for
+     */
+    boolean append(AppendTask task, boolean mayFlush) throws IOException {
         LogConfig config = state.config();
         if (!volume.takesSpace(task.sizeInBytes())
                 && (task.append().origin() == Origin.CLIENT || task.append().origin() == Origin.IMPORT)) {
             task.refuse(Errors.KAFKA_STORAGE_ERROR, "the volume of " + volume.path() + " is nearly full");
-            return;
+            return true;
         }
         if (task.append().leaderEpoch() < state.leaderEpoch()) {
             task.refuse(
                     Errors.NOT_LEADER_OR_FOLLOWER,
                     "leader epoch " + task.append().leaderEpoch() + " is older than " + state.leaderEpoch());
-            return;
+            return true;
         }
         AppendOutcome outcome = AppendCheck.check(task, config, producers, appends.nextOffset());
         if (outcome != null) {
             task.complete(outcome);
-            return;
+            return true;
         }
         long nowMs = volume.nowMs();
         SegmentWriter segment = active.writer();
         if (segment == null) {
             segment = startSegment(firstOffset(task));
         } else if (ActiveSegment.isFullFor(segment, task, appends.nextOffset(), config, nowMs)) {
+            if (!mayFlush && active.flushesBeforeNext()) {
+                return false;
+            }
             if (!write()) {
                 // the check assumed that the appends before this one are in the log
                 task.refuse(Errors.KAFKA_STORAGE_ERROR, "an append before this one could not be written");
-                return;
+                return true;
             }
             finishActive();
             segment = startSegment(firstOffset(task));
@@ -113,6 +120,7 @@ public final class LogWriter {
         if (appends.isFull()) {
             write();
         }
+        return true;
     }
 
     /** A follower's log starts where the first batch from the leader does. */

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -74,7 +75,8 @@ public final class FoundLogs {
 
     /** Returns logs that were deleted when there was no space for a new checkpoint. Other logs may use their names now. */
     private List<TopicIdPartition> deletedLogs() throws IOException {
-        Set<String> names = Set.copyOf(disk.list(volume.topics()));
+        Set<String> names =
+                disk.list(volume.topics()).stream().map(LogNames::withoutNumber).collect(Collectors.toSet());
         Set<String> deletedPrefixes = new HashSet<>();
         for (String name : names) {
             LogNames.prefixOfDeleted(name).ifPresent(deletedPrefixes::add);
@@ -120,14 +122,23 @@ public final class FoundLogs {
         List<String> names = disk.list(volume.topics());
         findFutureLogs(names, known);
         for (String name : names) {
-            TopicIdPartition log = known.get(name);
+            TopicIdPartition log = known.get(LogNames.withoutNumber(name));
             if (LogNames.isDeleted(name)) {
                 deleted.add(volume.topics().resolve(name));
             } else if (log != null) {
-                volume.assigned().put(name, log);
+                assign(name, log);
             } else if (!LogNames.isFutureLog(name)) {
-                findOwner(name).ifPresent(owner -> volume.assigned().put(name, owner));
+                findOwner(name).ifPresent(owner -> assign(name, owner));
             }
+        }
+    }
+
+    private void assign(String name, TopicIdPartition log) {
+        Path path = volume.pathOf(log);
+        if (path.endsWith(name)) {
+            volume.assigned().put(LogNames.of(log), log);
+        } else {
+            LOG.warn("Ignoring {}, because {} has the same partition", path.resolveSibling(name), path);
         }
     }
 

@@ -3,6 +3,7 @@ package io.millrace.storage.inspect;
 import io.millrace.storage.disk.CorruptFileException;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.FileDisk;
+import io.millrace.storage.log.LogNames;
 import io.millrace.storage.log.Volume;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -129,7 +130,11 @@ public final class LogInspection {
 
     private Extent verifyOnce(Path log, CheckOptions options, List<LogItem.Finding> findings) throws IOException {
         LogCheck check = new LogCheck(
-                disk, log, known().get(String.valueOf(log.getFileName())), options, (file, position, problem) -> {
+                disk,
+                log,
+                known().get(LogNames.withoutNumber(String.valueOf(log.getFileName()))),
+                options,
+                (file, position, problem) -> {
                     if (findings.size() < MAX_FINDINGS_PER_LOG) {
                         findings.add(new LogItem.Finding(file, position, problem));
                     }

@@ -112,7 +112,7 @@ record LogPaths(Optional<Path> logDirectory, List<Path> logs, Optional<Path> fil
     }
 
     /**
-     * Reads what the log directory's files say about its logs, by the names of the logs' directories.
+     * Reads what the log directory's files say about its logs, by {@link LogNames#of}.
      *
      * @throws CorruptFileException if the checkpoint is damaged
      */

@@ -9,12 +9,14 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * The names of logs' directories, which are Kafka's: {@code topic-partition}, with {@code .<unique>-future} for the future log of
- * a move, and with {@code .<unique>-delete} for a deleted log.
+ * a move, and with {@code .<unique>-delete} for a deleted log. Only {@code topic-partition+<number>} is not Kafka's; see
+ * {@link LogDirectoryNames}.
  */
 public final class LogNames {
     private static final String DELETE_SUFFIX = "-delete";
     private static final String FUTURE_SUFFIX = "-future";
     private static final Pattern LOG = Pattern.compile("(.+)-(\\d{1,9})");
+    private static final Pattern NUMBERED = Pattern.compile("(.+-\\d{1,9})\\+\\d{1,9}");
     private static final Pattern FUTURE = Pattern.compile("(.+)-(\\d{1,9})\\.[0-9a-f]{32}-future");
 
     /** Longest name of a file, in bytes. */
@@ -28,6 +30,17 @@ public final class LogNames {
         return partition.topic() + "-" + partition.partition();
     }
 
+    /** Returns another name for a log. No topic's name has a plus sign. */
+    static String numbered(String name, int number) {
+        return name + "+" + number;
+    }
+
+    /** Returns the name that {@link #of} gives the log in a directory. Returns other names unchanged. */
+    public static String withoutNumber(String name) {
+        Matcher parts = NUMBERED.matcher(name);
+        return parts.matches() ? parts.group(1) : name;
+    }
+
     /** Returns a new name for the future log of a move. */
     static String ofFutureLog(TopicPartition partition) {
         return partition.topic() + "-" + partition.partition() + "." + unique() + FUTURE_SUFFIX;
@@ -35,7 +48,7 @@ public final class LogNames {
 
     /** Returns a new name for a deleted log. */
     static String ofDeleted(String name) {
-        return deletedPrefix(name) + "." + unique() + DELETE_SUFFIX;
+        return deletedPrefix(withoutNumber(name)) + "." + unique() + DELETE_SUFFIX;
     }
 
     /** Returns the part of a log's name that the name of the deleted log still has. */
@@ -69,7 +82,7 @@ public final class LogNames {
 
     /** Returns the partition of a log or future log. Empty for other names. */
     public static Optional<TopicPartition> partition(String name) {
-        Matcher parts = (isFutureLog(name) ? FUTURE : LOG).matcher(name);
+        Matcher parts = (isFutureLog(name) ? FUTURE : LOG).matcher(withoutNumber(name));
         return parts.matches()
                 ? Optional.of(new TopicPartition(parts.group(1), Integer.parseInt(parts.group(2))))
                 : Optional.empty();

@@ -12,6 +12,7 @@ import io.millrace.storage.segment.WriteBufferPool;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -52,6 +53,7 @@ public final class Volume {
     private final LogStoreConfig config;
     private final Executor helpers;
     private final WriteBufferPool writeBuffers;
+    private final LogDirectoryNames names;
     private final CleanedOffsets cleanedOffsets;
     private final Optional<Preallocator> preallocator;
     private final Map<String, TopicIdPartition> assigned = new ConcurrentHashMap<>();
@@ -81,6 +83,8 @@ public final class Volume {
         disk.createDirectories(topics());
         disk.createDirectories(journal());
         syncNames();
+        boolean ignoresCase = disk.exists(path.resolve(TOPICS.toUpperCase(Locale.ROOT)));
+        this.names = new LogDirectoryNames(ignoresCase, disk.list(topics()));
         this.cleanedOffsets = CleanedOffsets.in(disk, path);
         this.preallocator = config.preallocates() ? disk.preallocator(path) : Optional.empty();
     }
@@ -114,7 +118,12 @@ public final class Volume {
     }
 
     public Path pathOf(TopicIdPartition partition) {
-        return topics().resolve(LogNames.of(partition));
+        return topics().resolve(names.directoryOf(LogNames.of(partition)));
+    }
+
+    /** Lets other logs use the path of a log whose directory is durably gone. */
+    public void releasePath(Path logPath) {
+        names.release(String.valueOf(logPath.getFileName()));
     }
 
     public Path journal() {
@@ -168,7 +177,7 @@ public final class Volume {
         return cleanedOffsets;
     }
 
-    /** The logs of this directory, also those without files yet, by the names of their directories. */
+    /** The logs of this directory, also those without files yet, by {@link LogNames#of}. */
     public Map<String, TopicIdPartition> assigned() {
         return assigned;
     }

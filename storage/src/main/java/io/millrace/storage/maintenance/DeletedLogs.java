@@ -88,6 +88,13 @@ final class DeletedLogs {
         disk.syncDirectory(volume.path());
     }
 
+    /** Completes the deletions. Their new names must be durable. */
+    void complete() {
+        List<MaintenanceTask.DeleteLog> done = takeAll();
+        done.forEach(task -> volume.releasePath(task.path));
+        done.forEach(task -> task.done.complete(null));
+    }
+
     List<MaintenanceTask.DeleteLog> takeAll() {
         List<MaintenanceTask.DeleteLog> taken = List.copyOf(tasks);
         tasks.clear();

@@ -188,7 +188,7 @@ public final class LogMaintenance implements Worker.Step {
         newStarts.clear();
         deletedLogs.rename();
         deletedLogs.forgetCompaction();
-        deletedLogs.takeAll().forEach(delete -> delete.done.complete(null));
+        deletedLogs.complete();
         truncateAll();
         deletes.deleteDue(volume.isShortOfSpace() ? Long.MAX_VALUE : volume.nowMs());
     }

@@ -46,11 +46,13 @@ final class ModelRun {
     final Random random;
     private final int actions;
     private final boolean preallocates;
+    private final boolean ignoresCase;
     private final DirectIoConfig directIo;
     private final Random diskRandom;
     private final Consumer<SimDisk> defects;
     private final List<LogModel> models = new ArrayList<>();
     private final Deque<String> trace = new ArrayDeque<>();
+    private final ModelStarts starts = new ModelStarts();
     private long nowMs = 1_000_000;
     private SimDisk disk;
     private ManualWorkers workers = new ManualWorkers();
@@ -74,7 +76,8 @@ final class ModelRun {
         this.defects = defects;
         random = new Random(seed);
         diskRandom = new Random(~seed);
-        disk = new SimDisk(() -> nowMs, diskRandom);
+        ignoresCase = seed % 5 == 0;
+        disk = ignoresCase ? SimDisk.ignoringCase(() -> nowMs, diskRandom) : new SimDisk(() -> nowMs, diskRandom);
         disk.shortWrites(random.nextBoolean());
         preallocates = seed % 3 != 0;
         directIo = switch (Math.floorMod(seed, 6)) {
@@ -91,7 +94,10 @@ final class ModelRun {
     }
 
     private LogModel newModel(int index) {
-        TopicIdPartition partition = new TopicIdPartition(new Uuid(1, ++topicIds), index, "t");
+        Uuid topicId = new Uuid(1, ++topicIds);
+        TopicIdPartition partition = ignoresCase
+                ? new TopicIdPartition(topicId, 0, List.of("tt", "Tt", "TT").get(index))
+                : new TopicIdPartition(topicId, index, "t");
         return new LogModel(partition, logConfig(), random, () -> nowMs, this::startWrite);
     }
 
@@ -166,7 +172,7 @@ final class ModelRun {
         }
         assertThat(opening).isDone();
         try {
-            return opening.join();
+            return starts.track(model, opening.join());
         } catch (CompletionException e) {
             switch (e.getCause()) {
                 case KafkaStorageException offline -> throw offline;
@@ -325,7 +331,7 @@ final class ModelRun {
         if (!areAllOnline()) {
             return;
         }
-        LogModel successor = newModel(model.partition.partition());
+        LogModel successor = newModel(models.indexOf(model));
         var removed = store.delete(model.partition);
         models.set(models.indexOf(model), successor);
         var opening = store.open(successor.partition, successor.config);
@@ -375,6 +381,7 @@ final class ModelRun {
 
     /** Returns whether unflushed data may be lost. */
     private boolean crash(End end) {
+        starts.beforeCrash();
         disk = end == End.POWER_FAILURE ? disk.afterPowerFailure() : disk.afterKill();
         return end == End.POWER_FAILURE;
     }
@@ -389,6 +396,7 @@ final class ModelRun {
             store = open();
             for (LogModel model : models) {
                 PartitionLog log = log(model);
+                starts.check(model, log);
                 model.reopened(log, lostPageCache);
                 log.listen(model.listener());
             }

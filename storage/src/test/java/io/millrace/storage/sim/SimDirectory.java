@@ -1,6 +1,7 @@
 package io.millrace.storage.sim;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -10,9 +11,22 @@ import org.jspecify.annotations.Nullable;
 
 /** A directory with its present names, and those that are certain to survive a crash. */
 final class SimDirectory implements SimNode {
-    private Map<String, SimNode> durable = new TreeMap<>();
-    private final Map<String, SimNode> present = new TreeMap<>();
+    private final Map<String, SimNode> durable;
+    private final Map<String, SimNode> present;
+    private final Comparator<String> names;
     private final List<Consumer<Map<String, SimNode>>> changes = new ArrayList<>();
+
+    /** @param names tells which names are the same */
+    SimDirectory(Comparator<String> names) {
+        this.names = names;
+        durable = new TreeMap<>(names);
+        present = new TreeMap<>(names);
+    }
+
+    /** Returns an empty directory of the same file system. */
+    SimDirectory newChild() {
+        return new SimDirectory(names);
+    }
 
     Map<String, SimNode> entries() {
         return present;
@@ -53,7 +67,8 @@ final class SimDirectory implements SimNode {
     }
 
     void sync() {
-        durable = new TreeMap<>(present);
+        durable.clear();
+        durable.putAll(present);
         changes.clear();
     }
 

@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,12 @@ public final class SimDisk implements Disk {
     private LongConsumer onForceRange = _ -> {};
 
     public SimDisk(LongSupplier clock, Random random) {
-        this(new SimDirectory(), clock, random, new HashMap<>());
+        this(new SimDirectory(Comparator.naturalOrder()), clock, random, new HashMap<>());
+    }
+
+    /** Returns a disk that preserves the case of names but ignores it, as those of macOS and Windows do. */
+    public static SimDisk ignoringCase(LongSupplier clock, Random random) {
+        return new SimDisk(new SimDirectory(String.CASE_INSENSITIVE_ORDER), clock, random, new HashMap<>());
     }
 
     private SimDisk(SimDirectory root, LongSupplier clock, Random random, Map<String, Long> capacities) {
@@ -267,7 +273,7 @@ public final class SimDisk implements Disk {
             SimNode next = at.find(name.toString());
             if (next == null) {
                 change(SimOp.OPEN, path);
-                next = new SimDirectory();
+                next = at.newChild();
                 at.add(name.toString(), next);
             }
             at = (SimDirectory) next;

@@ -149,6 +149,7 @@ public final class ClientOptions {
             }
         });
         config.putAll(properties);
+        OAuthLocations.allow(config);
         return config;
     }
 

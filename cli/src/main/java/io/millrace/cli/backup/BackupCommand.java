@@ -8,6 +8,7 @@ import io.millrace.cli.command.ResultCommand;
 import io.millrace.cli.command.StopSignal;
 import io.millrace.cli.transfer.ClusterPolicies;
 import io.millrace.cli.transfer.ClusterSnapshot;
+import io.millrace.cli.transfer.OmissionOption;
 import io.millrace.cli.transfer.PolicyReader;
 import io.millrace.cli.transfer.SnapshotReader;
 import io.millrace.cli.transfer.TopicDefinition;
@@ -34,7 +35,8 @@ import picocli.CommandLine.Parameters;
         Saves the records that exist when it starts, topic configurations, offsets of groups, ACLs, quotas, dynamic
         configuration and the names of users. It saves no passwords. Clients can keep working.\
         """,
-        footer = """
+        footer = OmissionOption.HELP + """
+
         Examples:
           millrace backup backups/
           millrace backup orders.backup --topic 'orders*'\
@@ -47,6 +49,9 @@ public final class BackupCommand extends ResultCommand {
 
     @Mixin
     TopicSelection selection = new TopicSelection();
+
+    @Mixin
+    OmissionOption omissions = new OmissionOption();
 
     @Mixin
     ClientOptions client = new ClientOptions();
@@ -63,7 +68,7 @@ public final class BackupCommand extends ResultCommand {
             TransferReport report = save(source, writer, workers);
             report.add("The backup is in " + file, "file", file.toString());
             print(report.text(json));
-            exitCode = ExitCode.DONE;
+            exitCode = report.exitCode();
         } catch (CancellationException e) {
             err().println("millrace: Stopped. No backup was written.");
             err().flush();
@@ -80,13 +85,14 @@ public final class BackupCommand extends ResultCommand {
         var reader = new SnapshotReader(source, warnings);
         await(source.admin().describeCluster().nodes()); // reports a wrong security protocol without retries
         List<TopicDefinition> topics = reader.topics(selection);
-        ClusterPolicies policies = new PolicyReader(source.admin(), "cluster", warnings).read(ClusterPolicies.NONE);
+        ClusterPolicies policies = new PolicyReader(source.admin(), "cluster", selection.isWholeCluster(), warnings)
+                .read(ClusterPolicies.NONE);
         ClusterSnapshot snapshot =
                 ConsistentSnapshot.take(source.admin(), () -> reader.snapshot(topics, policies), warnings);
         var saved = new BatchCounts();
         workers.run(
                 "Saving", snapshot.ranges(), (range, progress) -> writer.save(source, range, saved.andThen(progress)));
         writer.finish(snapshot);
-        return new TransferReport("Saved", saved, snapshot, warnings);
+        return new TransferReport("Saved", saved, snapshot, warnings, omissions);
     }
 }

@@ -27,6 +27,9 @@ final class BackupFormatV1 {
     static final int MAGIC_VALUE = 0x4d4c424b;
     static final int VERSION_VALUE = 1;
 
+    /** The JDK copies each read and write through native memory of its size, which the thread then keeps. */
+    static final int IO_BYTES_MAX = 1 << 20;
+
     private BackupFormatV1() {}
 
     static ByteBuffer header(long cataloguePosition, ByteBuffer catalogue) {

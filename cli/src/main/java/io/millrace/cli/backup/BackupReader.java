@@ -3,6 +3,7 @@ package io.millrace.cli.backup;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.transfer.ClusterSnapshot;
+import io.millrace.cli.transfer.records.BatchMemory;
 import io.millrace.cli.transfer.records.BatchSource;
 import io.millrace.cli.transfer.records.PartitionRange;
 import io.millrace.cli.transfer.records.RawBatches;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
@@ -25,7 +27,7 @@ final class BackupReader implements BatchSource {
     private final Path file;
     private final FileChannel channel;
     private final ClusterSnapshot snapshot;
-    private final Map<TopicPartition, Long> startOffsets = new HashMap<>();
+    private final Map<TopicPartition, PartitionRange> ranges = new HashMap<>();
     private final Map<TopicPartition, NavigableMap<Long, BackupCatalogueV1.Chunk>> chunksByEnd = new HashMap<>();
 
     /** @param channel of the file, which the caller closes */
@@ -34,7 +36,7 @@ final class BackupReader implements BatchSource {
         this.channel = channel;
         BackupCatalogueV1 catalogue = readCatalogue();
         this.snapshot = catalogue.snapshot();
-        snapshot.ranges().forEach(range -> startOffsets.put(range.partition(), range.start()));
+        snapshot.ranges().forEach(range -> ranges.put(range.partition(), range));
         catalogue
                 .chunks()
                 .forEach(chunk -> chunksByEnd
@@ -68,7 +70,10 @@ final class BackupReader implements BatchSource {
     private ByteBuffer readChecked(long position, int size, int crc, String part) {
         ByteBuffer bytes = ByteBuffer.allocate(size);
         try {
-            Utils.readFullyOrFail(channel, bytes, position, part);
+            for (int at = 0; at < size; at = bytes.position()) {
+                bytes.limit(at + Math.min(size - at, BackupFormatV1.IO_BYTES_MAX));
+                Utils.readFullyOrFail(channel, bytes, position + at, part);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -95,12 +100,18 @@ final class BackupReader implements BatchSource {
             return List.of();
         }
         BackupCatalogueV1.Chunk chunk = next.getValue();
+        BatchMemory.reserve(chunk.size());
         return RawBatches.split(
                 readChecked(chunk.position(), chunk.size(), chunk.crc(), "records of " + range.partition()), range);
     }
 
     @Override
     public long startOffset(TopicPartition partition) {
-        return startOffsets.getOrDefault(partition, 0L);
+        return Objects.requireNonNull(ranges.get(partition)).start();
+    }
+
+    @Override
+    public long endOffset(TopicPartition partition) {
+        return Objects.requireNonNull(ranges.get(partition)).end();
     }
 }

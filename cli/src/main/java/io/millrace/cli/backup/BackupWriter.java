@@ -43,9 +43,11 @@ final class BackupWriter implements AutoCloseable {
     void save(BatchSource source, PartitionRange range, BatchProgress progress) {
         Map<Long, Short> openTransactions = new TreeMap<>();
         long offset = range.start();
-        for (List<ByteBuffer> batches = source.read(range);
-                !batches.isEmpty();
-                batches = source.read(range.from(offset))) {
+        while (offset < range.end()) {
+            List<ByteBuffer> batches = source.read(range.from(offset));
+            if (batches.isEmpty()) {
+                break;
+            }
             batches.forEach(batch -> track(batch, openTransactions));
             writeChunk(range.partition(), batches);
             long end = RawBatches.endOffset(batches.getLast());
@@ -79,7 +81,9 @@ final class BackupWriter implements AutoCloseable {
                     channel.position(),
                     bytes.remaining(),
                     BackupFormatV1.crc(bytes)));
-            Utils.writeFully(channel, bytes);
+            for (int at = 0; at < bytes.limit(); at += BackupFormatV1.IO_BYTES_MAX) {
+                Utils.writeFully(channel, bytes.slice(at, Math.min(bytes.limit() - at, BackupFormatV1.IO_BYTES_MAX)));
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

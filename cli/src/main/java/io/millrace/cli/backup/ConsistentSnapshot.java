@@ -4,6 +4,7 @@ import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.cli.transfer.ClusterSnapshot;
 import io.millrace.cli.transfer.TransferWarnings;
+import io.millrace.cli.transfer.records.Pieces;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -56,11 +57,16 @@ final class ConsistentSnapshot {
                 .map(TransactionListing::transactionalId)
                 .toList();
         Map<String, Stage> stages = new HashMap<>();
-        await(admin.describeTransactions(ids).all())
-                .forEach((id, each) -> stages.put(
-                        id,
-                        new Stage(
-                                each.state(), each.producerId(), each.producerEpoch(), each.transactionStartTimeMs())));
+        for (List<String> piece : Pieces.of(ids)) {
+            await(admin.describeTransactions(piece).all())
+                    .forEach((id, each) -> stages.put(
+                            id,
+                            new Stage(
+                                    each.state(),
+                                    each.producerId(),
+                                    each.producerEpoch(),
+                                    each.transactionStartTimeMs())));
+        }
         return stages;
     }
 }

@@ -1,11 +1,11 @@
 package io.millrace.cli.backup;
 
 import io.millrace.cli.command.ClientOptions;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.ResultCommand;
 import io.millrace.cli.transfer.ClusterCopy;
 import io.millrace.cli.transfer.ClusterPolicies;
 import io.millrace.cli.transfer.ClusterSnapshot;
+import io.millrace.cli.transfer.OmissionOption;
 import io.millrace.cli.transfer.TargetOptions;
 import io.millrace.cli.transfer.TopicSelection;
 import io.millrace.cli.transfer.TransferReport;
@@ -25,11 +25,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code millrace restore}. */
-@Command(name = "restore", header = "Copy a backup into a running cluster.", description = """
+@Command(
+        name = "restore",
+        header = "Copy a backup into a running cluster.",
+        description = """
         Restores topics, records with their offsets and timestamps, and the offsets of groups. Without --topic it also
         restores ACLs, quotas and dynamic configuration. It rejects topics that have other records, and continues where it
         stopped when you run it again.\
-        """, footer = """
+        """,
+        footer = OmissionOption.HELP + """
+
         Examples:
           millrace restore backups/
           millrace restore orders.backup --topic orders --verify\
@@ -52,11 +57,13 @@ public final class RestoreCommand extends ResultCommand {
     TargetOptions options = new TargetOptions();
 
     @Mixin
+    OmissionOption omissions = new OmissionOption();
+
+    @Mixin
     ClientOptions client = new ClientOptions();
 
     @Override
     public Integer call() {
-
         try {
             Path file = BackupPaths.toRead(path);
             Map<String, Object> properties = client.withUserProperties(client.connect()); // also sets the log level
@@ -65,11 +72,11 @@ public final class RestoreCommand extends ResultCommand {
                 TransferReport report = restore(new BackupReader(file, channel), properties);
                 report.add("The backup was " + file, "file", file.toString());
                 print(report.text(json));
+                return report.exitCode();
             }
         } catch (IOException | UncheckedIOException e) {
             throw BackupPaths.failure("read", path, e);
         }
-        return ExitCode.DONE;
     }
 
     private TransferReport restore(BackupReader backup, Map<String, Object> properties) {
@@ -80,7 +87,8 @@ public final class RestoreCommand extends ResultCommand {
             var warnings = new TransferWarnings(err());
             var copy = new ClusterCopy(backup, target, options, new PartitionWorkers(err()), warnings);
             copy.copy(chosen);
-            var report = new TransferReport("Restored", copy.copied(), chosen, warnings);
+            copy.warnOfExpiredRecords(chosen, System.currentTimeMillis());
+            var report = new TransferReport("Restored", copy.copied(), chosen, warnings, omissions);
             report.addVerification(copy.verify(chosen), options.verifiesAll());
             return report;
         }

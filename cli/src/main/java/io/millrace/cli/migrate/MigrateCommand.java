@@ -6,11 +6,14 @@ import io.millrace.cli.command.BootstrapServers;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.OAuthLocations;
 import io.millrace.cli.command.PropertiesFile;
 import io.millrace.cli.command.ResultCommand;
 import io.millrace.cli.command.StopSignal;
+import io.millrace.cli.transfer.OmissionOption;
 import io.millrace.cli.transfer.TargetOptions;
 import io.millrace.cli.transfer.TopicSelection;
+import io.millrace.cli.transfer.TransferReport;
 import io.millrace.cli.transfer.records.ClusterLogs;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -31,13 +34,14 @@ import picocli.CommandLine.Option;
         header = "Copy a running Kafka cluster, with the same offsets.",
         description = """
         Copies topics with their configuration, records with their offsets and timestamps, and the offsets of groups.
-        Without --topic it also copies ACLs, quotas and users. It follows the source until Ctrl-C, and continues where it
-        stopped when you run it again. It changes nothing in the source.
+        Without --topic it also copies ACLs, quotas, dynamic configuration, and the users in --passwords. It follows the
+        source until Ctrl-C, and continues where it stopped when you run it again. It changes nothing in the source.
 
         To switch over, stop the clients and this command, and run it with --once. When it reports "Ready to switch",
         start the clients with the new address.\
         """,
-        footer = """
+        footer = OmissionOption.HELP + """
+
         Examples:
           millrace migrate --from old:9092 --bootstrap new:9092
           millrace migrate --from old:9092 --bootstrap new:9092 --once --verify
@@ -68,6 +72,9 @@ public final class MigrateCommand extends ResultCommand {
     TargetOptions options = new TargetOptions();
 
     @Mixin
+    OmissionOption omissions = new OmissionOption();
+
+    @Mixin
     ClientOptions client = new ClientOptions();
 
     @Override
@@ -75,17 +82,20 @@ public final class MigrateCommand extends ResultCommand {
         if (options.verifiesAll() && !once) {
             throw new CliException(ExitCode.USAGE, "--verify compares the records when the copy ends: add --once.");
         }
-        try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
-                var target = new ClusterLogs(client.withUserProperties(client.connect()));
+        var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
+        int exitCode = ExitCode.FAILED;
+        try (var target = new ClusterLogs(client.withUserProperties(client.connect()));
                 var source = new ClusterLogs(sourceProperties())) {
             requireTwoClusters(source, target);
-            var migration = new MigrationRun(source, target, selection, options, err());
+            var migration = new MigrationRun(source, target, selection, options, omissions, err());
             signal.onSignal(migration::stop);
-            print((once ? migration.once() : migration.follow()).text(json));
-            int exitCode = once && migration.isStopped() ? ExitCode.FAILED : ExitCode.DONE;
+            TransferReport report = once ? migration.once() : migration.follow();
+            print(report.text(json));
+            exitCode = once && migration.isStopped() ? ExitCode.FAILED : report.exitCode();
+        } finally {
             signal.finished(exitCode);
-            return exitCode;
         }
+        return exitCode;
     }
 
     /** Takes nothing from the target's properties: the source must not get that login. */
@@ -102,6 +112,7 @@ public final class MigrateCommand extends ResultCommand {
         if (fromConfig != null) {
             properties.putAll(PropertiesFile.read("--from-config", fromConfig));
         }
+        OAuthLocations.allow(properties);
         properties.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, from);
         new BootstrapServers(from).connectionError().ifPresent(error -> {
             throw new CliException(

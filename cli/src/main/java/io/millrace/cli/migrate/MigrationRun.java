@@ -3,6 +3,7 @@ package io.millrace.cli.migrate;
 import io.millrace.cli.transfer.ClusterCopy;
 import io.millrace.cli.transfer.ClusterPolicies;
 import io.millrace.cli.transfer.ClusterSnapshot;
+import io.millrace.cli.transfer.OmissionOption;
 import io.millrace.cli.transfer.PolicyReader;
 import io.millrace.cli.transfer.SnapshotReader;
 import io.millrace.cli.transfer.TargetOptions;
@@ -31,6 +32,7 @@ final class MigrationRun {
     private final ClusterLogs target;
     private final TopicSelection selection;
     private final TargetOptions options;
+    private final OmissionOption omissions;
     private final PrintWriter err;
     private final TransferWarnings warnings;
     private final PartitionWorkers workers;
@@ -42,15 +44,21 @@ final class MigrationRun {
     private String lastStatus = "";
 
     MigrationRun(
-            ClusterLogs source, ClusterLogs target, TopicSelection selection, TargetOptions options, PrintWriter err) {
+            ClusterLogs source,
+            ClusterLogs target,
+            TopicSelection selection,
+            TargetOptions options,
+            OmissionOption omissions,
+            PrintWriter err) {
         this.target = target;
         this.selection = selection;
         this.options = options;
+        this.omissions = omissions;
         this.err = err;
         this.warnings = new TransferWarnings(err);
         this.workers = new PartitionWorkers(err);
         this.snapshots = new SnapshotReader(source, warnings);
-        this.policies = new PolicyReader(source.admin(), "source", warnings);
+        this.policies = new PolicyReader(source.admin(), "source", true, warnings);
         this.copy = new ClusterCopy(source, target, options, workers, warnings);
     }
 
@@ -69,23 +77,31 @@ final class MigrationRun {
             copy.copy(snapshot);
             long verified = copy.verify(snapshot);
             Readiness readiness = readiness(readAll());
-            var report = new TransferReport("Copied", copy.copied(), snapshot, warnings);
+            var report = new TransferReport("Copied", copy.copied(), snapshot, warnings, omissions);
             report.addVerification(verified, options.verifiesAll());
+            boolean complete = omissions.accepts(warnings);
             report.add(
-                    readiness.isReady()
-                            ? "Ready to switch: the target has all records and group offsets of the source."
-                            : "Not ready to switch: " + readiness.text()
-                                    + ". Stop the clients of the source, and run the command again.",
+                    verdict(readiness, complete),
                     "lag",
                     readiness.lag(),
                     "openTransactions",
                     readiness.openTransactions(),
                     "readyToSwitch",
-                    readiness.isReady());
+                    readiness.isReady() && complete);
             return report;
         } catch (CancellationException e) {
             return stoppedReport();
         }
+    }
+
+    private static String verdict(Readiness readiness, boolean complete) {
+        if (!readiness.isReady()) {
+            return "Not ready to switch: " + readiness.text()
+                    + ". Stop the clients of the source, and run the command again.";
+        }
+        return complete
+                ? "Ready to switch: the target has all records and group offsets of the source."
+                : "Not ready to switch: the copy is incomplete.";
     }
 
     TransferReport follow() {
@@ -139,7 +155,7 @@ final class MigrationRun {
     }
 
     private TransferReport stoppedReport() {
-        var report = new TransferReport("Copied", copy.copied(), snapshot, warnings);
+        var report = new TransferReport("Copied", copy.copied(), snapshot, warnings, omissions);
         report.add(
                 "Stopped. Run the command again to continue, with --once before you switch.", "readyToSwitch", false);
         return report;

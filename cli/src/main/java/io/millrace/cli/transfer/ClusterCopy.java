@@ -10,6 +10,8 @@ import io.millrace.cli.transfer.records.PartitionCopy;
 import io.millrace.cli.transfer.records.PartitionRange;
 import io.millrace.cli.transfer.records.PartitionWorkers;
 import io.millrace.cli.transfer.records.RequestRetries;
+import io.millrace.protocol.RecordBatchFormat;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,7 @@ public final class ClusterCopy {
     private final PolicyCopy policies;
     private final BatchCounts copied = new BatchCounts();
     private final Map<TopicPartition, PartitionCopy> partitions = new ConcurrentHashMap<>();
+    private final Map<String, Long> oldestTimestamps = new ConcurrentHashMap<>();
     private final Map<TopicPartition, Long> startOffsets = new HashMap<>();
 
     public ClusterCopy(
@@ -63,10 +66,34 @@ public final class ClusterCopy {
                 missing,
                 (range, progress) -> partitions
                         .computeIfAbsent(range.partition(), _ -> new PartitionCopy(source, target, range, 0))
-                        .copy(range, copied.andThen(progress)));
+                        .copy(range, copied.andThen((offsets, batches) -> {
+                            noteTimestamps(range.partition().topic(), batches);
+                            progress.advanced(offsets, batches);
+                        })));
         copyStartOffsets(snapshot);
         groups.copy(snapshot.groups());
         policies.copy(snapshot.policies());
+    }
+
+    private void noteTimestamps(String topic, List<ByteBuffer> batches) {
+        batches.stream()
+                .mapToLong(batch -> RecordBatchFormat.maxTimestamp(batch, 0))
+                .filter(timestamp -> timestamp >= 0)
+                .min()
+                .ifPresent(oldest -> oldestTimestamps.merge(topic, oldest, Math::min));
+    }
+
+    /** Warns of the topics whose retention is going to delete copied records at once. */
+    public void warnOfExpiredRecords(ClusterSnapshot snapshot, long nowMs) {
+        List<String> expired = snapshot.topics().stream()
+                .filter(topic -> nowMs - oldestTimestamps.getOrDefault(topic.name(), nowMs) > topic.retentionMs())
+                .map(TopicDefinition::name)
+                .toList();
+        if (!expired.isEmpty()) {
+            warnings.add("These topics have records that are older than their retention.ms, which the broker deletes: "
+                    + String.join(", ", expired)
+                    + ". To keep them, delete the topics and restore them with --config retention.ms=-1.");
+        }
     }
 
     private void resume(ClusterSnapshot snapshot, List<TopicPartition> existing) {
@@ -121,7 +148,11 @@ public final class ClusterCopy {
                 snapshot.ranges().stream()
                         .map(range -> verifyAll ? range : range.from(range.end() - 1))
                         .toList(),
-                (range, progress) -> equal.addAndGet(new LogComparison(source, target).compare(range, progress)));
+                (range, progress) -> {
+                    var comparison = new LogComparison(source, target);
+                    equal.addAndGet(
+                            verifyAll ? comparison.compareAll(range, progress) : comparison.compare(range, progress));
+                });
         return equal.get();
     }
 

@@ -2,14 +2,21 @@ package io.millrace.cli.transfer;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
+import io.millrace.cli.transfer.records.Pieces;
 import io.millrace.cli.transfer.records.RequestRetries;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.InvalidCommitOffsetSizeException;
+import org.apache.kafka.common.errors.InvalidGroupIdException;
+import org.apache.kafka.common.errors.OffsetMetadataTooLarge;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 
@@ -28,6 +35,7 @@ final class GroupCopy {
         for (GroupPositions group : groups) {
             if (!group.equals(copied.get(group.group())) && RequestRetries.call(() -> copyGroup(group))) {
                 copied.put(group.group(), group);
+                warnings.resolve(subject(group));
             }
         }
     }
@@ -39,23 +47,49 @@ final class GroupCopy {
 
     private boolean copyGroup(GroupPositions group) {
         try {
-            Map<TopicPartition, OffsetAndMetadata> changes = changes(group);
-            if (changes.isEmpty()) {
-                return true;
-            }
-            if (group.share()) {
-                Map<TopicPartition, Long> starts = new HashMap<>();
-                changes.forEach((partition, start) -> starts.put(partition, start.offset()));
-                await(admin.alterShareGroupOffsets(group.group(), starts).all());
-            } else {
-                await(admin.alterConsumerGroupOffsets(group.group(), changes).all());
+            for (var piece : Pieces.of(
+                    changes(group).entrySet(),
+                    change -> change.getKey().topic().length()
+                            + group.group().length()
+                            + change.getValue().metadata().length())) {
+                commit(group, piece);
             }
             return true;
         } catch (UnknownMemberIdException | GroupNotEmptyException | RebalanceInProgressException e) {
-            warnings.add(
-                    "Group " + group.group()
-                            + " has members in the target, so its latest offsets are not copied. They may read some records again.");
+            warnings.addOmission(
+                    subject(group),
+                    subject(group)
+                            + " has members in the target, so its latest offsets are not copied. They may read some records again. To copy the offsets, stop the members.");
             return false;
+        } catch (GroupAuthorizationException
+                | GroupIdNotFoundException
+                | InvalidGroupIdException
+                | OffsetMetadataTooLarge
+                | InvalidCommitOffsetSizeException e) {
+            warnings.addOmission(
+                    subject(group), "The target rejects the offsets of group " + group.group() + ": " + e.getMessage());
+            return false;
+        }
+    }
+
+    private static String subject(GroupPositions group) {
+        return "Group " + group.group();
+    }
+
+    private void commit(GroupPositions group, List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets) {
+        if (group.share()) {
+            await(admin.alterShareGroupOffsets(
+                            group.group(),
+                            offsets.stream()
+                                    .collect(Collectors.toMap(
+                                            Map.Entry::getKey,
+                                            start -> start.getValue().offset())))
+                    .all());
+        } else {
+            await(admin.alterConsumerGroupOffsets(
+                            group.group(),
+                            offsets.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)))
+                    .all());
         }
     }
 

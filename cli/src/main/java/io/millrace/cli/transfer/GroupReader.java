@@ -2,6 +2,7 @@ package io.millrace.cli.transfer;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
+import io.millrace.cli.transfer.records.Pieces;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -44,10 +46,9 @@ final class GroupReader {
                 .collect(Collectors.groupingBy(
                         group -> group.type().equals(Optional.of(GroupType.SHARE)),
                         Collectors.mapping(GroupListing::groupId, Collectors.toCollection(TreeSet::new))))
-                .forEach((share, ids) -> groups.addAll(
-                        share
-                                ? shareGroups(List.copyOf(ids), partitions)
-                                : GroupPositions.read(admin, List.copyOf(ids), false)));
+                .forEach((share, ids) -> Pieces.of(ids)
+                        .forEach(piece -> groups.addAll(
+                                share ? shareGroups(piece, partitions) : GroupPositions.read(admin, piece, false))));
         return groups;
     }
 
@@ -90,10 +91,13 @@ final class GroupReader {
     }
 
     private List<GroupPositions> shareGroups(List<String> groups, List<TopicPartition> partitions) {
-        var ends = await(admin.listOffsets(
-                        partitions.stream().collect(Collectors.toMap(each -> each, _ -> OffsetSpec.latest())),
-                        new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
-                .all());
+        Map<TopicPartition, ListOffsetsResultInfo> ends = new HashMap<>();
+        for (List<TopicPartition> piece : Pieces.of(partitions)) {
+            ends.putAll(await(admin.listOffsets(
+                            piece.stream().collect(Collectors.toMap(each -> each, _ -> OffsetSpec.latest())),
+                            new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
+                    .all()));
+        }
         var states = GroupPositions.listShareOffsets(admin, groups);
         List<GroupPositions> positions = new ArrayList<>();
         for (String group : groups) {

@@ -3,7 +3,9 @@ package io.millrace.cli.transfer;
 import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.cli.acl.SuperUsers;
+import io.millrace.cli.transfer.records.Pieces;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,13 +14,15 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Copies ACLs, quotas, users and dynamic configuration. Removes ACLs and quotas only if it has seen the source remove them,
@@ -29,22 +33,26 @@ final class PolicyCopy {
     private static final Pattern LOCAL_KEYS =
             Pattern.compile("super\\.users|(listener|ssl|sasl)\\..*|.*\\.throttled\\.rate");
 
+    private static final String MISSING_USERS = "These users are not copied, because brokers do not reveal passwords: ";
+
     private final Admin admin;
     private final Map<String, String> passwords;
     private final TransferWarnings warnings;
+    private final PolicyChanges changes;
     private ClusterPolicies copied = ClusterPolicies.NONE;
 
     PolicyCopy(Admin admin, Map<String, String> passwords, TransferWarnings warnings) {
         this.admin = admin;
         this.passwords = passwords;
         this.warnings = warnings;
+        this.changes = new PolicyChanges(warnings);
     }
 
     void copy(ClusterPolicies source) {
         if (source.equals(copied)) {
             return;
         }
-        ClusterPolicies target = new PolicyReader(admin, "target", warnings).read(ClusterPolicies.NONE);
+        ClusterPolicies target = new PolicyReader(admin, "target", false, warnings).read(ClusterPolicies.NONE);
         copyUsers(source, target);
         source.configs()
                 .forEach((resource, values) ->
@@ -82,21 +90,32 @@ final class PolicyCopy {
     private void copyUsers(ClusterPolicies source, ClusterPolicies target) {
         Set<String> missing = new TreeSet<>(source.users().keySet());
         missing.removeAll(target.users().keySet());
+        List<UserScramCredentialUpsertion> credentials = new ArrayList<>();
         passwords.forEach((user, password) -> {
             if (missing.remove(user)) {
                 for (ScramCredentialInfo info : source.users().getOrDefault(user, List.of())) {
-                    warnings.ifRejected(
-                            "user " + user,
-                            admin.alterUserScramCredentials(
-                                            List.of(new UserScramCredentialUpsertion(user, info, password)))
-                                    .all());
+                    credentials.add(new UserScramCredentialUpsertion(user, info, password));
                 }
             }
         });
-        if (!missing.isEmpty()) {
-            warnings.add(
-                    "These users are not copied, because brokers do not reveal passwords: " + String.join(", ", missing)
-                            + ". Give their passwords with --passwords FILE, or use 'millrace user create'.");
+        // A request may name each user only once, and the client hashes all its passwords before it sends it.
+        changes.send(
+                "users",
+                credentials.stream()
+                        .map(List::<UserScramCredentialAlteration>of)
+                        .toList(),
+                one -> admin.alterUserScramCredentials(one).values(),
+                user -> user);
+        warnings.resolve(MISSING_USERS);
+        if (missing.isEmpty()) {
+            return;
+        }
+        String warning = MISSING_USERS + String.join(", ", missing)
+                + ". Give their passwords with --passwords FILE, or use 'millrace user create'.";
+        if (passwords.isEmpty()) {
+            warnings.add(warning);
+        } else {
+            warnings.addOmission(MISSING_USERS, warning);
         }
     }
 
@@ -113,32 +132,34 @@ final class PolicyCopy {
                 warnings.add(
                         "The target keeps its own value instead of " + setting + ". 'millrace config set' changes it.");
             } else {
-                warnings.ifRejected(
-                        setting,
-                        admin.incrementalAlterConfigs(Map.of(resource, List.of(TopicCopy.set(key, value))))
-                                .all());
+                changes.send(
+                        "settings",
+                        List.of(List.of(TopicCopy.set(key, value))),
+                        one -> admin.incrementalAlterConfigs(Map.of(resource, one))
+                                .values(),
+                        _ -> setting);
             }
         });
     }
 
     private void copyQuotas(ClusterPolicies source) {
-        List<ClientQuotaAlteration> changes = new ArrayList<>();
+        List<ClientQuotaAlteration> quotas = new ArrayList<>();
         for (ClientQuotaEntity entity : allKeys(source.quotas(), copied.quotas())) {
             Map<String, Double> values = source.quotas().getOrDefault(entity, Map.of());
             Map<String, Double> before = copied.quotas().getOrDefault(entity, Map.of());
             if (!values.equals(before)) {
-                changes.add(new ClientQuotaAlteration(
+                quotas.add(new ClientQuotaAlteration(
                         entity,
                         allKeys(values, before).stream()
                                 .map(key -> new ClientQuotaAlteration.Op(key, values.get(key)))
                                 .toList()));
             }
         }
-        if (!changes.isEmpty()) {
-            admin.alterClientQuotas(changes)
-                    .values()
-                    .forEach((entity, result) -> warnings.ifRejected("the quota of " + entity.entries(), result));
-        }
+        changes.send(
+                "quotas",
+                Pieces.of(quotas, quota -> quota.entity().toString().length()),
+                piece -> admin.alterClientQuotas(piece).values(),
+                entity -> entity.entries().toString());
     }
 
     private static <K> Set<K> allKeys(Map<K, ?> first, Map<K, ?> second) {
@@ -148,21 +169,41 @@ final class PolicyCopy {
     }
 
     private void copyAcls(Set<AclBinding> source, Set<AclBinding> target) {
-        List<AclBinding> missing =
-                source.stream().filter(acl -> !target.contains(acl)).toList();
-        if (!missing.isEmpty()) {
-            admin.createAcls(missing).values().forEach((acl, result) -> warnings.ifRejected("the ACL " + acl, result));
-        }
-        List<AclBindingFilter> removed = copied.acls().stream()
-                .filter(acl -> !source.contains(acl))
-                .map(AclBinding::toFilter)
+        List<AclBinding> missing = source.stream()
+                .filter(acl -> !target.contains(acl))
+                .sorted(firstBy(AclPermissionType.DENY))
                 .toList();
-        if (!removed.isEmpty()) {
-            await(admin.deleteAcls(removed).all());
+        changes.send(
+                "ACLs",
+                Pieces.of(missing, PolicyCopy::length),
+                piece -> admin.createAcls(piece).values(),
+                AclBinding::toString);
+        List<AclBinding> removed = copied.acls().stream()
+                .filter(acl -> !source.contains(acl))
+                .sorted(firstBy(AclPermissionType.ALLOW))
+                .toList();
+        for (List<AclBinding> piece : Pieces.of(removed, PolicyCopy::length)) {
+            await(admin.deleteAcls(piece.stream().map(AclBinding::toFilter).toList())
+                    .all());
         }
         if (target.stream()
                 .anyMatch(acl -> !source.contains(acl) && !copied.acls().contains(acl))) {
             warnings.add("The target keeps ACLs that the source does not have. Review them with 'millrace acl list'.");
         }
+    }
+
+    /**
+     * Orders changes so that an unfinished copy does not allow what the source denies. ACLs for the cluster come last,
+     * because they can take the right to change ACLs from the command's user.
+     */
+    private static Comparator<AclBinding> firstBy(AclPermissionType permission) {
+        return Comparator.comparing((AclBinding acl) -> acl.pattern().resourceType() == ResourceType.CLUSTER)
+                .thenComparing(acl -> acl.entry().permissionType() != permission);
+    }
+
+    private static int length(AclBinding acl) {
+        return acl.pattern().name().length()
+                + acl.entry().principal().length()
+                + acl.entry().host().length();
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.cli.transfer;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
+import io.millrace.cli.transfer.records.Pieces;
 import io.millrace.cli.transfer.records.RequestRetries;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -33,11 +34,16 @@ public final class PolicyReader {
     private final Admin admin;
     private final String cluster;
     private final TransferWarnings warnings;
+    private final boolean required;
 
-    /** @param cluster its name in warnings */
-    public PolicyReader(Admin admin, String cluster, TransferWarnings warnings) {
+    /**
+     * @param cluster its name in warnings
+     * @param required whether a part that cannot be read is an omission
+     */
+    public PolicyReader(Admin admin, String cluster, boolean required, TransferWarnings warnings) {
         this.admin = admin;
         this.cluster = cluster;
+        this.required = required;
         this.warnings = warnings;
     }
 
@@ -55,10 +61,17 @@ public final class PolicyReader {
     }
 
     private <T> T readOr(String subject, Supplier<T> read, T fallback) {
+        String problem = "Cannot read the " + subject + " of the " + cluster;
         try {
-            return RequestRetries.call(read);
+            T part = RequestRetries.call(read);
+            warnings.resolve(problem);
+            return part;
         } catch (AuthorizationException | UnsupportedVersionException | InvalidRequestException e) {
-            warnings.add("Cannot read the " + subject + " of the " + cluster + ": " + e.getMessage());
+            if (required) {
+                warnings.addOmission(problem, problem + ": " + e.getMessage());
+            } else {
+                warnings.add(problem + ": " + e.getMessage());
+            }
             return fallback;
         }
     }
@@ -82,16 +95,25 @@ public final class PolicyReader {
         List<ConfigResource> resources = new ArrayList<>(configuredResources());
         resources.add(new ConfigResource(ConfigResource.Type.BROKER, ""));
         Map<ConfigResource, Map<String, String>> configs = new HashMap<>();
-        await(admin.describeConfigs(resources).all())
-                .forEach((resource, config) -> configs.put(
-                        resource,
-                        config.entries().stream()
-                                .filter(entry -> entry.value() != null
-                                        && (resource.type() == ConfigResource.Type.BROKER
-                                                || OWN_SOURCES.contains(entry.source())))
-                                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value))));
+        for (List<ConfigResource> piece : Pieces.of(resources)) {
+            await(admin.describeConfigs(piece).all())
+                    .forEach((resource, config) -> configs.put(resource, dynamicValues(resource, config)));
+        }
         configs.values().removeIf(Map::isEmpty);
         return configs;
+    }
+
+    private Map<String, String> dynamicValues(ConfigResource resource, Config config) {
+        Map<String, String> values = new HashMap<>();
+        for (ConfigEntry entry : config.entries()) {
+            boolean isDynamic = resource.type() == ConfigResource.Type.BROKER || OWN_SOURCES.contains(entry.source());
+            if (isDynamic && entry.value() != null) {
+                values.put(entry.name(), entry.value());
+            } else if (isDynamic && required) {
+                warnings.add("The " + cluster + " hides the value of " + entry.name() + ", so it is not copied.");
+            }
+        }
+        return values;
     }
 
     private Collection<ConfigResource> configuredResources() {

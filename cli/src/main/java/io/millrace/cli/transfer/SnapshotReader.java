@@ -4,8 +4,10 @@ import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.cli.transfer.records.ClusterLogs;
 import io.millrace.cli.transfer.records.PartitionRange;
+import io.millrace.cli.transfer.records.Pieces;
 import io.millrace.cli.transfer.records.RequestRetries;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,34 +20,29 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.TopicConfig;
 
 /** Reads the topics and offsets of a running cluster. Changes nothing there. */
 public final class SnapshotReader {
-    private static final Set<String> INHERITED_KEYS = Set.of(
-            TopicConfig.CLEANUP_POLICY_CONFIG,
-            TopicConfig.RETENTION_MS_CONFIG,
-            TopicConfig.RETENTION_BYTES_CONFIG,
-            TopicConfig.DELETE_RETENTION_MS_CONFIG,
-            TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG,
-            TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG,
-            TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
-            TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG,
-            TopicConfig.COMPRESSION_TYPE_CONFIG);
-
     private final ClusterLogs cluster;
     private final Admin admin;
     private final GroupReader groupReader;
+    private final TransferWarnings warnings;
 
     public SnapshotReader(ClusterLogs cluster, TransferWarnings warnings) {
         this.cluster = cluster;
         this.admin = cluster.admin();
+        this.warnings = warnings;
         this.groupReader = new GroupReader(admin, warnings);
     }
 
     public List<TopicDefinition> topics(TopicSelection selection) {
-        return RequestRetries.call(
-                () -> describe(selection.select(await(admin.listTopics().names()))));
+        return RequestRetries.call(() -> {
+            // Most topics inherit the same values, and share one map of them.
+            Map<Map<String, String>, Map<String, String>> shared = new HashMap<>();
+            return Pieces.of(selection.select(await(admin.listTopics().names()))).stream()
+                    .flatMap(piece -> describe(piece, shared).stream())
+                    .toList();
+        });
     }
 
     /** Leaves out the topics that have been deleted. */
@@ -54,24 +51,28 @@ public final class SnapshotReader {
         return topics.stream().filter(topic -> names.contains(topic.name())).toList();
     }
 
-    private List<TopicDefinition> describe(Set<String> names) {
+    private List<TopicDefinition> describe(List<String> names, Map<Map<String, String>, Map<String, String>> shared) {
         var descriptions = admin.describeTopics(names).topicNameValues();
         var configs = admin.describeConfigs(
                         names.stream().map(TopicCopy::resource).toList())
                 .values();
         return names.stream()
-                .map(name -> definition(await(descriptions.get(name)), await(configs.get(TopicCopy.resource(name)))))
+                .map(name ->
+                        definition(await(descriptions.get(name)), await(configs.get(TopicCopy.resource(name))), shared))
                 .toList();
     }
 
-    private static TopicDefinition definition(TopicDescription topic, Config config) {
+    private TopicDefinition definition(
+            TopicDescription topic, Config config, Map<Map<String, String>, Map<String, String>> shared) {
         Map<String, String> own = new TreeMap<>();
-        Map<String, String> inherited = new TreeMap<>();
+        Map<String, String> defaults = new TreeMap<>();
         for (ConfigEntry entry : config.entries()) {
-            if (entry.value() != null && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
-                own.put(entry.name(), entry.value());
-            } else if (entry.value() != null && INHERITED_KEYS.contains(entry.name())) {
-                inherited.put(entry.name(), entry.value());
+            boolean isOwn = entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
+            if (entry.value() != null) {
+                (isOwn ? own : defaults).put(entry.name(), entry.value());
+            } else if (isOwn) {
+                warnings.add("Topic " + topic.name() + " is copied without " + entry.name()
+                        + ": the source hides its value.");
             }
         }
         return new TopicDefinition(
@@ -79,7 +80,7 @@ public final class SnapshotReader {
                 Objects.requireNonNullElse(topic.topicId(), Uuid.ZERO_UUID),
                 topic.partitions().size(),
                 own,
-                inherited);
+                shared.computeIfAbsent(InheritedSettings.of(own, defaults), values -> values));
     }
 
     /** Reads the offsets of groups before those of the logs, so that no group is ahead of the records in the snapshot. */

@@ -4,6 +4,7 @@ import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.transfer.records.Pieces;
 import io.millrace.cli.transfer.records.RequestRetries;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.TopicConfigs;
@@ -29,12 +30,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the source's topics in the target, and keeps their partition counts and configurations up to date. */
 final class TopicCopy {
-    /** A topic key that only Millrace has. */
-    private static final String DURABILITY = "durability";
-
     private final Admin admin;
     private final Optional<Short> replicas;
     private final TransferWarnings warnings;
@@ -49,7 +48,7 @@ final class TopicCopy {
         var probe = new NewTopic("defaults-" + UUID.randomUUID(), Optional.of(1), replicas);
         this.defaults = await(admin.createTopics(List.of(probe), new CreateTopicsOptions().validateOnly(true))
                 .config(probe.name()));
-        if (defaults.get(DURABILITY) == null) {
+        if (defaults.get(TopicConfigs.DURABILITY) == null) { // only Millrace has this key
             throw new CliException(
                     ExitCode.USAGE,
                     "The target is not a Millrace cluster, so it cannot keep offsets. Check --bootstrap. To copy to Apache Kafka, use MirrorMaker 2.");
@@ -103,13 +102,12 @@ final class TopicCopy {
 
     private Map<String, Integer> partitionCounts(List<TopicDefinition> topics) {
         Set<String> names = await(admin.listTopics().names());
-        return await(admin.describeTopics(topics.stream()
-                                .map(TopicDefinition::name)
-                                .filter(names::contains)
-                                .toList())
-                        .allTopicNames())
-                .values()
+        return Pieces.of(topics.stream()
+                        .map(TopicDefinition::name)
+                        .filter(names::contains)
+                        .toList())
                 .stream()
+                .flatMap(piece -> await(admin.describeTopics(piece).allTopicNames()).values().stream())
                 .collect(Collectors.toMap(
                         TopicDescription::name, topic -> topic.partitions().size()));
     }
@@ -133,12 +131,16 @@ final class TopicCopy {
         Config present = RequestRetries.call(
                 () -> await(admin.describeConfigs(List.of(resource)).values().get(resource)));
         List<AlterConfigOp> changes = new ArrayList<>();
-        missingValues(topic, present).forEach((key, value) -> changes.add(set(key, value)));
+        Map<String, String> values = missingValues(topic, present);
         for (String key : copied.getOrDefault(topic.name(), topic).own().keySet()) {
-            if (!topic.own().containsKey(key) && !topic.inherited().containsKey(key) && present.get(key) != null) {
+            if (!topic.own().containsKey(key)
+                    && present.get(key) != null
+                    && !needsSetting(key, topic.inherited().get(key))) {
+                values.remove(key);
                 changes.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE));
             }
         }
+        values.forEach((key, value) -> changes.add(set(key, value)));
         if (!changes.isEmpty()) {
             await(admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
         }
@@ -154,28 +156,52 @@ final class TopicCopy {
                 values.remove(entry.name(), entry.value());
             }
         }
-        values.entrySet().removeIf(setting -> {
-            Optional<String> problem = problem(setting.getKey(), setting.getValue());
-            problem.ifPresent(reason ->
-                    warnings.add("Topic " + topic.name() + " is copied without " + setting + ": " + reason + '.'));
-            return problem.isPresent();
-        });
+        values.entrySet().removeIf(setting -> !canCopy(topic, setting.getKey(), setting.getValue(), present));
         return values;
     }
 
-    private static Optional<String> problem(String name, String value) {
-        if (name.endsWith(".throttled.replicas")) {
-            return Optional.of("it names brokers of the source");
-        }
+    private boolean needsSetting(String key, @Nullable String inherited) {
+        ConfigEntry standard = defaults.get(key);
+        return inherited != null
+                && standard != null
+                && !inherited.equals(standard.value())
+                && !InheritedSettings.yieldsToTarget(key, inherited, standard.value());
+    }
+
+    /** Warns if it returns false. */
+    private boolean canCopy(TopicDefinition topic, String name, String value, Config present) {
+        String without = "Topic " + topic.name() + " is copied without " + name + '=' + value + ": ";
         Optional<ConfigKey> key = TopicConfigs.find(name);
-        if (key.isEmpty() || name.equals(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)) {
-            return Optional.of("Millrace does not support this key");
+        if (name.endsWith(".throttled.replicas")) {
+            warnings.add(without + "it names brokers of the source.");
+            return false;
         }
+        if (key.isEmpty() || name.equals(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)) {
+            warnings.add(without + "Millrace does not support this key.");
+            return false;
+        }
+        ConfigEntry inTarget = present.get(name);
         try {
             key.get().parse(value);
-            return Optional.empty();
         } catch (InvalidConfigurationException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
+            boolean isReplaced = inTarget != null && inTarget.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
+            boolean isUnused = !key.get().hasEffect()
+                    || (name.equals(TopicConfig.DELETE_RETENTION_MS_CONFIG) && !topic.compacted());
+            if (isReplaced || isUnused) {
+                warnings.add(without + e.getMessage() + '.');
+            } else {
+                warnings.addOmission(without + e.getMessage() + ". Set another value with 'millrace config set --topic "
+                        + topic.name() + "'.");
+            }
+            return false;
         }
+        if (!topic.own().containsKey(name)
+                && inTarget != null
+                && InheritedSettings.yieldsToTarget(name, value, inTarget.value())) {
+            warnings.add("Topics that inherit " + name + '=' + value + " in the source have the target's value "
+                    + inTarget.value() + ". 'millrace config set' changes it.");
+            return false;
+        }
+        return true;
     }
 }

@@ -12,7 +12,7 @@ import org.apache.kafka.common.config.TopicConfig;
  * A topic of the source.
  *
  * @param own the configuration that is set for the topic
- * @param inherited defaults of the source's brokers that decide which records the topic accepts and keeps
+ * @param inherited the defaults of the source's brokers for the other keys
  */
 public record TopicDefinition(
         String name, Uuid id, int partitions, Map<String, String> own, Map<String, String> inherited) {
@@ -23,8 +23,19 @@ public record TopicDefinition(
     }
 
     boolean compacted() {
-        String key = TopicConfig.CLEANUP_POLICY_CONFIG;
-        return own.getOrDefault(key, inherited.getOrDefault(key, "")).contains(TopicConfig.CLEANUP_POLICY_COMPACT);
+        return value(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains(TopicConfig.CLEANUP_POLICY_COMPACT);
+    }
+
+    /** Returns Long.MAX_VALUE if records do not expire. */
+    long retentionMs() {
+        long retentionMs =
+                Long.parseLong(value(TopicConfig.RETENTION_MS_CONFIG, "-1").strip());
+        boolean deletes = value(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains(TopicConfig.CLEANUP_POLICY_DELETE);
+        return deletes && retentionMs >= 0 ? retentionMs : Long.MAX_VALUE;
+    }
+
+    private String value(String key, String otherwise) {
+        return own.getOrDefault(key, inherited.getOrDefault(key, otherwise));
     }
 
     Stream<TopicPartition> topicPartitions() {

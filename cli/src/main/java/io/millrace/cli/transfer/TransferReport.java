@@ -1,5 +1,6 @@
 package io.millrace.cli.transfer;
 
+import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.transfer.records.BatchCounts;
 import java.util.ArrayList;
@@ -12,9 +13,16 @@ import org.jspecify.annotations.Nullable;
 public final class TransferReport {
     private final List<String> lines = new ArrayList<>();
     private final Map<String, @Nullable Object> fields;
+    private final boolean failed;
 
     /** @param verb what was done with the records, such as "Copied" */
-    public TransferReport(String verb, BatchCounts counts, ClusterSnapshot snapshot, TransferWarnings warnings) {
+    public TransferReport(
+            String verb,
+            BatchCounts counts,
+            ClusterSnapshot snapshot,
+            TransferWarnings warnings,
+            OmissionOption omissions) {
+        failed = !omissions.accepts(warnings);
         fields = JsonText.object(
                 "topics",
                 snapshot.topics().size(),
@@ -41,10 +49,23 @@ public final class TransferReport {
                 "bytes",
                 counts.bytes(),
                 "warnings",
-                warnings.all());
+                warnings.all(),
+                "omissions",
+                warnings.omissions());
         if (!warnings.all().isEmpty()) {
             add("Warnings: " + warnings.all().size() + ", see above.");
         }
+        if (!warnings.omissions().isEmpty()) {
+            add("Incomplete: the numbers above include what these warnings name.");
+            warnings.omissions().forEach(omission -> add("  " + omission));
+        }
+        if (failed) {
+            add("Correct that and run the command again, or accept it with --allow-incomplete.");
+        }
+    }
+
+    public int exitCode() {
+        return failed ? ExitCode.FAILED : ExitCode.DONE;
     }
 
     /** @param namesAndValues the JSON fields that correspond to the line */

@@ -1,19 +1,20 @@
 package io.millrace.cli.transfer;
 
-import static io.millrace.cli.command.AdminCommand.await;
-
 import java.io.PrintWriter;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.RetriableException;
 
-/** Collects the things that were not copied as they are, and prints each of them once. Used by the command's thread. */
+/**
+ * Collects the things that were not copied as they are, and prints each of them once. Some of them are omissions: the user
+ * has asked for something that the copy lacks, so the command fails. Used by the command's thread.
+ */
 public final class TransferWarnings {
     private final PrintWriter err;
     private final Set<String> warnings = new LinkedHashSet<>();
+    private final Map<String, String> omissionsBySubject = new LinkedHashMap<>();
 
     public TransferWarnings(PrintWriter err) {
         this.err = err;
@@ -26,18 +27,25 @@ public final class TransferWarnings {
         }
     }
 
-    /** Waits for a change, and warns if the target rejects it. Temporary failures are thrown. */
-    void ifRejected(String subject, KafkaFuture<Void> change) {
-        try {
-            await(change);
-        } catch (RetriableException e) {
-            throw e;
-        } catch (ApiException e) {
-            add("The target rejects " + subject + ": " + e.getMessage());
-        }
+    void addOmission(String warning) {
+        addOmission(warning, warning);
+    }
+
+    /** Adds an omission that a later round of a migration may {@link #resolve}. */
+    void addOmission(String subject, String warning) {
+        add(warning);
+        omissionsBySubject.put(subject, warning);
+    }
+
+    void resolve(String subject) {
+        omissionsBySubject.remove(subject);
     }
 
     List<String> all() {
         return List.copyOf(warnings);
+    }
+
+    List<String> omissions() {
+        return List.copyOf(omissionsBySubject.values());
     }
 }

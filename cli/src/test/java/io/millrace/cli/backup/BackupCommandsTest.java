@@ -7,6 +7,7 @@ import io.millrace.cli.transfer.ClusterPolicies;
 import io.millrace.cli.transfer.PolicyReader;
 import io.millrace.cli.transfer.TransferWarnings;
 import io.millrace.cli.transfer.records.LocalCluster;
+import io.millrace.cli.transfer.records.Pieces;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -16,13 +17,21 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -50,7 +59,7 @@ class BackupCommandsTest {
 
     private static ClusterPolicies policies(LocalCluster cluster) {
         var warnings = new TransferWarnings(new PrintWriter(new StringWriter()));
-        return new PolicyReader(cluster.logs().admin(), "cluster", warnings).read(ClusterPolicies.NONE);
+        return new PolicyReader(cluster.logs().admin(), "cluster", true, warnings).read(ClusterPolicies.NONE);
     }
 
     @Test
@@ -97,6 +106,64 @@ class BackupCommandsTest {
             assertThat(guarded.run("restore " + directory)).containsPattern("The target enforces ACLs.*: app");
             assertThat(open.run("restore " + directory)).doesNotContain("enforces ACLs");
         }
+    }
+
+    @Test
+    void restoresMoreAclsThanFitIntoOneRequest(@TempDir Path directory) throws Exception {
+        try (var old = new LocalCluster(directory.resolve("old"), Map.of());
+                var fresh = new LocalCluster(directory.resolve("fresh"), Map.of())) {
+            var entry =
+                    new AccessControlEntry("User:" + "u".repeat(900), "*", AclOperation.READ, AclPermissionType.ALLOW);
+            List<AclBinding> acls = IntStream.range(0, 10_000)
+                    .mapToObj(index -> new AclBinding(
+                            new ResourcePattern(ResourceType.TOPIC, "t" + index, PatternType.LITERAL), entry))
+                    .toList();
+            for (List<AclBinding> piece : Pieces.of(acls)) {
+                old.logs().admin().createAcls(piece).all().get();
+            }
+            old.run("backup " + directory);
+
+            fresh.run("restore " + directory);
+
+            assertThat(policies(fresh).acls()).hasSize(acls.size());
+        }
+    }
+
+    @Test
+    void failsIfTheUserMayNotReadOrWriteTheAcls(@TempDir Path directory) throws Exception {
+        Map<String, String> settings = Map.of("super.users", "User:admin", "allow.everyone.if.no.acl.found", "true");
+        try (var guarded = new LocalCluster(directory.resolve("guarded"), settings);
+                var open = new LocalCluster(directory.resolve("open"), Map.of())) {
+            guarded.produce("kept", "a");
+            var cluster = new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL);
+            var others = new AccessControlEntry("User:ops", "*", AclOperation.ALTER, AclPermissionType.ALLOW);
+            guarded.logs()
+                    .admin()
+                    .createAcls(List.of(new AclBinding(cluster, others)))
+                    .all()
+                    .get();
+            open.run("acl add --user ann --topic orders --read");
+            open.run("backup " + directory.resolve("acls"));
+
+            assertThat(guarded.run(ExitCode.FAILED, "restore " + directory.resolve("acls")))
+                    .containsPattern("The target rejects \\d of the ACLs .*User:ann");
+            assertThat(guarded.run(ExitCode.FAILED, "backup " + directory.resolve("all")))
+                    .contains("Cannot read the ACLs", "The backup is in");
+            guarded.run("backup " + directory.resolve("topic") + " --topic kept");
+            guarded.run("backup " + directory.resolve("accepted") + " --allow-incomplete");
+        }
+    }
+
+    @Test
+    void warnsOfRecordsThatRetentionIsGoingToDelete(@TempDir Path directory) throws Exception {
+        try (var producer = source.producer(Map.of())) {
+            source.run("topic create ancient --config retention.ms=-1");
+            producer.send(new ProducerRecord<>("ancient", 0, 1000L, "k", "v")).get();
+        }
+        source.run("backup " + directory + " --topic ancient");
+
+        assertThat(target.run("restore " + directory + " --topic ancient --config retention.ms=60000"))
+                .contains("older than their retention.ms, which the broker deletes: ancient");
     }
 
     @Test

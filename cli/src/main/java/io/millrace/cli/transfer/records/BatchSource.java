@@ -15,4 +15,7 @@ public interface BatchSource {
 
     /** Returns the present log start offset. */
     long startOffset(TopicPartition partition);
+
+    /** Returns the present high watermark. */
+    long endOffset(TopicPartition partition);
 }

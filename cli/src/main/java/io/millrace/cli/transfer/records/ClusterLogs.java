@@ -41,14 +41,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and imports record batches at the partition leaders of a running cluster. Safe for any thread. */
 public final class ClusterLogs implements BatchSource, AutoCloseable {
-    private static final int FETCH_BYTES = 4 << 20;
     private static final int FETCH_WAIT_MS = 500;
+    private static final int LONG_FETCH_WAIT_MS_MAX = 10_000;
 
     /** The last version of both Fetch and Produce with topic names. Brokers before Kafka 2.8 have no topic ids. */
     private static final short VERSION = 12;
 
-    /** So many empty responses show that compaction has removed the last batches of a log. */
-    private static final int EMPTY_FETCHES = 3;
+    /** After so many empty responses, fetches give the broker more time to read. */
+    private static final int SHORT_FETCHES = 3;
 
     private final Admin admin;
     private final RequestClients clients;
@@ -65,11 +65,13 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
     }
 
     public Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, OffsetSpec spec) {
-        Map<TopicPartition, OffsetSpec> request = new HashMap<>();
-        partitions.forEach(partition -> request.put(partition, spec));
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        RequestRetries.call(() -> await(admin.listOffsets(request).all()))
-                .forEach((partition, info) -> offsets.put(partition, info.offset()));
+        for (List<TopicPartition> piece : Pieces.of(partitions)) {
+            Map<TopicPartition, OffsetSpec> request = new HashMap<>();
+            piece.forEach(partition -> request.put(partition, spec));
+            RequestRetries.call(() -> await(admin.listOffsets(request).all()))
+                    .forEach((partition, info) -> offsets.put(partition, info.offset()));
+        }
         return offsets;
     }
 
@@ -79,17 +81,20 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
                 offsets(List.of(partition), OffsetSpec.earliest()).get(partition));
     }
 
-    long endOffset(TopicPartition partition) {
+    @Override
+    public long endOffset(TopicPartition partition) {
         return Objects.requireNonNull(
                 offsets(List.of(partition), OffsetSpec.latest()).get(partition));
     }
 
     /** Returns the producers of imported transactions whose markers have not been imported yet. */
     public List<ProducerState> openImportedTransactions(Collection<TopicPartition> partitions) {
-        return RequestRetries.call(
-                        () -> await(admin.describeProducers(partitions).all()))
-                .values()
-                .stream()
+        return Pieces.of(partitions).stream()
+                .flatMap(piece ->
+                        RequestRetries.call(
+                                () -> await(admin.describeProducers(piece).all()))
+                                .values()
+                                .stream())
                 .flatMap(partition -> partition.activeProducers().stream())
                 .filter(producer -> RecordImport.isImported(producer.producerId())
                         && producer.currentTransactionStartOffset().isPresent())
@@ -104,7 +109,9 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
             PartitionRange wanted = rest;
             try {
                 return RequestRetries.call(
-                        () -> atLeader(range.partition(), leader -> fetch(leader, wanted, emptyFetches)));
+                        () -> atLeader(range.partition(), leader -> read(leader, wanted, emptyFetches)));
+            } catch (ResponseBuffers.Refused e) {
+                BatchMemory.reserve(e.bytes);
             } catch (OffsetOutOfRangeException e) {
                 rest = wanted.from(startOffset(range.partition())); // retention has deleted records meanwhile
                 if (rest.equals(wanted)) {
@@ -119,31 +126,66 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
         return List.of();
     }
 
-    private List<ByteBuffer> fetch(Node leader, PartitionRange range, AtomicInteger emptyFetches) {
+    private List<ByteBuffer> read(Node leader, PartitionRange range, AtomicInteger emptyFetches) {
+        boolean patient = emptyFetches.get() >= SHORT_FETCHES;
+        Fetched fetched = fetch(
+                leader, range, patient ? Math.min(clients.timeoutMs() / 2, LONG_FETCH_WAIT_MS_MAX) : FETCH_WAIT_MS);
+        if (!fetched.batches().isEmpty()) {
+            return fetched.batches().stream()
+                    .filter(batch -> RawBatches.baseOffset(batch) < range.end())
+                    .toList();
+        }
+        emptyFetches.incrementAndGet();
+        if (patient && range.compacted() && fetched.mayBeGap() && isGap(leader, range)) {
+            return List.of();
+        }
+        throw new TimeoutException(range.partition() + " returns no records at offset " + range.start()
+                + ", although it ends at " + range.end());
+    }
+
+    private boolean isGap(Node leader, PartitionRange range) {
+        TopicPartition partition = range.partition();
+        return CompactedEnd.isGap(
+                range.start(),
+                time -> Optional.of(await(admin.listOffsets(Map.of(partition, OffsetSpec.forTimestamp(time)))
+                                .partitionResult(partition)))
+                        .filter(found -> found.offset() >= 0)
+                        .map(found -> new CompactedEnd.Found(found.offset(), found.timestamp())),
+                offset -> {
+                    var earlier = new PartitionRange(partition, offset, range.end(), true);
+                    List<ByteBuffer> batches =
+                            fetch(leader, earlier, FETCH_WAIT_MS).batches();
+                    return !batches.isEmpty() && RawBatches.endOffset(batches.getLast()) <= range.start();
+                });
+    }
+
+    /**
+     * @param batches from the start of the range on, also those behind its end
+     * @param mayBeGap false if the response shows another reason for having no batches
+     */
+    private record Fetched(List<ByteBuffer> batches, boolean mayBeGap) {}
+
+    private Fetched fetch(Node leader, PartitionRange range, int waitMs) {
         var wanted = new FetchRequest.PartitionData(
-                Uuid.ZERO_UUID, range.start(), FetchRequest.INVALID_LOG_START_OFFSET, FETCH_BYTES, Optional.empty());
+                Uuid.ZERO_UUID,
+                range.start(),
+                FetchRequest.INVALID_LOG_START_OFFSET,
+                BatchMemory.READ_BYTES,
+                Optional.empty());
         var response = (FetchResponse) clients.send(
                 leader,
-                FetchRequest.Builder.forConsumer(VERSION, FETCH_WAIT_MS, 1, Map.of(range.partition(), wanted))
-                        .setMaxBytes(FETCH_BYTES));
+                FetchRequest.Builder.forConsumer(VERSION, waitMs, 1, Map.of(range.partition(), wanted))
+                        .setMaxBytes(BatchMemory.READ_BYTES));
         requireNone(response.error(), range.partition(), null);
         var data = response.responseData(Map.of(), VERSION).get(range.partition());
-        if (data != null) {
-            requireNone(Errors.forCode(data.errorCode()), range.partition(), null);
-            ByteBuffer records = ((MemoryRecords) FetchResponse.recordsOrFail(data)).buffer();
-            List<ByteBuffer> batches = RawBatches.split(records, range.until(Long.MAX_VALUE));
-            if (!batches.isEmpty()) {
-                return batches.stream()
-                        .filter(batch -> RawBatches.baseOffset(batch) < range.end())
-                        .toList();
-            }
-            boolean mayBeGap =
-                    range.compacted() && response.throttleTimeMs() == 0 && data.highWatermark() >= range.end();
-            if (mayBeGap && emptyFetches.incrementAndGet() >= EMPTY_FETCHES) {
-                return List.of();
-            }
+        if (data == null) {
+            return new Fetched(List.of(), false);
         }
-        throw new TimeoutException(range.partition() + " returns no records at offset " + range.start());
+        requireNone(Errors.forCode(data.errorCode()), range.partition(), null);
+        ByteBuffer records = ((MemoryRecords) FetchResponse.recordsOrFail(data)).buffer();
+        return new Fetched(
+                RawBatches.split(records, range.until(Long.MAX_VALUE)),
+                response.throttleTimeMs() == 0 && data.highWatermark() >= range.end());
     }
 
     /**

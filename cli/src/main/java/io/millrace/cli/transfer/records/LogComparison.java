@@ -6,21 +6,23 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.RecordImport;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
  * Compares a partition in source and target. Both apply retention and compaction at their own times. So a record may be
- * missing on one side if it is before that log's start or if the topic is compacted. All others must be equal.
+ * missing on one side if it is before that log's start, or if the topic is compacted and it is not the latest of its key.
+ * All others must be equal. Used by one thread.
  */
 public final class LogComparison {
     private final BatchSource source;
     private final BatchSource target;
+
+    /** Set when the comparison finds a record of a compacted log on one side only. */
+    private boolean onlyInSource;
+
+    private boolean onlyInTarget;
 
     public LogComparison(BatchSource source, BatchSource target) {
         this.source = source;
@@ -36,12 +38,31 @@ public final class LogComparison {
     }
 
     /**
-     * Reads the range from both sides.
+     * Compares a part of the partition.
      *
      * @return the number of equal records, without transaction markers
      * @throws CliException at the first difference
      */
     public long compare(PartitionRange range, BatchProgress progress) {
+        return compare(range, progress, false);
+    }
+
+    /** As {@link #compare}, but also finds the keys of a compacted topic that only the source has deleted. */
+    public long compareAll(PartitionRange range, BatchProgress progress) {
+        return compare(range, progress, true);
+    }
+
+    private long compare(PartitionRange range, BatchProgress progress, boolean withDeletions) {
+        onlyInSource = false;
+        onlyInTarget = false;
+        long equal = compareBatches(range, progress);
+        if (range.compacted() && (onlyInSource || (onlyInTarget && withDeletions))) {
+            new LatestRecords(source, target, range, progress, LatestRecords.KEYS_MAX).check(withDeletions);
+        }
+        return equal;
+    }
+
+    private long compareBatches(PartitionRange range, BatchProgress progress) {
         var originals = new Side(source, range, (offsets, batches) -> {
             batches.forEach(RawBatches::mapProducerId);
             progress.advanced(offsets, batches);
@@ -51,10 +72,12 @@ public final class LogComparison {
         while (originals.hasNext() || copies.hasNext()) {
             if (!copies.hasNext() || (originals.hasNext() && originals.end() <= copies.base())) {
                 originals.skipMissingIn(copies, "it lacks offset ");
+                onlyInSource = true;
             } else if (!originals.hasNext() || copies.end() <= originals.base()) {
                 copies.skipMissingIn(originals, "the source has no record at offset ");
+                onlyInTarget = true;
             } else {
-                equal += compareBatches(range, originals.batches.element(), copies.batches.element());
+                equal += compareBatch(range, originals.batches.element(), copies.batches.element());
                 long end = Math.min(originals.end(), copies.end());
                 originals.skipIfEndsAt(end);
                 copies.skipIfEndsAt(end);
@@ -70,7 +93,7 @@ public final class LogComparison {
         }
     }
 
-    private static int compareBatches(PartitionRange range, ByteBuffer original, ByteBuffer copy) {
+    private int compareBatch(PartitionRange range, ByteBuffer original, ByteBuffer copy) {
         int equal;
         if (RawBatches.baseOffset(original) == RawBatches.baseOffset(copy)
                 && contents(original).equals(contents(copy))) {
@@ -88,21 +111,24 @@ public final class LogComparison {
         return batch.duplicate().position(RecordBatchFormat.MAGIC);
     }
 
-    private static int compareRecords(TopicPartition partition, ByteBuffer original, ByteBuffer copy) {
-        Map<Long, SimpleRecord> originals = new HashMap<>();
-        MemoryRecords.readableRecords(original)
-                .records()
-                .forEach(record -> originals.put(record.offset(), new SimpleRecord(record)));
+    private int compareRecords(TopicPartition partition, ByteBuffer original, ByteBuffer copy) {
         int equal = 0;
-        for (var record : MemoryRecords.readableRecords(copy).records()) {
-            SimpleRecord expected = originals.get(record.offset());
-            if (expected != null) {
-                if (!expected.equals(new SimpleRecord(record))) {
-                    throw differs(partition, "it has another record at offset " + record.offset());
+        try (var originals = new RecordStream(original);
+                var copies = new RecordStream(copy)) {
+            RecordStream.Digest expected = originals.nextDigest();
+            RecordStream.Digest found = copies.nextDigest();
+            while (expected != null && found != null) {
+                int order = Long.compare(expected.offset(), found.offset());
+                if (order == 0 && !expected.equals(found)) {
+                    throw differs(partition, "it has another record at offset " + found.offset());
                 }
-                equal++;
+                equal += order == 0 ? 1 : 0;
+                expected = order <= 0 ? originals.nextDigest() : expected;
+                found = order >= 0 ? copies.nextDigest() : found;
             }
         }
+        onlyInSource |= equal < RecordBatchFormat.recordCount(original, 0);
+        onlyInTarget |= equal < RecordBatchFormat.recordCount(copy, 0);
         return equal;
     }
 

@@ -48,7 +48,7 @@ public final class PartitionWorkers {
         try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
             var results = new ExecutorCompletionService<PartitionRange>(threads);
             for (PartitionRange range : ranges) {
-                var _ = results.submit(() -> task.accept(range, progress), range);
+                var _ = results.submit(() -> BatchMemory.run(() -> task.accept(range, progress)), range);
             }
             try {
                 awaitAll(results, ranges.size(), nanos -> activity + ": " + done.progress(total, nanos));
@@ -56,6 +56,9 @@ public final class PartitionWorkers {
                 threads.shutdownNow();
             }
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
             throw e.getCause() instanceof RuntimeException cause ? cause : new KafkaException(e);
         } catch (InterruptedException e) {
             throw new InterruptException(e);

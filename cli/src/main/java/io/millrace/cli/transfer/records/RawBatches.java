@@ -5,11 +5,14 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.RecordImport;
 import io.millrace.protocol.TransactionMarker;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
@@ -18,6 +21,12 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
 /** Splits, joins and creates record batches. Each batch is a buffer of its own that starts at index 0. */
 public final class RawBatches {
+    /** Version and type. */
+    private static final int CONTROL_KEY_BYTES = 4;
+
+    /** By how much the two varints of a record can grow. */
+    private static final int RECORD_GROWTH_BYTES_MAX = 5;
+
     private RawBatches() {}
 
     /** Returns the complete batches that overlap the range, with verified checksums and in format v2. */
@@ -34,12 +43,29 @@ public final class RawBatches {
             if (batch.lastOffset() >= range.start() && batch.baseOffset() < range.end()) {
                 batches.add(
                         batch.magic() == RecordBatch.MAGIC_VALUE_V2
-                                ? records.slice(at, batch.sizeInBytes())
+                                ? importable(records.slice(at, batch.sizeInBytes()))
                                 : upgrade(batch));
             }
             at += batch.sizeInBytes();
         }
         return batches;
+    }
+
+    /**
+     * Replaces control batches that are no transaction markers with empty ones. Consumers skip both. Redpanda writes such a
+     * batch when a transaction begins, and with a low producer id its key reads like that of an abort marker.
+     */
+    private static ByteBuffer importable(ByteBuffer batch) {
+        if (!RecordBatchFormat.isControl(batch, 0) || RecordBatchFormat.recordCount(batch, 0) == 0) {
+            return batch;
+        }
+        ByteBuffer key =
+                MemoryRecords.readableRecords(batch).records().iterator().next().key();
+        boolean hasType = key != null && key.remaining() == CONTROL_KEY_BYTES;
+        int type = hasType ? key.getShort(key.position() + Short.BYTES) : -1;
+        return type == ControlRecordType.ABORT.type() || type == ControlRecordType.COMMIT.type()
+                ? batch
+                : empty(baseOffset(batch), endOffset(batch));
     }
 
     /** Converts a batch in a format from before Kafka 0.11, which old logs can still have. */
@@ -59,32 +85,36 @@ public final class RawBatches {
 
     /** Encodes a batch again with a lower base offset, as if compaction had removed its first records. All records stay the same. */
     static ByteBuffer withBaseOffset(ByteBuffer batch, long baseOffset) {
-        RecordBatch old = MemoryRecords.readableRecords(batch).firstBatch();
-        int gap = Math.toIntExact(old.baseOffset() - baseOffset);
-        try (var builder = new MemoryRecordsBuilder(
-                new ByteBufferOutputStream(old.sizeInBytes()),
-                old.magic(),
-                Compression.of(old.compressionType()).build(),
-                old.timestampType(),
-                baseOffset,
-                old.maxTimestamp(),
-                old.producerId(),
-                old.producerEpoch(),
-                old.baseSequence() < 0
-                        ? old.baseSequence()
-                        : DefaultRecordBatch.decrementSequence(old.baseSequence(), gap),
-                old.isTransactional(),
-                old.isControlBatch(),
-                old.partitionLeaderEpoch(),
-                Integer.MAX_VALUE,
-                old.deleteHorizonMs().orElse(RecordBatch.NO_TIMESTAMP))) {
-            old.forEach(builder::append);
-            builder.overrideLastOffset(old.lastOffset());
-            return builder.build().buffer();
+        int gap = Math.toIntExact(baseOffset(batch) - baseOffset);
+        int growth = batch.remaining() / 64
+                + RECORD_GROWTH_BYTES_MAX * Math.min(RecordBatchFormat.recordCount(batch, 0), batch.remaining());
+        var bytes = new ByteBufferOutputStream(batch.remaining() + growth);
+        bytes.write(batch.slice(0, RecordBatchFormat.HEADER_SIZE));
+        try (var records = new RecordStream(batch);
+                var out = new DataOutputStream(
+                        RecordStream.compression(batch).wrapForOutput(bytes, RecordBatchFormat.MAGIC_V2))) {
+            while (records.next()) {
+                records.writeTo(out, gap);
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            throw RecordStream.malformed(batch, e);
         }
+        ByteBuffer moved = bytes.buffer().flip();
+        int sequence = RecordBatchFormat.baseSequence(batch, 0);
+        moved.putLong(RecordBatchFormat.BASE_OFFSET, baseOffset)
+                .putInt(RecordBatchFormat.LENGTH, moved.remaining() - RecordBatchFormat.LOG_OVERHEAD)
+                .putInt(RecordBatchFormat.LAST_OFFSET_DELTA, RecordBatchFormat.lastOffsetDelta(batch, 0) + gap)
+                .putInt(
+                        RecordBatchFormat.BASE_SEQUENCE,
+                        sequence < 0 ? sequence : DefaultRecordBatch.decrementSequence(sequence, gap));
+        return moved.putInt(RecordBatchFormat.CRC, RecordBatchFormat.computeCrc(moved, 0));
     }
 
+    /** Returns the batches in one buffer. A single batch is not copied, because it may be large. */
     public static ByteBuffer join(List<ByteBuffer> batches) {
+        if (batches.size() == 1) {
+            return batches.getFirst().duplicate();
+        }
         ByteBuffer joined = ByteBuffer.allocate(
                 batches.stream().mapToInt(ByteBuffer::remaining).sum());
         batches.forEach(batch -> joined.put(batch.duplicate()));

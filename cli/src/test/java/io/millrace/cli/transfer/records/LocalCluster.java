@@ -82,6 +82,12 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
+    /** Appends a batch without records to partition 0. */
+    public void appendGap(String topic, long start, long end) {
+        assertThat(logs.append(new TopicPartition(topic, 0), RawBatches.empty(start, end)))
+                .isTrue();
+    }
+
     /** Returns the committed records of partition 0 as OFFSET:VALUE. */
     public List<String> read(String topic) {
         var partition = new TopicPartition(topic, 0);

@@ -59,6 +59,11 @@ class PartitionCopyTest {
         public long startOffset(TopicPartition partition) {
             return start;
         }
+
+        @Override
+        public long endOffset(TopicPartition partition) {
+            return batches.getLast().lastBatch().orElseThrow().nextOffset();
+        }
     }
 
     private static SimpleRecord record(String value) {

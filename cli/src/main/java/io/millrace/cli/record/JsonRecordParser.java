@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -14,6 +15,8 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -30,9 +33,17 @@ import org.jspecify.annotations.Nullable;
  * partition               a number
  * topic, offset           ignored, so that the output of {@code millrace consume --json} can be produced again
  * </pre>
+ *
+ * A line with an offset may be from a download of the console. Its keys and values are then {@link DownloadedBytes}.
  */
 public final class JsonRecordParser implements RecordParser {
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE) // the length of lines is limited
+                    .build())
+            .build();
+
+    private static final long NO_TIMESTAMP = ConsumerRecord.NO_TIMESTAMP;
 
     private final RecordDefaults defaults;
 
@@ -43,7 +54,7 @@ public final class JsonRecordParser implements RecordParser {
     /** Skips blank lines, which many files have at their end. */
     @Override
     public boolean isSkipped(byte[] line) {
-        return new String(line, StandardCharsets.ISO_8859_1).isBlank();
+        return IntStream.range(0, line.length).allMatch(at -> Character.isWhitespace(line[at]));
     }
 
     @Override
@@ -69,49 +80,79 @@ public final class JsonRecordParser implements RecordParser {
         }
     }
 
+    /** A key or value. The meaning of an object depends on the rest of the line. */
+    private static final class Content {
+        static final Content NULL = new Content(null, false);
+
+        private final byte @Nullable [] bytes;
+        private final boolean isObject;
+
+        Content(byte @Nullable [] bytes, boolean isObject) {
+            this.bytes = bytes;
+            this.isObject = isObject;
+        }
+
+        byte @Nullable [] resolve(boolean mayBeDownload, String name) throws IOException {
+            return bytes != null && isObject && mayBeDownload ? DownloadedBytes.read(FACTORY, bytes, name) : bytes;
+        }
+    }
+
+    private record HeaderField(String name, Content value) {}
+
     /** The fields of one object. */
     private static final class Fields {
-        private byte @Nullable [] key;
-        private byte @Nullable [] value;
+        private Content key = Content.NULL;
+        private Content value = Content.NULL;
         private @Nullable Long timestampMs;
         private @Nullable Integer partition;
-        private final List<Header> headers = new ArrayList<>();
+        private boolean hasOffset;
+        private final List<HeaderField> headers = new ArrayList<>();
 
         void read(String name, JsonParser json) throws IOException {
             switch (name) {
-                case "key" -> key = bytes(json);
+                case "key" -> key = content(json);
                 case "keyBase64" -> key = base64(json);
-                case "value" -> value = bytes(json);
+                case "value" -> value = content(json);
                 case "valueBase64" -> value = base64(json);
                 case "headers" -> readHeaders(json, headers);
                 case "timestamp" -> timestampMs = timestamp(json);
-                case "partition" -> partition = json.currentToken() == JsonToken.VALUE_NULL ? null : integer(json);
-                case "topic", "offset" -> json.skipChildren();
+                case "partition" -> partition = json.currentToken() == JsonToken.VALUE_NULL ? null : partition(json);
+                case "topic", "offset" -> {
+                    hasOffset |= name.equals("offset");
+                    json.skipChildren();
+                }
+                case "headersCut" ->
+                    throw new RecordFormatException(
+                            "the download has only some of its headers. " + DownloadedBytes.COPY_INSTEAD);
                 default ->
                     throw new RecordFormatException("it has the unknown field '" + name
                             + "'. Use key, value, keyBase64, valueBase64, headers, timestamp or partition");
             }
         }
 
-        ProducerRecord<byte[], byte[]> toRecord(RecordDefaults defaults) {
+        ProducerRecord<byte[], byte[]> toRecord(RecordDefaults defaults) throws IOException {
             List<Header> all = new ArrayList<>(defaults.headers());
-            all.addAll(headers);
+            for (HeaderField header : headers) {
+                all.add(new RecordHeader(
+                        header.name(), header.value().resolve(hasOffset, "the header '" + header.name() + "'")));
+            }
             return new ProducerRecord<>(
                     defaults.topic(),
                     partition == null ? defaults.partition() : partition,
                     timestampMs,
-                    defaults.keyOr(key),
-                    value,
+                    defaults.keyOr(key.resolve(hasOffset, "the key")),
+                    value.resolve(hasOffset, "the value"),
                     all);
         }
     }
 
-    private static byte @Nullable [] bytes(JsonParser json) throws IOException {
-        return switch (json.currentToken()) {
-            case VALUE_NULL -> null;
-            case VALUE_STRING -> json.getText().getBytes(StandardCharsets.UTF_8);
-            default -> jsonText(json).getBytes(StandardCharsets.UTF_8);
-        };
+    private static Content content(JsonParser json) throws IOException {
+        JsonToken token = json.currentToken();
+        if (token == JsonToken.VALUE_NULL) {
+            return Content.NULL;
+        }
+        String text = token == JsonToken.VALUE_STRING ? json.getText() : jsonText(json);
+        return new Content(text.getBytes(StandardCharsets.UTF_8), token == JsonToken.START_OBJECT);
     }
 
     private static String jsonText(JsonParser json) throws IOException {
@@ -122,32 +163,37 @@ public final class JsonRecordParser implements RecordParser {
         return text.toString();
     }
 
-    private static byte @Nullable [] base64(JsonParser json) throws IOException {
+    private static Content base64(JsonParser json) throws IOException {
         if (json.currentToken() == JsonToken.VALUE_NULL) {
-            return null;
+            return Content.NULL;
         }
         try {
-            return Base64.getDecoder().decode(json.getText());
+            return new Content(Base64.getDecoder().decode(json.getText()), false);
         } catch (IllegalArgumentException e) {
             throw new RecordFormatException("'" + json.currentName() + "' is not base64: " + e.getMessage());
         }
     }
 
-    private static int integer(JsonParser json) throws IOException {
-        if (json.currentToken() != JsonToken.VALUE_NUMBER_INT) {
-            throw new RecordFormatException("'" + json.currentName() + "' is not an integer");
+    private static int partition(JsonParser json) throws IOException {
+        if (json.currentToken() != JsonToken.VALUE_NUMBER_INT || json.getIntValue() < 0) {
+            throw new RecordFormatException("'partition' must be an integer from 0 on, not " + json.getText());
         }
         return json.getIntValue();
     }
 
+    /** Consumers get the timestamp -1 for a record that has none. */
     private static @Nullable Long timestamp(JsonParser json) throws IOException {
-        return switch (json.currentToken()) {
-            case VALUE_NULL -> null;
+        long timestampMs = switch (json.currentToken()) {
+            case VALUE_NULL -> NO_TIMESTAMP;
             case VALUE_NUMBER_INT -> json.getLongValue();
             case VALUE_STRING -> instant(json.getText()).toEpochMilli();
             default ->
                 throw new RecordFormatException("'timestamp' must be milliseconds or a time like 2026-01-31T12:00:00Z");
         };
+        if (timestampMs < NO_TIMESTAMP) {
+            throw new RecordFormatException("'timestamp' must not be before 1970, but it is " + json.getText());
+        }
+        return timestampMs == NO_TIMESTAMP ? null : timestampMs;
     }
 
     private static Instant instant(String text) {
@@ -158,14 +204,14 @@ public final class JsonRecordParser implements RecordParser {
         }
     }
 
-    private static void readHeaders(JsonParser json, List<Header> headers) throws IOException {
+    private static void readHeaders(JsonParser json, List<HeaderField> headers) throws IOException {
         switch (json.currentToken()) {
             case VALUE_NULL -> {}
             case START_OBJECT -> {
                 while (json.nextToken() != JsonToken.END_OBJECT) {
                     String name = json.currentName();
                     json.nextToken();
-                    headers.add(new RecordHeader(name, bytes(json)));
+                    headers.add(new HeaderField(name, content(json)));
                 }
             }
             case START_ARRAY -> {
@@ -177,18 +223,18 @@ public final class JsonRecordParser implements RecordParser {
         }
     }
 
-    private static Header header(JsonParser json) throws IOException {
+    private static HeaderField header(JsonParser json) throws IOException {
         if (json.currentToken() != JsonToken.START_OBJECT) {
             throw new RecordFormatException("'headers' must contain objects with key and value");
         }
         String name = null;
-        byte[] value = null;
+        Content value = Content.NULL;
         while (json.nextToken() != JsonToken.END_OBJECT) {
             String field = json.currentName();
             json.nextToken();
             switch (field) {
                 case "key" -> name = json.getText();
-                case "value" -> value = bytes(json);
+                case "value" -> value = content(json);
                 case "valueBase64" -> value = base64(json);
                 default -> throw new RecordFormatException("a header has the unknown field '" + field + "'");
             }
@@ -196,6 +242,6 @@ public final class JsonRecordParser implements RecordParser {
         if (name == null) {
             throw new RecordFormatException("a header has no 'key'");
         }
-        return new RecordHeader(name, value);
+        return new HeaderField(name, value);
     }
 }

@@ -200,6 +200,15 @@ final class ProduceRun {
 
     private CliException explain(Exception error, long lineNumber) {
         Throwable cause = CommandErrors.unwrapped(error);
+        // For a partition that the topic lacks, the text begins with "Partition".
+        if (cause instanceof TimeoutException
+                && String.valueOf(cause.getMessage()).startsWith("Partition ")) {
+            return new CliException(
+                    ExitCode.NOT_FOUND,
+                    "Line " + lineNumber + " was not written: topic '" + topic
+                            + "' lacks its partition. Add partitions with 'millrace topic alter', or leave the partition out.",
+                    cause);
+        }
         if (cause instanceof TimeoutException
                 && String.valueOf(cause.getMessage()).contains("not present in metadata")) {
             return CliException.topicNotFound(topic);

@@ -98,6 +98,33 @@ class RecordParserTest {
                 .isEqualTo("v");
     }
 
+    @Test
+    void takesAnObjectForPartOfADownloadOnlyWithItsExactFieldsAndAnOffset() {
+        String part = "{\"size\":2,\"cut\":false,\"format\":\"text\",\"text\":\"hi\"}";
+        String other = part.replace("}", ",\"more\":1}");
+
+        assertThat(string(json("{\"value\":" + part + ",\"offset\":7}").value()))
+                .isEqualTo("hi");
+        assertThat(string(json("{\"value\":" + part + "}").value())).isEqualTo(part);
+        assertThat(string(json("{\"offset\":7,\"value\":" + other + "}").value()))
+                .isEqualTo(other);
+    }
+
+    @Test
+    void rejectsADownloadThatLacksBytes() {
+        String line = "{\"offset\":7,\"key\":{\"size\":3,\"cut\":true,\"format\":\"binary\",\"hex\":\"ff00\"}}";
+
+        assertThatThrownBy(() -> json(line)).hasMessageContaining("only the start of the key");
+        assertThatThrownBy(() -> json(line.replace("true", "false"))).hasMessageContaining("the key has 2 bytes");
+    }
+
+    @Test
+    void acceptsWhatConsumePrintsForRecordsWithoutTimestampAndLargeOnes() {
+        assertThat(json("{\"timestamp\":-1}").timestamp()).isNull();
+        assertThat(json("{\"value\":\"" + "x".repeat(20_000_001) + "\"}").value())
+                .hasSize(20_000_001);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -114,6 +141,8 @@ class RecordParserTest {
                 "{\"headers\":1}",
                 "{\"headers\":[1]}",
                 "{\"headers\":[{\"value\":\"1\"}]}",
+                "{\"partition\":-1}",
+                "{\"timestamp\":-2}",
                 "{\"partition\":99999999999}"
             })
     void rejectsInvalidJsonRecords(String line) {

@@ -4,6 +4,7 @@ import io.millrace.broker.console.view.JsonObject;
 import io.millrace.broker.search.DecodedBytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import org.apache.kafka.common.header.Header;
@@ -28,13 +29,14 @@ final class RecordView {
                         .put("value", data(value == null ? null : ByteBuffer.wrap(value), bytesMax)));
             }
         }
-        return new JsonObject()
+        JsonObject json = new JsonObject()
                 .put("partition", partition)
                 .put("offset", entry.offset())
                 .put("timestamp", entry.timestamp())
                 .put("key", data(entry.key(), bytesMax))
                 .put("value", data(entry.value(), bytesMax))
                 .put("headers", headers);
+        return entry.headers().length > HEADERS_MAX ? json.put("headersCut", true) : json;
     }
 
     /** Returns null for null, otherwise an object with either {@code text} or {@code hex}, and for a known binary format {@code decoded}. */
@@ -48,7 +50,7 @@ final class RecordView {
         JsonObject data =
                 new JsonObject().put("size", size).put("cut", size > bytesMax).put("format", guess.format());
         if (guess.content() instanceof String
-                || (guess.format().equals("JSON") && Utils.utf8(shown).indexOf(0) < 0)) {
+                || (guess.format().equals("JSON") && isExactText(shown, size > bytesMax))) {
             return data.put("text", Utils.utf8(shown));
         }
         if (!(guess.content() instanceof byte[])) {
@@ -56,5 +58,11 @@ final class RecordView {
             data.put("decoded", decoded.substring(0, Math.min(decoded.length(), bytesMax)));
         }
         return data.put("hex", HexFormat.of().formatHex(shown));
+    }
+
+    /** The JSON parser also accepts UTF-16 and some invalid UTF-8. A download could not restore those from text. */
+    private static boolean isExactText(byte[] bytes, boolean cut) {
+        String text = Utils.utf8(bytes);
+        return text.indexOf(0) < 0 && (cut || Arrays.equals(Utils.utf8(text), bytes));
     }
 }

@@ -55,7 +55,8 @@ export async function details(topic, listed) {
 /** @param {string} topic @param {StoredRecord[]} listed */
 export async function download(topic, listed) {
   const records = [];
-  for (const record of listed) records.push(await complete(topic, record));
+  // In the order of the log, so that the latest record of a key stays the latest when the file is produced.
+  for (const record of listed.toSorted((a, b) => a.offset - b.offset)) records.push(await complete(topic, record));
   save(topic, records);
 }
 

@@ -21,8 +21,12 @@ final class CommandRunner {
     private CommandRunner() {}
 
     static int run(String[] args, PrintWriter out, PrintWriter err) {
-        return commandLine(model(MillraceCommand.class, List.of(args)), out, err)
-                .execute(args);
+        CommandLine command = commandLine(model(MillraceCommand.class, List.of(args)), out, err);
+        try {
+            return command.execute(args);
+        } catch (OutOfMemoryError e) {
+            return FailureOutput.print(CommandErrors.explain(e), command);
+        }
     }
 
     /** Models only the subcommand that the first words name, if any: reading the annotations of all takes longer than most commands. */

@@ -4,6 +4,7 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -15,9 +16,15 @@ public final class Main {
 
     public static void main(String[] args) {
         ServiceProviders.preselect(System.getProperties());
-        PrintWriter err = writer(FileDescriptor.err);
+        PrintWriter err = writer(new FileOutputStream(FileDescriptor.err));
         printMessages(UnknownEnvironmentVariables.warnings(System.getenv()), err);
-        int exitCode = run(args, writer(FileDescriptor.out), err);
+        var out = new StandardOutput(new FileOutputStream(FileDescriptor.out));
+        int exitCode = run(args, writer(out), err);
+        String lostOutput = out.problem();
+        if (lostOutput != null && exitCode == ExitCode.DONE && !(args.length > 0 && args[0].equals("start"))) {
+            printMessages(List.of(lostOutput), err);
+            exitCode = ExitCode.FAILED;
+        }
         // Only if necessary, because System.exit opens every jar in its search for a logger.
         if (exitCode != ExitCode.DONE || otherThreadKeepsJvmAlive()) {
             System.exit(exitCode);
@@ -67,7 +74,7 @@ public final class Main {
         err.flush();
     }
 
-    private static PrintWriter writer(FileDescriptor descriptor) {
-        return new PrintWriter(new OutputStreamWriter(new FileOutputStream(descriptor), StandardCharsets.UTF_8), false);
+    private static PrintWriter writer(OutputStream stream) {
+        return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), false);
     }
 }

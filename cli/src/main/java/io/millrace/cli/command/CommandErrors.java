@@ -68,6 +68,14 @@ public final class CommandErrors {
                         "The client property sasl.jaas.config is missing or invalid. For SCRAM, write:"
                                 + " org.apache.kafka.common.security.scram.ScramLoginModule required"
                                 + " username=\"USER\" password=\"PASSWORD\";");
+            case OutOfMemoryError e ->
+                failure(
+                        ExitCode.FAILED,
+                        e,
+                        "The command has stopped, because its heap of "
+                                + (Runtime.getRuntime().maxMemory() >> 20)
+                                + " MB is too small. Run it again with more, such as MILLRACE_JAVA_OPTS=-Xmx"
+                                + Math.ceilDiv(4 * Runtime.getRuntime().maxMemory(), 1 << 30) + "g.");
             case ConfigException e -> failure(ExitCode.USAGE, e, message + '.');
             case KafkaException e -> failure(ExitCode.FAILED, e, message + '.');
             default ->

@@ -223,6 +223,8 @@ public final class ConsumeCommand extends CliCommand {
         config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
         config.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
         config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+        // The consumer holds a response of each broker, and a poll decompresses up to 500 records of them.
+        config.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, 8 << 20);
         if (group != null) {
             config.put(ConsumerConfig.GROUP_ID_CONFIG, group);
         }

@@ -1,17 +1,24 @@
 package io.millrace.cli.record;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.millrace.cli.output.JsonText;
+import com.fasterxml.jackson.core.StreamWriteFeature;
 import java.io.IOException;
+import java.io.Writer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /** Formats records as JSON, one object per line. {@link JsonRecordParser} reads the same format. */
 public final class JsonFormatter implements RecordFormatter {
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+            .disable(StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
+            .build();
+
     @Override
-    public String format(ConsumerRecord<byte[], byte[]> consumed) {
-        return JsonText.write(json -> {
+    public void write(ConsumerRecord<byte[], byte[]> consumed, Writer out) throws IOException {
+        try (JsonGenerator json = FACTORY.createGenerator(out)) {
             json.writeStartObject();
             json.writeStringField("topic", consumed.topic());
             json.writeNumberField("partition", consumed.partition());
@@ -21,7 +28,7 @@ public final class JsonFormatter implements RecordFormatter {
             writeBytes(json, "value", consumed.value());
             writeHeaders(json, consumed.headers());
             json.writeEndObject();
-        });
+        }
     }
 
     private static void writeHeaders(JsonGenerator json, Iterable<Header> headers) throws IOException {
@@ -38,13 +45,11 @@ public final class JsonFormatter implements RecordFormatter {
     private static void writeBytes(JsonGenerator json, String name, byte @Nullable [] bytes) throws IOException {
         if (bytes == null) {
             json.writeNullField(name);
-            return;
-        }
-        String text = ByteText.utf8(bytes).orElse(null);
-        if (text != null) {
-            json.writeStringField(name, text);
+        } else if (ByteText.isUtf8(bytes)) {
+            json.writeFieldName(name);
+            json.writeString(ByteText.reader(bytes), -1);
         } else {
-            json.writeStringField(name + "Base64", ByteText.base64(bytes));
+            json.writeBinaryField(name + "Base64", bytes);
         }
     }
 }

@@ -1,9 +1,11 @@
 package io.millrace.cli.record;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Splits a stream of bytes into lines that end with LF or CRLF. A line that is longer than the limit is an error. */
@@ -29,35 +31,35 @@ public final class LineReader {
 
     /** Returns the next line without its line ending, or null at the end of the stream. The last line may lack a newline. */
     public byte @Nullable [] next() throws IOException {
-        var line = new ByteArrayOutputStream(256);
-        boolean hasBytes = false;
-        while (from < to || fill()) {
-            hasBytes = true;
+        // A growing array would take up to three times the size of a long line.
+        List<byte[]> pieces = new ArrayList<>();
+        int size = 0;
+        boolean hasNewline = false;
+        while (!hasNewline && (from < to || fill())) {
             int end = indexOfNewline();
-            append(line, end);
-            if (end < to) {
-                from = end + 1;
+            size += end - from;
+            if (size > maxLineBytes) {
                 lineNumber++;
-                return withoutCarriageReturn(line.toByteArray());
+                throw new RecordFormatException("it is longer than " + maxLineBytes + " bytes, the limit for a record");
             }
-            from = to;
+            if (end > from) {
+                pieces.add(Arrays.copyOfRange(buffer, from, end));
+            }
+            hasNewline = end < to;
+            from = Math.min(end + 1, to);
         }
-        if (!hasBytes) {
+        if (!hasNewline && size == 0) {
             return null;
         }
         lineNumber++;
-        return line.toByteArray();
+        boolean hasCarriageReturn = hasNewline && size > 0 && pieces.getLast()[pieces.getLast().length - 1] == '\r';
+        return join(pieces, hasCarriageReturn ? size - 1 : size);
     }
 
-    private static byte[] withoutCarriageReturn(byte[] line) {
-        return line.length > 0 && line[line.length - 1] == '\r' ? Arrays.copyOf(line, line.length - 1) : line;
-    }
-
-    private void append(ByteArrayOutputStream line, int end) {
-        if (line.size() + (end - from) > maxLineBytes) {
-            throw new RecordFormatException("it is longer than " + maxLineBytes + " bytes, the limit for a record");
-        }
-        line.write(buffer, from, end - from);
+    private static byte[] join(List<byte[]> pieces, int size) {
+        ByteBuffer line = ByteBuffer.allocate(size);
+        pieces.forEach(piece -> line.put(piece, 0, Math.min(piece.length, line.remaining())));
+        return line.array();
     }
 
     private int indexOfNewline() {

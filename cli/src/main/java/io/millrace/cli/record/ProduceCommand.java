@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 
             With --format json, each line is an object with any of the fields key, value,
             headers, timestamp and partition. The output of 'millrace consume --json' has this
-            format.
+            format. A download of the console is sent as the original records, too.
 
             Examples:
               echo hello | millrace produce greetings
@@ -153,7 +153,7 @@ public final class ProduceCommand extends CliCommand {
         config.put(ProducerConfig.ACKS_CONFIG, acks);
         config.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, compression);
         config.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MAX_RECORD_BYTES);
-        config.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 2L * MAX_RECORD_BYTES);
+        config.put(ProducerConfig.BUFFER_MEMORY_CONFIG, MAX_RECORD_BYTES + (1L << 20));
         config.put(ProducerConfig.BATCH_SIZE_CONFIG, 64 << 10);
         config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, client.timeoutMs());
         config.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, client.timeoutMs() + 1000);

@@ -19,8 +19,7 @@ interface RecordDestination {
     record Printer(RecordFormatter formatter, PrintWriter out) implements RecordDestination {
         @Override
         public void accept(ConsumerRecord<byte[], byte[]> next) {
-            out.print(formatter.format(next));
-            out.print('\n');
+            formatter.print(next, out);
         }
 
         @Override

@@ -1,10 +1,24 @@
 package io.millrace.cli.record;
 
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** Formats a record as one line. */
+/** Formats a record as one line. It writes in pieces, because the text of a large record takes several times its size. */
 @FunctionalInterface
 public interface RecordFormatter {
-    /** Returns the line without a newline. */
-    String format(ConsumerRecord<byte[], byte[]> consumed);
+    /** Writes the line without a newline. */
+    void write(ConsumerRecord<byte[], byte[]> consumed, Writer out) throws IOException;
+
+    /** Writes the line and a newline. */
+    default void print(ConsumerRecord<byte[], byte[]> consumed, PrintWriter out) {
+        try {
+            write(consumed, out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        out.print('\n');
+    }
 }

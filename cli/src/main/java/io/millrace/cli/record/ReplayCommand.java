@@ -118,9 +118,11 @@ public final class ReplayCommand extends ResultCommand {
                     !dryRun,
                     "complete",
                     complete);
-            return run.failure()
+            int exitCode = run.failure()
                     .map(failure -> FailureOutput.print(failure, commandLine()))
                     .orElse(ExitCode.DONE);
+            signal.finished(exitCode);
+            return exitCode;
         }
     }
 }

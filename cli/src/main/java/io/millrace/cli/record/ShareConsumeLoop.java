@@ -61,8 +61,7 @@ final class ShareConsumeLoop {
             consumer.acknowledge(next, AcknowledgeType.RELEASE);
             return;
         }
-        out.print(formatter.format(next));
-        out.print('\n');
+        formatter.print(next, out);
         remaining--;
         consumer.acknowledge(next, type);
     }

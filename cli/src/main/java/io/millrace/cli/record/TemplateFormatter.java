@@ -2,12 +2,14 @@ package io.millrace.cli.record;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
+import java.io.IOException;
+import java.io.Writer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 
@@ -34,19 +36,19 @@ record TemplateFormatter(List<RecordFormatter> parts) implements RecordFormatter
 
     private static RecordFormatter part(String token) {
         return switch (token) {
-            case "%t" -> ConsumerRecord::topic;
-            case "%p" -> next -> Integer.toString(next.partition());
-            case "%o" -> next -> Long.toString(next.offset());
-            case "%T" -> next -> Long.toString(next.timestamp());
-            case "%d" -> next -> Instant.ofEpochMilli(next.timestamp()).toString();
-            case "%k" -> next -> TextFormatter.text(next.key());
-            case "%v", "%s" -> next -> TextFormatter.text(next.value());
-            case "%K" -> next -> Integer.toString(next.serializedKeySize());
-            case "%V", "%S" -> next -> Integer.toString(next.serializedValueSize());
-            case "%h" -> TextFormatter::headerText;
-            case "%%", "\\\\" -> _ -> token.substring(1);
-            case "\\n" -> _ -> "\n";
-            case "\\t" -> _ -> "\t";
+            case "%t" -> text(ConsumerRecord::topic);
+            case "%p" -> text(ConsumerRecord::partition);
+            case "%o" -> text(ConsumerRecord::offset);
+            case "%T" -> text(ConsumerRecord::timestamp);
+            case "%d" -> text(next -> Instant.ofEpochMilli(next.timestamp()));
+            case "%k" -> (next, out) -> ByteText.write(next.key(), out);
+            case "%v", "%s" -> (next, out) -> ByteText.write(next.value(), out);
+            case "%K" -> text(ConsumerRecord::serializedKeySize);
+            case "%V", "%S" -> text(ConsumerRecord::serializedValueSize);
+            case "%h" -> TextFormatter::writeHeaders;
+            case "%%", "\\\\" -> text(_ -> token.substring(1));
+            case "\\n" -> text(_ -> "\n");
+            case "\\t" -> text(_ -> "\t");
             default -> literal(token);
         };
     }
@@ -58,18 +60,26 @@ record TemplateFormatter(List<RecordFormatter> parts) implements RecordFormatter
                     "--format has the unknown placeholder '" + text
                             + "'. Use %t %p %o %T %d %k %v %K %V %h %h{NAME}, or %% for a percent sign.");
         }
-        return _ -> text;
+        return text(_ -> text);
+    }
+
+    private static RecordFormatter text(Function<ConsumerRecord<byte[], byte[]>, Object> field) {
+        return (next, out) -> out.write(field.apply(next).toString());
     }
 
     private static RecordFormatter header(String name) {
-        return next -> {
+        return (next, out) -> {
             Header header = next.headers().lastHeader(name);
-            return header == null ? "" : TextFormatter.text(header.value());
+            if (header != null) {
+                ByteText.write(header.value(), out);
+            }
         };
     }
 
     @Override
-    public String format(ConsumerRecord<byte[], byte[]> consumed) {
-        return parts.stream().map(part -> part.format(consumed)).collect(Collectors.joining());
+    public void write(ConsumerRecord<byte[], byte[]> consumed, Writer out) throws IOException {
+        for (RecordFormatter part : parts) {
+            part.write(consumed, out);
+        }
     }
 }

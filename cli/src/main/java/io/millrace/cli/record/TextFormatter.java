@@ -1,10 +1,10 @@
 package io.millrace.cli.record;
 
+import java.io.IOException;
+import java.io.Writer;
 import java.time.Instant;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.header.Header;
 
 /**
  * Formats records as text: the value, and before it the requested parts, separated by tabs. Bytes that are not UTF-8 are shown as
@@ -17,31 +17,28 @@ import org.jspecify.annotations.Nullable;
 public record TextFormatter(boolean metadata, boolean headers, boolean keys, String keySeparator)
         implements RecordFormatter {
     @Override
-    public String format(ConsumerRecord<byte[], byte[]> consumed) {
-        var line = new StringBuilder();
+    public void write(ConsumerRecord<byte[], byte[]> consumed, Writer out) throws IOException {
         if (metadata) {
-            line.append(consumed.partition())
-                    .append(':')
-                    .append(consumed.offset())
-                    .append('\t');
-            line.append(Instant.ofEpochMilli(consumed.timestamp())).append('\t');
+            out.write(consumed.partition() + ":" + consumed.offset() + '\t' + Instant.ofEpochMilli(consumed.timestamp())
+                    + '\t');
         }
         if (headers) {
-            line.append(headerText(consumed)).append('\t');
+            writeHeaders(consumed, out);
+            out.write('\t');
         }
         if (keys) {
-            line.append(text(consumed.key())).append(keySeparator);
+            ByteText.write(consumed.key(), out);
+            out.write(keySeparator);
         }
-        return line.append(text(consumed.value())).toString();
+        ByteText.write(consumed.value(), out);
     }
 
-    static String headerText(ConsumerRecord<byte[], byte[]> consumed) {
-        return Stream.of(consumed.headers().toArray())
-                .map(header -> header.key() + '=' + text(header.value()))
-                .collect(Collectors.joining(","));
-    }
-
-    static String text(byte @Nullable [] bytes) {
-        return bytes == null ? "null" : ByteText.utf8(bytes).orElseGet(() -> "base64:" + ByteText.base64(bytes));
+    static void writeHeaders(ConsumerRecord<byte[], byte[]> consumed, Writer out) throws IOException {
+        String separator = "";
+        for (Header header : consumed.headers()) {
+            out.write(separator + header.key() + '=');
+            ByteText.write(header.value(), out);
+            separator = ",";
+        }
     }
 }

@@ -2,7 +2,11 @@ package io.millrace.cli.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -22,10 +26,10 @@ class RecordFormatterTest {
     void textShowsOnlyTheValueByDefault() {
         var formatter = new TextFormatter(false, false, false, "\t");
 
-        assertThat(formatter.format(consumed(bytes("k"), bytes("grüße"), List.of())))
+        assertThat(format(formatter, consumed(bytes("k"), bytes("grüße"), List.of())))
                 .isEqualTo("grüße");
-        assertThat(formatter.format(consumed(null, null, List.of()))).isEqualTo("null");
-        assertThat(formatter.format(consumed(null, NOT_UTF8, List.of()))).isEqualTo("base64:wyg=");
+        assertThat(format(formatter, consumed(null, null, List.of()))).isEqualTo("null");
+        assertThat(format(formatter, consumed(null, NOT_UTF8, List.of()))).isEqualTo("base64:wyg=");
     }
 
     @Test
@@ -33,7 +37,7 @@ class RecordFormatterTest {
         var formatter = new TextFormatter(true, true, true, " -> ");
         List<Header> headers = List.of(new RecordHeader("a", bytes("1")), new RecordHeader("b", (byte[]) null));
 
-        assertThat(formatter.format(consumed(bytes("k"), bytes("v"), headers)))
+        assertThat(format(formatter, consumed(bytes("k"), bytes("v"), headers)))
                 .isEqualTo("2:7\t2026-01-31T12:00:00Z\ta=1,b=null\tk -> v");
     }
 
@@ -41,7 +45,7 @@ class RecordFormatterTest {
     void jsonShowsAllPartsInOneLine() {
         List<Header> headers = List.of(new RecordHeader("a", bytes("1")));
 
-        assertThat(new JsonFormatter().format(consumed(bytes("k"), bytes("v\n\"w\""), headers)))
+        assertThat(format(new JsonFormatter(), consumed(bytes("k"), bytes("v\n\"w\""), headers)))
                 .isEqualTo("{\"topic\":\"t\",\"partition\":2,\"offset\":7,\"timestamp\":1769860800000,\"key\":\"k\","
                         + "\"value\":\"v\\n\\\"w\\\"\",\"headers\":[{\"key\":\"a\",\"value\":\"1\"}]}");
     }
@@ -53,7 +57,7 @@ class RecordFormatterTest {
         for (int round = 0; round < 500; round++) {
             ConsumerRecord<byte[], byte[]> consumed =
                     consumed(bytes(random), bytes(random), List.of(new RecordHeader("h" + round, bytes(random))));
-            String line = new JsonFormatter().format(consumed);
+            String line = format(new JsonFormatter(), consumed);
             ProducerRecord<byte[], byte[]> parsed =
                     new JsonRecordParser(new RecordDefaults("t", null, null, List.of())).parse(bytes(line));
 
@@ -63,6 +67,25 @@ class RecordFormatterTest {
             assertThat(parsed.timestamp()).isEqualTo(consumed.timestamp());
             assertThat(parsed.partition()).isEqualTo(consumed.partition());
         }
+    }
+
+    @Test
+    void writesLargeValuesInPiecesWithTheSameResult() {
+        String text = "aü€\uD83D\uDE00\"".repeat(10_000);
+        byte[] binary = Arrays.copyOf(bytes(text), bytes(text).length - 2);
+        var parser = new JsonRecordParser(new RecordDefaults("t", null, null, List.of()));
+
+        assertThat(format(new TextFormatter(false, false, true, " "), consumed(bytes(text), binary, List.of())))
+                .isEqualTo(text + " base64:" + Base64.getEncoder().encodeToString(binary));
+        var parsed = parser.parse(bytes(format(new JsonFormatter(), consumed(bytes(text), binary, List.of()))));
+        assertThat(parsed.key()).isEqualTo(bytes(text));
+        assertThat(parsed.value()).isEqualTo(binary);
+    }
+
+    private static String format(RecordFormatter formatter, ConsumerRecord<byte[], byte[]> consumed) {
+        var line = new StringWriter();
+        formatter.print(consumed, new PrintWriter(line));
+        return line.toString().substring(0, line.getBuffer().length() - 1);
     }
 
     private static byte @Nullable [] bytes(Random random) {

@@ -35,6 +35,9 @@ final class PolicyCopy {
 
     private static final String MISSING_USERS = "These users are not copied, because brokers do not reveal passwords: ";
 
+    /** High, because brokers index all their ACLs again after each request. */
+    private static final int ACLS_PER_REQUEST = 10_000;
+
     private final Admin admin;
     private final Map<String, String> passwords;
     private final TransferWarnings warnings;
@@ -175,7 +178,7 @@ final class PolicyCopy {
                 .toList();
         changes.send(
                 "ACLs",
-                Pieces.of(missing, PolicyCopy::length),
+                Pieces.of(missing, PolicyCopy::length, ACLS_PER_REQUEST),
                 piece -> admin.createAcls(piece).values(),
                 AclBinding::toString);
         List<AclBinding> removed = copied.acls().stream()

@@ -21,11 +21,15 @@ public final class Pieces {
 
     /** @param characters the length of the texts in an item */
     public static <T> List<List<T>> of(Collection<T> items, ToIntFunction<T> characters) {
+        return of(items, characters, ITEMS_MAX);
+    }
+
+    public static <T> List<List<T>> of(Collection<T> items, ToIntFunction<T> characters, int itemsMax) {
         List<List<T>> pieces = new ArrayList<>();
         long used = 0;
         for (T item : items) {
             int size = characters.applyAsInt(item);
-            if (pieces.isEmpty() || pieces.getLast().size() == ITEMS_MAX || used + size > CHARACTERS_MAX) {
+            if (pieces.isEmpty() || pieces.getLast().size() == itemsMax || used + size > CHARACTERS_MAX) {
                 pieces.add(new ArrayList<>());
                 used = 0;
             }

@@ -3,21 +3,24 @@ package io.millrace.protocol;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Errors of the operating system that do not mean a broken disk or network. The JDK reports only their texts, not their
- * numbers. These are the English texts, since the launcher runs the JVM with {@code LC_MESSAGES=C}.
+ * numbers. The patterns have the English texts of glibc, musl, macOS and Windows. A JVM that the launcher has not started with
+ * {@code LC_MESSAGES=C} needs {@link #addTranslations}.
  */
 public enum OsError {
     /** ENOSPC, EDQUOT. */
-    NO_SPACE("No space left on device|quota exceeded"),
+    NO_SPACE("No space left on device|[Qq]uota exceeded|not enough space on the disk|The disk is full"),
     /** EMFILE, ENFILE. */
-    TOO_MANY_FILES("Too many open files"),
+    TOO_MANY_FILES("Too many open files|No file descriptors available"),
     /** ENOMEM. If {@code mmap} fails, the JDK throws "Map failed" with an {@link OutOfMemoryError} as the cause. */
-    NO_MEMORY("Cannot allocate memory"),
+    NO_MEMORY("Cannot allocate memory|Out of memory|Not enough memory resources"),
     /** EINTR, EAGAIN. */
     TRY_AGAIN("Interrupted system call|Resource temporarily unavailable"),
     CONNECTION_REFUSED("Connection refused"),
@@ -27,11 +30,17 @@ public enum OsError {
     private static final Logger LOG = LoggerFactory.getLogger(OsError.class);
     private static final int RETRY_MS = 20;
     private static final int RETRIES_PER_WARNING = 500;
+    private static final Map<String, OsError> TRANSLATIONS = new ConcurrentHashMap<>();
 
     private final Pattern text;
 
     OsError(String text) {
         this.text = Pattern.compile(text);
+    }
+
+    /** Adds the texts of errors in the language of this process. */
+    public static void addTranslations(Map<String, OsError> texts) {
+        TRANSLATIONS.putAll(texts);
     }
 
     public static OsError of(IOException failure) {
@@ -41,6 +50,11 @@ public enum OsError {
         // The message of a FileSystemException also contains the path, which could match a pattern.
         String message = String.valueOf(
                 failure instanceof FileSystemException inFile ? inFile.getReason() : failure.getMessage());
+        for (Map.Entry<String, OsError> translation : TRANSLATIONS.entrySet()) {
+            if (message.contains(translation.getKey())) {
+                return translation.getValue();
+            }
+        }
         return Arrays.stream(values())
                 .filter(error -> error.text.matcher(message).find())
                 .findFirst()

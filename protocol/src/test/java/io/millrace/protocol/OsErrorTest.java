@@ -21,6 +21,12 @@ class OsErrorTest {
         "TRY_AGAIN, Interrupted system call",
         "TRY_AGAIN, Resource temporarily unavailable",
         "CONNECTION_REFUSED, Connection refused",
+        "NO_SPACE, Quota exceeded",
+        "NO_SPACE, Disc quota exceeded",
+        "NO_SPACE, There is not enough space on the disk",
+        "TOO_MANY_FILES, No file descriptors available",
+        "NO_MEMORY, Out of memory",
+        "OTHER, I/O error",
         "OTHER, Input/output error"
     })
     void recognizesErrorByText(OsError expected, String text) {

@@ -2,6 +2,7 @@ package io.millrace.cli.embedded;
 
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.logging.ConsoleLogging;
+import io.millrace.storage.disk.LocalErrorTexts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -34,6 +35,7 @@ public final class EmbeddedHost {
 
     static {
         System.getProperties().putIfAbsent(ConsoleLogging.LEVEL_PROPERTY, "WARN");
+        LocalErrorTexts.load();
     }
 
     private EmbeddedHost() {}

@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -36,6 +37,9 @@ final class ProcessHost implements BrokerHost {
         if (Runtime.version().feature() >= Installation.JAVA_VERSION) {
             return Path.of(System.getProperty("java.home"));
         }
+        if (File.separatorChar == '\\') {
+            return javaHomeOnWindows();
+        }
         Process search = new ProcessBuilder("bash", findJdk.toString(), "--runtime").start();
         String home = search.inputReader().readLine();
         if (home == null) {
@@ -43,6 +47,18 @@ final class ProcessHost implements BrokerHost {
                     "This JVM has version " + Runtime.version().feature()
                             + ", so the broker needs another one, which MILLRACE_JAVA_HOME can name. "
                             + search.errorReader().lines().collect(Collectors.joining(" ")));
+        }
+        return Path.of(home);
+    }
+
+    /** Windows has no bash for the search. */
+    private static Path javaHomeOnWindows() {
+        String home = System.getenv().getOrDefault("MILLRACE_JAVA_HOME", "");
+        if (home.isEmpty() || !Files.exists(Path.of(home, "bin", "java.exe"))) {
+            throw new IllegalStateException(
+                    "This JVM has version " + Runtime.version().feature()
+                            + ", so the broker needs another one. Set MILLRACE_JAVA_HOME to the directory of Java "
+                            + Installation.JAVA_VERSION + " or newer. It is '" + home + "' now");
         }
         return Path.of(home);
     }

@@ -1,21 +1,16 @@
 package io.millrace.security;
 
 import io.millrace.metadata.local.DurableFiles;
+import io.millrace.protocol.PosixFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
-import java.util.Set;
 
 /** Writes files that only their owner can read, at any time during the write. */
 public final class OwnerOnlyFile {
-    private static final Set<PosixFilePermission> FILE = PosixFilePermissions.fromString("rw-------");
-    private static final Set<PosixFilePermission> DIRECTORY = PosixFilePermissions.fromString("rwx------");
-
     private OwnerOnlyFile() {}
 
     /**
@@ -25,11 +20,11 @@ public final class OwnerOnlyFile {
         Path directory =
                 Objects.requireNonNull(file.toAbsolutePath().getParent(), "the path of a file must have a parent");
         if (!Files.isDirectory(directory)) {
-            DurableFiles.createDirectory(directory, PosixFilePermissions.asFileAttribute(DIRECTORY));
+            DurableFiles.createDirectory(directory, PosixFiles.permissions(directory, "rwx------"));
         }
         DurableFiles.write(
                 file,
                 ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)),
-                PosixFilePermissions.asFileAttribute(FILE));
+                PosixFiles.permissions(file, "rw-------"));
     }
 }

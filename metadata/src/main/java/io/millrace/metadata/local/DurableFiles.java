@@ -1,6 +1,7 @@
 package io.millrace.metadata.local;
 
 import io.millrace.protocol.OsError;
+import io.millrace.protocol.PosixFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -42,10 +43,10 @@ public final class DurableFiles {
 
     /** Flushes the contents of a file, or the names in a directory. */
     public static void flush(Path fileOrDirectory) throws IOException {
-        try (FileChannel channel =
-                OsError.whenFilesCanBeOpened(() -> FileChannel.open(fileOrDirectory, StandardOpenOption.READ))) {
-            channel.force(true);
-        }
+        OsError.whenFilesCanBeOpened(() -> {
+            PosixFiles.flush(fileOrDirectory);
+            return fileOrDirectory;
+        });
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.millrace.storage.disk;
 
+import io.millrace.protocol.PosixFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
@@ -135,9 +136,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        PosixFiles.flush(directory);
     }
 
     @Override

@@ -4,9 +4,12 @@ import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigValues;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -14,6 +17,7 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 /** The destination of the OpenTelemetry export. */
 public record OtlpSettings(URI endpoint, long intervalMs, Map<String, Password> headers) {
     private static final int PORT_MAX = 65_535;
+    private static final Pattern ESCAPE = Pattern.compile("%(\\p{XDigit}{2})");
 
     /**
      * Returns nothing if the export is off.
@@ -63,8 +67,20 @@ public record OtlpSettings(URI endpoint, long intervalMs, Map<String, Password> 
                                 + " must be NAME=VALUE, or several separated by commas");
                     }
                     String[] parts = header.split("=", 2);
-                    headers.put(parts[0], new Password(parts[1]));
+                    headers.put(parts[0], new Password(percentDecoded(parts[0], parts[1])));
                 });
         return headers;
+    }
+
+    /** Decodes as OpenTelemetry does, so a plus sign stays. A percent sign without two hex digits stays too. */
+    private static String percentDecoded(String name, String value) {
+        String decoded = ESCAPE.matcher(value)
+                .replaceAll(escape ->
+                        Matcher.quoteReplacement(Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
+        if (!decoded.matches("\\p{Print}+")) {
+            throw new InvalidConfigurationException(BrokerConfigs.METRICS_OTLP_HEADERS + ": the value of " + name
+                    + " must be printable ASCII after percent-decoding. Write a percent sign as %25");
+        }
+        return decoded;
     }
 }

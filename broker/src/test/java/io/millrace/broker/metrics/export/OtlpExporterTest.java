@@ -71,9 +71,9 @@ class OtlpExporterTest {
             }
         });
         collector.start();
-        try (var _ = BrokerServer.start(
-                config("http://127.0.0.1:" + collector.getAddress().getPort(), "Authorization=Basic YQ=="))) {
-            assertThat(exports.take().getKey()).isEqualTo("Basic YQ==");
+        try (var _ = BrokerServer.start(config(
+                "http://127.0.0.1:" + collector.getAddress().getPort(), "Authorization=Basic%20Y+Q%2c%2541%24%=="))) {
+            assertThat(exports.take().getKey()).isEqualTo("Basic Y+Q,%41$%==");
             List<Metric> exported;
             do {
                 exported = metrics(exports.take().getValue());
@@ -112,6 +112,9 @@ class OtlpExporterTest {
         assertThatThrownBy(() -> config("localhost:4318", "")).hasMessageContaining("http or https URL");
         assertThatThrownBy(() -> config("http://localhost", "Bearer s3cret"))
                 .hasMessageContaining("NAME=VALUE")
+                .hasMessageNotContaining("s3cret");
+        assertThatThrownBy(() -> config("http://localhost", "Authorization=s3cret%0D%0AHost:%20other"))
+                .hasMessageContaining("printable ASCII")
                 .hasMessageNotContaining("s3cret");
     }
 }

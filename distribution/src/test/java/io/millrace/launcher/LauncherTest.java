@@ -6,6 +6,7 @@ import io.millrace.launcher.Sandbox.Finished;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,6 +134,22 @@ class LauncherTest {
 
         assertThat(sandbox.run(sandbox.clone.resolve("bin/find-jdk")).out().strip())
                 .isEqualTo(sandbox.root.resolve("jvms/jdk-25").toString());
+    }
+
+    @Test
+    void findsJdkOfHomebrewAndOfMacUser() throws Exception {
+        String homebrew = "brew/opt/openjdk@99/libexec/openjdk.jdk/Contents/Home";
+        String ofUser = "home/Library/Java/JavaVirtualMachines/temurin-99.jdk/Contents/Home";
+        // No JDK of this machine is that new.
+        Path script = sandbox.clone.resolve("bin/find-jdk");
+        Files.writeString(script, Files.readString(script).replace("required=25", "required=99"));
+        sandbox.with("HOMEBREW_PREFIX", sandbox.root.resolve("brew").toString()).without("MILLRACE_JDK_PLACES");
+
+        for (String home : List.of(homebrew, ofUser)) {
+            sandbox.fakeJdk(home, "99.0.1");
+            assertThat(sandbox.run(script).out().strip())
+                    .isEqualTo(sandbox.root.resolve(home).toString());
+        }
     }
 
     @Test

@@ -63,6 +63,11 @@ final class Sandbox {
         return this;
     }
 
+    Sandbox without(String variable) {
+        environment.remove(variable);
+        return this;
+    }
+
     Sandbox with(String variable, String value) {
         environment.put(variable, value);
         return this;

@@ -38,7 +38,7 @@ final class ShareGroupScenarios {
     private ShareGroupScenarios() {}
 
     static List<Scenario> all() {
-        return Stream.of(heartbeats(), views(), fetches(), acknowledgements(), offsets())
+        return Stream.of(heartbeats(), epochs(), views(), fetches(), acknowledgements(), offsets())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -94,6 +94,38 @@ final class ShareGroupScenarios {
                     e.send(beat(e, -1));
                     e.send(beat(e, -1));
                 }));
+    }
+
+    /** Apache Kafka adds an epoch when it has initialized the state of an existing topic, at a time of its own. */
+    private static List<Scenario> epochs() {
+        return List.of(
+                Scenario.of(SHARE_GROUP_HEARTBEAT, "first epoch", e -> {
+                    var response = (ShareGroupHeartbeatResponseData) e.sendUnrecorded(SHARE_GROUP_HEARTBEAT, join(e));
+                    e.record("memberEpoch", response.memberEpoch());
+                }),
+                Scenario.of(SHARE_GROUP_HEARTBEAT, "epochs while members join and leave", e -> {
+                    var topics = List.of(e.name("none"));
+                    for (var heartbeat : List.of(
+                            beat(e, 0).setSubscribedTopicNames(topics),
+                            beat(e, 2),
+                            beat(e, 0).setMemberId("second").setRackId("r").setSubscribedTopicNames(topics),
+                            beat(e, 2),
+                            beat(e, -1).setMemberId("second"),
+                            beat(e, 3))) {
+                        e.send(heartbeat);
+                        if (heartbeat.memberEpoch() >= 0) {
+                            describeGroup(e);
+                        }
+                    }
+                }),
+                Scenario.of(SHARE_GROUP_DESCRIBE, "group that an administrator has created", e -> {
+                    e.sendUnrecorded(ALTER_SHARE_GROUP_OFFSETS, alter(e, e.createTopic("t"), 0, 0));
+                    describeGroup(e);
+                }));
+    }
+
+    private static void describeGroup(Exchange e) throws IOException {
+        e.send(SHARE_GROUP_DESCRIBE, new ShareGroupDescribeRequestData().setGroupIds(List.of(e.name("g"))));
     }
 
     private static Scenario refused(String name, UnaryOperator<ShareGroupHeartbeatRequestData> change) {

@@ -35,8 +35,10 @@ public record ShareGroupState(
         PMap<String, ShareMember> members,
         PMap<String, Set<AssignedPartition>> targetAssignments,
         List<ShareStateTopic> statePartitions) {
-    private static final GroupEpochValue NO_EPOCH = new GroupEpochValue(0, 0);
-    private static final AssignmentEpochValue NO_ASSIGNMENT = new AssignmentEpochValue(0, 0);
+    /** As in Kafka, a new group has epoch 1 and an empty assignment for it. Its first member gets epoch 2. */
+    private static final GroupEpochValue NO_EPOCH = new GroupEpochValue(1, 0);
+
+    private static final AssignmentEpochValue NO_ASSIGNMENT = new AssignmentEpochValue(1, 0);
 
     public ShareGroupState {
         statePartitions = List.copyOf(statePartitions);

@@ -125,7 +125,7 @@ public final class ShareGroupUpdate {
     void refresh(boolean isChanged) {
         long hash = topics.hash(group.subscribedTopics());
         GroupEpochValue epoch = group.groupEpoch();
-        if (isChanged || epoch.epoch() == 0 || hash != epoch.metadataHash()) {
+        if (isChanged || hash != epoch.metadataHash()) {
             append(new ShareGroupRecord.GroupEpoch(group.groupId(), new GroupEpochValue(epoch.epoch() + 1, hash)));
         }
         assignIfDue();

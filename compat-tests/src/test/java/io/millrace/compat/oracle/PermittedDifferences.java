@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 
 /**
  * Compares the transcripts of two brokers, except for values that may differ.
@@ -40,13 +41,17 @@ final class PermittedDifferences {
     private static final Set<String> TEXTS =
             Set.of("errorMessage", "batchIndexErrorMessage", "documentation", "statusDetail");
 
+    /** Statuses of a streams group whose text becomes the exception that ends the application. */
+    private static final Set<Integer> FATAL_STATUSES =
+            Set.of((int) Status.MISSING_SOURCE_TOPICS.code(), (int) Status.INCORRECTLY_PARTITIONED_TOPICS.code());
+
     /** Depends on the broker's load. */
     private static final String THROTTLE = "throttleTimeMs";
 
     /** An internal error of Apache Kafka does not show how the request should be answered, so it is not compared. */
     private static final int UNKNOWN_SERVER_ERROR = -1;
 
-    /** Configuration keys that only Millrace has, or whose default differs. */
+    /** Configuration keys that only Millrace has or describes, or whose default differs. */
     private static final Set<String> MILLRACE_CONFIGS = Set.of(
             "allow.everyone.if.no.acl.found",
             "audit.log.data.access",
@@ -66,6 +71,9 @@ final class PermittedDifferences {
             "metrics.otlp.headers",
             "metrics.otlp.interval.ms",
             "ssl.principal.alternative.name",
+            "streams.acceptable.recovery.lag",
+            "streams.num.warmup.replicas",
+            "streams.task.offset.interval.ms",
             "super.users");
 
     /**
@@ -126,6 +134,9 @@ final class PermittedDifferences {
             node.properties().stream()
                     .filter(e -> !e.getKey().equals(THROTTLE))
                     .forEach(e -> result.set(e.getKey(), withPlaceholders(e.getKey(), e.getValue())));
+            if (FATAL_STATUSES.contains(node.path("statusCode").asInt(-1))) {
+                result.set("errorMessage", node.path("statusDetail"));
+            }
             return result;
         }
         if (node.isArray()) {

@@ -114,6 +114,8 @@ final class StreamsGroupScenarios {
                                 .setSourceTopics(List.of(input(e), e.createTopic("other", 3, Map.of())))
                                 .setCopartitionGroups(List.of(
                                         new CopartitionGroup().setSourceTopics(List.of((short) 0, (short) 1))))),
+                repartitionedJoin("joined repartition topic with another partition count", List.of((short) 0), 3),
+                repartitionedJoin("joined repartition topics with different partition counts", List.of(), 3, 4),
                 topology(
                         "changelog with too many partitions",
                         e -> source(input(e))
@@ -135,6 +137,25 @@ final class StreamsGroupScenarios {
                             r -> r.activeTasks() != null && !r.activeTasks().isEmpty());
                     e.record("subtopologies", response.activeTasks().size());
                 }));
+    }
+
+    /**
+     * Joins repartition topics whose partition counts the topology sets.
+     *
+     * @param sources the index of the input topic if it is joined, too
+     */
+    private static Scenario repartitionedJoin(String name, List<Short> sources, int... partitions) {
+        return Scenario.of(STREAMS_GROUP_HEARTBEAT, name, e -> {
+            var joined = new CopartitionGroup().setSourceTopics(sources);
+            var writer = source(input(e));
+            var reader = source(input(e)).setSubtopologyId("1").setCopartitionGroups(List.of(joined));
+            for (short i = 0; i < partitions.length; i++) {
+                writer.repartitionSinkTopics().add(e.name("r" + i));
+                reader.repartitionSourceTopics().add(topic(e.name("r" + i)).setPartitions(partitions[i]));
+                joined.repartitionSourceTopics().add(i);
+            }
+            e.send(join(e, "a", writer, reader));
+        });
     }
 
     private interface SubtopologyOf {
@@ -164,6 +185,10 @@ final class StreamsGroupScenarios {
 
     private static List<Scenario> members() {
         return List.of(
+                Scenario.of(STREAMS_GROUP_HEARTBEAT, "epochs of a new group", e -> {
+                    e.send(join(e, "a", source(input(e))));
+                    describe(e);
+                }),
                 Scenario.of(STREAMS_GROUP_HEARTBEAT, "fenced, unknown, leaves", e -> {
                     int epoch = member(e, "a");
                     e.send(beat(e, "a", epoch));

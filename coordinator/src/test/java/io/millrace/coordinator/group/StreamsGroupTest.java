@@ -123,7 +123,7 @@ class StreamsGroupTest {
         SimulatedStreamsMember member = member("a").join();
         assertThat(member.statuses()).contains(INCORRECTLY_PARTITIONED_TOPICS.code());
         assertThat(member.last().response().status().getLast().statusDetail())
-                .contains("app-repartition has 3 and needs 4");
+                .contains("app-repartition has different number of partitions: expected 4, found 3");
     }
 
     @Test
@@ -138,7 +138,8 @@ class StreamsGroupTest {
                                 List.of(new CopartitionGroup().setSourceTopics(List.of((short) 0, (short) 1))))));
         SimulatedStreamsMember member = member("a").join(join);
         assertThat(member.statuses()).contains(INCORRECTLY_PARTITIONED_TOPICS.code());
-        assertThat(member.last().response().status().getLast().statusDetail()).contains("left 2, right 3");
+        assertThat(member.last().response().status().getLast().statusDetail())
+                .contains("same number of partitions: [{left=2, right=3}]");
         create("left", 3);
         world.advance(DELAY_MS);
         assertThat(member.heartbeat().active()).containsExactly("0_0", "0_1", "0_2");

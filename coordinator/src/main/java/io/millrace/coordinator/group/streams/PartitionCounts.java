@@ -6,10 +6,10 @@ import io.millrace.coordinator.group.record.StreamsTopology.Subtopology;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToIntFunction;
@@ -128,7 +128,7 @@ final class PartitionCounts {
         return repartitionTopics.containsKey(topic) ? decided.getOrDefault(topic, 0) : existing.applyAsInt(topic);
     }
 
-    /** Gives all topics of a group the same count. Returns why that is impossible, or null. */
+    /** Gives all topics of a group the same count. Returns why that is impossible, in Kafka's words, or null. */
     private @Nullable String copartition(Set<String> group) {
         Set<String> flexible = group.stream()
                 .filter(name -> {
@@ -136,14 +136,24 @@ final class PartitionCounts {
                     return topic != null && topic.partitions() == 0;
                 })
                 .collect(Collectors.toSet());
-        Set<String> fixed = new HashSet<>(group);
+        SortedSet<String> fixed = new TreeSet<>(group);
         fixed.removeAll(flexible);
-        Collection<String> leading = fixed.isEmpty() ? flexible : fixed;
+        List<String> sources = fixed.stream()
+                .filter(name -> !repartitionTopics.containsKey(name))
+                .toList();
+        Collection<String> leading = sources.isEmpty() ? (fixed.isEmpty() ? flexible : fixed) : sources;
         int count = leading.stream().mapToInt(this::of).max().orElse(0);
-        if (fixed.stream().anyMatch(name -> of(name) != count)) {
-            return "Topics that are joined must have the same number of partitions, but have: "
-                    + TopologyCheck.names(new TreeSet<>(fixed)
-                            .stream().map(name -> name + " " + of(name)).toList());
+        if (!fixed.isEmpty() && leading.stream().anyMatch(name -> of(name) != count)) {
+            return "Following topics do not have the same number of partitions: [{"
+                    + TopologyCheck.names(sources.isEmpty() ? group : sources, name -> name + '=' + of(name))
+                    + "}]. Topics that are joined need the same number: add partitions, or repartition one side.";
+        }
+        for (String name : fixed) {
+            if (of(name) != count) {
+                return "Number of partitions [" + of(name) + "] of repartition topic [" + name
+                        + "] doesn't match number of partitions [" + count
+                        + "] of the source topic. Change the number that the topology sets for it.";
+            }
         }
         flexible.forEach(name -> decided.put(name, count));
         return null;

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,7 @@ public record TopologyCheck(
                 .sorted()
                 .toList();
         if (!missingSources.isEmpty()) {
-            return failed(Status.MISSING_SOURCE_TOPICS, "Source topics do not exist: " + names(missingSources));
+            return failed(Status.MISSING_SOURCE_TOPICS, "Source topics " + names(missingSources) + " are missing.");
         }
         PartitionCounts counts = new PartitionCounts(topology, existing);
         String obstacle = counts.decide();
@@ -83,13 +84,14 @@ public record TopologyCheck(
             if (present == 0) {
                 missing.add(new InternalTopic(name, required, topic.replicationFactor(), topic.configs()));
             } else if (present != required) {
-                wrong.add(name + " has " + present + " and needs " + required);
+                wrong.add("Existing topic " + name + " has different number of partitions: expected " + required
+                        + ", found " + present);
             }
         });
         if (!wrong.isEmpty()) {
             return failed(
                     Status.INCORRECTLY_PARTITIONED_TOPICS,
-                    "Internal topics have a wrong number of partitions: " + names(wrong));
+                    names(wrong) + ". Reset the application with kafka-streams-application-reset.");
         }
         Problem problem = missing.isEmpty()
                 ? null
@@ -113,7 +115,12 @@ public record TopologyCheck(
 
     /** Lists the first names only, since the text goes into each heartbeat. */
     static String names(Collection<String> names) {
-        List<String> sorted = List.copyOf(new TreeSet<>(names));
+        return names(names, name -> name);
+    }
+
+    /** @param text what the list shows for a name */
+    static String names(Collection<String> names, UnaryOperator<String> text) {
+        List<String> sorted = new TreeSet<>(names).stream().map(text).toList();
         String first = String.join(", ", sorted.subList(0, Math.min(sorted.size(), MAX_NAMES)));
         return sorted.size() > MAX_NAMES ? first + " and " + (sorted.size() - MAX_NAMES) + " more" : first;
     }

@@ -89,7 +89,7 @@ public final class TopicSettingsResolver implements TopicSettingsSource {
         return new LogConfig(
                 Durability.valueOf(values.string(TopicConfigs.DURABILITY).toUpperCase(Locale.ROOT)),
                 cleanup(values),
-                values.intValue(TopicConfig.SEGMENT_BYTES_CONFIG),
+                segmentBytes(values),
                 values.longValue(TopicConfig.SEGMENT_MS_CONFIG),
                 values.longValue(TopicConfig.SEGMENT_JITTER_MS_CONFIG),
                 values.intValue(TopicConfig.SEGMENT_INDEX_BYTES_CONFIG),
@@ -99,6 +99,13 @@ public final class TopicSettingsResolver implements TopicSettingsSource {
                 values.longValue(TopicConfig.FILE_DELETE_DELAY_MS_CONFIG),
                 values.intValue(TopicConfig.MAX_MESSAGE_BYTES_CONFIG),
                 TimestampType.forName(values.string(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG)));
+    }
+
+    /** Kafka accepts any internal size. No batch fits into one below 1, and none into 1. */
+    private static int segmentBytes(ConfigValues values) {
+        return values.find(TopicConfigs.INTERNAL_SEGMENT_BYTES).isPresent()
+                ? Math.max(1, values.intValue(TopicConfigs.INTERNAL_SEGMENT_BYTES))
+                : values.intValue(TopicConfig.SEGMENT_BYTES_CONFIG);
     }
 
     private static Cleanup cleanup(ConfigValues values) {

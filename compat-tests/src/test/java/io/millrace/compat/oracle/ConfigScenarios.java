@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class ConfigScenarios {
     private static final byte TOPIC = 2;
     private static final byte BROKER = 4;
+    private static final byte GROUP = 32;
+    private static final String INTERNAL_SEGMENT_BYTES = "internal.segment.bytes";
 
     private static final List<String> CLEANER_VALUES = List.of(
             "io.max.bytes.per.second=-1",
@@ -47,7 +49,14 @@ final class ConfigScenarios {
     private ConfigScenarios() {}
 
     static List<Scenario> all() {
-        return Stream.of(descriptions(), replacements(), increments(), invalidIncrements(), others())
+        return Stream.of(
+                        descriptions(),
+                        groups(),
+                        internalKeys(),
+                        replacements(),
+                        increments(),
+                        invalidIncrements(),
+                        others())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -106,6 +115,36 @@ final class ConfigScenarios {
                     e.send(request);
                 }),
                 Scenario.of(DESCRIBE_CONFIGS, "no resources", e -> e.send(new DescribeConfigsRequestData())));
+    }
+
+    private static List<Scenario> groups() {
+        return List.of(
+                Scenario.of(DESCRIBE_CONFIGS, "defaults of a group with synonyms", e -> {
+                    e.send(description(GROUP, e.name("g"), null).setIncludeSynonyms(true));
+                }),
+                Scenario.of(DESCRIBE_CONFIGS, "own values of a group with synonyms", e -> {
+                    var group = e.name("g");
+                    e.sendUnrecorded(
+                            INCREMENTAL_ALTER_CONFIGS,
+                            increment(GROUP, group, 0, "share.auto.offset.reset", "earliest"));
+                    e.sendUnrecorded(
+                            INCREMENTAL_ALTER_CONFIGS, increment(GROUP, group, 0, "share.delivery.count.limit", "5"));
+                    e.awaitMetadata();
+                    e.send(description(GROUP, group, null).setIncludeSynonyms(true));
+                }));
+    }
+
+    private static List<Scenario> internalKeys() {
+        return List.of(
+                Scenario.of(DESCRIBE_CONFIGS, "internal segment size, set and not set", e -> {
+                    var small = e.createTopic("small", 1, Map.of(INTERNAL_SEGMENT_BYTES, "200"));
+                    e.send(description(TOPIC, small, null).setIncludeSynonyms(true));
+                    e.send(description(TOPIC, small, List.of(INTERNAL_SEGMENT_BYTES)));
+                    e.send(description(TOPIC, e.createTopic("t"), List.of(INTERNAL_SEGMENT_BYTES)));
+                }),
+                increment("set the internal segment size", 0, INTERNAL_SEGMENT_BYTES, "200"),
+                increment("set the internal segment size to -1", 0, INTERNAL_SEGMENT_BYTES, "-1"),
+                increment("set the internal segment size to a word", 0, INTERNAL_SEGMENT_BYTES, "small"));
     }
 
     private static List<Scenario> replacements() {

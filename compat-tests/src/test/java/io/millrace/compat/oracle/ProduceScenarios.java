@@ -104,6 +104,13 @@ final class ProduceScenarios {
                 .map(batch -> scenario(
                         "batch: " + batch.getKey(), e -> e.send(request(e, e.createTopic("t"), 0, batch.getValue()))));
         var others = Stream.of(
+                scenario("batch larger than the internal segment size", e -> {
+                    var topic = e.createTopic("t", 1, Map.of("internal.segment.bytes", "200"));
+                    for (int bytes : List.of(100, 100, 300)) {
+                        e.send(request(e, topic, 0, OracleBatches.ofValueSize(bytes)));
+                    }
+                    e.recordBatches(topic, 0);
+                }),
                 scenario("acks=2", e -> {
                     e.send(request(e, e.createTopic("t"), 0, OracleBatches.plain(1))
                             .setAcks((short) 2));

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,7 @@ public final class EffectiveConfig {
     /** @param ownValues the topic's own configuration */
     public ConfigValues topicValues(ClusterImage image, Map<String, String> ownValues) {
         BrokerConfigLayers layers = layers(image);
-        return new ConfigValues(name -> value(TopicConfigs.catalogue().require(name), ownValues, layers));
+        return new ConfigValues(name -> value(TopicConfigs.require(name), ownValues, layers));
     }
 
     /** All keys of a topic, sorted by name. The topic need not exist. */
@@ -97,13 +98,13 @@ public final class EffectiveConfig {
                 ConfigSource.CLIENT_METRICS_CONFIG);
     }
 
-    /** All current keys, and the removed keys of Kafka that are set for the topic. */
+    /** All current keys, and the unlisted keys that are set for the topic. */
     private static Stream<ConfigKey> topicKeys(Map<String, String> ownValues) {
-        Stream<ConfigKey> removed = ownValues.keySet().stream()
+        Stream<ConfigKey> unlisted = ownValues.keySet().stream()
                 .filter(name -> TopicConfigs.catalogue().find(name).isEmpty())
                 .sorted()
                 .flatMap(name -> TopicConfigs.find(name).stream());
-        return Stream.concat(TopicConfigs.catalogue().keys().stream(), removed);
+        return Stream.concat(TopicConfigs.catalogue().keys().stream(), unlisted);
     }
 
     private SharedConfigDescriptions descriptions(
@@ -164,7 +165,9 @@ public final class EffectiveConfig {
         }
         for (ConfigKey.Synonym synonym : key.brokerKeys()) {
             @Nullable Object value = layers.value(BrokerConfigs.catalogue().require(synonym.name()));
-            if (value != null) {
+            if (value instanceof List<?> choices && key.type() == ConfigDef.Type.STRING) {
+                return choices.getFirst(); // the first of the broker's assignors is the default
+            } else if (value != null) {
                 return synonym.factor() == 1 ? value : convert((Number) value, synonym.factor());
             }
         }
@@ -187,6 +190,9 @@ public final class EffectiveConfig {
         if (!key.brokerKeys().isEmpty()) {
             synonyms.addAll(layers.synonyms(BrokerConfigs.catalogue()
                     .require(key.brokerKeys().getFirst().name())));
+        } else if (key.scope() == ConfigKey.Scope.GROUP && key.defaultValue() != null) {
+            // Kafka lists the default of a group key, but not that of a topic key.
+            synonyms.add(new Synonym(key.name(), key.defaultValue(), ConfigSource.DEFAULT_CONFIG));
         }
         return DescribedConfig.of(key, value, synonyms);
     }

@@ -42,6 +42,10 @@ public final class BrokerShareGroupKeys {
                                 + " members join one after another."),
                 limit("group.share.min.assignment.interval.ms", "0", ValidValues.atLeast(0)),
                 limit("group.share.max.assignment.interval.ms", "15000", ValidValues.atLeast(0)),
+                broker("group.share.assignor.offload.enable", BOOLEAN, "true", ValidValues.any())
+                        .clusterWide()
+                        .doc("In Kafka, computes assignments on a separate thread.")
+                        .withoutEffect(),
                 broker(MAX_SIZE, INT, "200", ValidValues.between(1, 1000))
                         .doc("Maximum number of members of a share group. Raise it for groups with more consumers."),
                 broker(MAX_SESSIONS, INT, "2000", ValidValues.atLeast(1))

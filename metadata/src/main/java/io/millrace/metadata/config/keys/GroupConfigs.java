@@ -51,6 +51,10 @@ public final class GroupConfigs {
                 share("assignment.interval.ms", "1000", 0)
                         .doc("Minimum time in milliseconds between two assignments of the share group. Raise it if"
                                 + " many members join one after another."),
+                ConfigKey.group("share.assignor.offload.enable", BOOLEAN, "true", ValidValues.any())
+                        .doc("In Kafka, computes assignments on a separate thread.")
+                        .from("group.share.assignor.offload.enable")
+                        .withoutEffect(),
                 share("record.lock.duration.ms", "30000", 1000)
                         .doc("Time in milliseconds that a member of the share group has for a record before other"
                                 + " members can get it. Raise it if processing takes longer."),

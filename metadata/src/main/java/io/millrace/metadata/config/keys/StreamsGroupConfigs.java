@@ -46,6 +46,7 @@ final class StreamsGroupConfigs {
                         .withoutEffect(),
                 ConfigKey.group("streams.assignor.name", STRING, null, ValidValues.any())
                         .doc("In Kafka, the assignor of the streams group. Millrace has the default one, sticky.")
+                        .from("group.streams.assignors")
                         .withoutEffect());
     }
 

@@ -24,6 +24,9 @@ public final class TopicConfigs {
 
     public static final String MAX_DECOMPRESSED_BYTES = "max.decompressed.message.bytes";
 
+    /** Overrides {@code segment.bytes} and has no minimum. Tests of Kafka applications use it to get small segments. */
+    public static final String INTERNAL_SEGMENT_BYTES = "internal.segment.bytes";
+
     static final long MINUTE_MS = 60_000;
     static final long HOUR_MS = 60 * MINUTE_MS;
 
@@ -33,10 +36,13 @@ public final class TopicConfigs {
                     .flatMap(List::stream)
                     .toList());
 
-    /** Keys that Kafka had from 2.0 to 3.9. Tools still set them. */
-    private static final ConfigCatalogue REMOVED = new ConfigCatalogue(
+    /** Keys that are described only where they are set: an internal one of Kafka, and those of 2.0 to 3.9 that tools still set. */
+    private static final ConfigCatalogue UNLISTED = new ConfigCatalogue(
             "topic",
             List.of(
+                    ConfigKey.topic(INTERNAL_SEGMENT_BYTES, INT, null, ValidValues.any())
+                            .doc("Maximum size of a segment file in bytes, instead of segment.bytes and without its"
+                                    + " minimum. For tests only."),
                     removed("message.downconversion.enable", BOOLEAN),
                     removed("message.format.version", STRING),
                     removed("message.timestamp.difference.max.ms", LONG)));
@@ -47,9 +53,9 @@ public final class TopicConfigs {
         return CATALOGUE;
     }
 
-    /** Finds a key of the catalogue, or a removed key of Kafka, which is accepted without effect. */
+    /** Finds a key of the catalogue, or an internal or removed key of Kafka. */
     public static Optional<ConfigKey> find(String name) {
-        return CATALOGUE.find(name).or(() -> REMOVED.find(name));
+        return CATALOGUE.find(name).or(() -> UNLISTED.find(name));
     }
 
     /** As {@link #find}; throws InvalidConfigurationException if there is no such key. */

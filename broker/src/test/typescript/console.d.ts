@@ -18,7 +18,7 @@ interface Problem {
   level: string; title: string; action: string;
   record?: { topic: string; partition: number; offset: number };
 }
-interface Lag { lag: number; behindMs: number }
+interface Lag { lag: number; behindMs: number; uncommitted: number }
 interface BrokerTraffic {
   broker: number; monotonicMs: number; connections: number; receivedBytes: number; sentBytes: number; errors: number;
   produceBuckets: string; fetchBuckets: string;

@@ -7,6 +7,7 @@ import io.millrace.broker.activity.ClusterActivity;
 import io.millrace.broker.cluster.ClusterNode;
 import io.millrace.broker.lag.ConsumerLag;
 import io.millrace.broker.lag.CoordinatedGroups;
+import io.millrace.broker.lag.GroupPositionReader;
 import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.broker.metrics.BrokerHealth;
 import io.millrace.broker.metrics.BrokerMetrics;
@@ -47,7 +48,7 @@ final class MonitoringSetup {
         this.network = network;
         this.opened = opened;
         this.health = new BrokerHealth(broker.metadata(), broker.replicas(), failure);
-        this.groups = new CoordinatedGroups(broker.groups());
+        this.groups = new CoordinatedGroups(broker.groups(), new GroupPositionReader(requests, broker.brokerId()));
         this.leaders = new LeaderLogs(broker.metadata()::image, broker.replicas(), requests);
         BrokerActivity local = opened.add(new BrokerActivity(
                 broker.metadata(),

@@ -16,16 +16,20 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reports of two brokers. Each leads one partition of the topic orders, with three records that are five hours old. */
 @Timeout(180)
@@ -110,6 +114,54 @@ class ReportCommandsTest {
     void reportsLagInRecordsAndTime() {
         eventually(() -> assertThat(commands.run("group lag")).containsPattern("billing +orders +3 +5 h\n"));
         eventually(() -> assertThat(commands.run("group lag billing")).containsPattern("orders +0 +1 +3 +2 +5 h\n"));
+    }
+
+    @Test
+    void reportsLagOfShareGroups() throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", InProcessCommands.address(first)))) {
+            admin.alterShareGroupOffsets(
+                            "workers", Map.of(new TopicPartition("orders", 0), 1L, new TopicPartition("orders", 1), 0L))
+                    .all()
+                    .get();
+        }
+        eventually(() -> assertThat(commands.run("group lag")).containsPattern("workers +orders +5 +5 h\n"));
+        eventually(() -> assertThat(InProcessCommands.of(second).run("group lag workers --json"))
+                .containsPattern(
+                        "\"partition\":0,\"committedOffset\":1,\"endOffset\":3,\"lag\":2,.*\"type\":\"share\""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer"})
+    void saysWhichAssignedPartitionsTheLagLeavesOut(String protocol) {
+        Map<String, Object> config = Map.of(
+                "bootstrap.servers",
+                InProcessCommands.address(first),
+                "group.id",
+                protocol,
+                "group.protocol",
+                protocol,
+                "enable.auto.commit",
+                false);
+        try (var member = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of("orders"));
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> member.poll(Duration.ofMillis(50)).isEmpty()
+                            && member.assignment().size() == 2);
+            eventually(
+                    () -> assertThat(commands.run("group lag")).containsPattern(protocol + " +orders +- +unknown\n"));
+
+            member.commitSync(Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(1)));
+            eventually(() -> assertThat(commands.run("group lag"))
+                    .containsPattern(protocol + " +orders +2\\+ +5 h\n")
+                    .contains("without an offset, which no lag includes: 1."));
+            eventually(
+                    () -> assertThat(commands.run("group lag --json " + protocol))
+                            .containsPattern(
+                                    "\"partition\":1,\"committedOffset\":-1,\"endOffset\":3,\"lag\":-1,.*\"uncommitted\":true"));
+            StringWriter findings = new StringWriter();
+            Main.run(commands.arguments("doctor"), new PrintWriter(findings), new PrintWriter(findings));
+            assertThat(findings.toString()).contains("assigned partitions without an offset: " + protocol + '.');
+        }
     }
 
     @Test

@@ -108,12 +108,29 @@ public final class ActivityRows {
             long timeMs, String kind, String name, String change, String principal, String clientId, String address) {}
 
     /**
-     * The position of a consumer group in one partition. End offset and lag are {@link #NONE} if the leader does not answer.
+     * The position of a group in one partition. Offsets and lag are {@link #NONE} if a broker that knows them does not answer.
      *
+     * @param committedOffset for a share group, its start offset
      * @param lagMs age of the oldest record that the group has not consumed
+     * @param type classic, consumer, share or streams
+     * @param uncommitted whether the group reads the partition, but has no offset in it. Its lag is then 0 if the partition is empty,
+     *     and otherwise unknown
      */
     public record LagRow(
-            String group, String topic, int partition, long committedOffset, long endOffset, long lag, long lagMs) {}
+            String group,
+            String topic,
+            int partition,
+            long committedOffset,
+            long endOffset,
+            long lag,
+            long lagMs,
+            String type,
+            boolean uncommitted) {
+        /** Whether the partition may have records that no lag counts. */
+        public boolean isLeftOut() {
+            return uncommitted && lag != 0;
+        }
+    }
 
     /**
      * The state of a broker's process.

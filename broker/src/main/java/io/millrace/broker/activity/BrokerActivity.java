@@ -3,7 +3,6 @@ package io.millrace.broker.activity;
 import io.millrace.broker.activity.ActivityRows.BrokerRow;
 import io.millrace.broker.activity.ActivityRows.ClientRow;
 import io.millrace.broker.activity.ActivityRows.DiskRow;
-import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.broker.activity.ActivityRows.TopicRow;
 import io.millrace.broker.activity.ActivityRows.WriterRow;
 import io.millrace.broker.lag.CoordinatedGroups;
@@ -167,7 +166,7 @@ public final class BrokerActivity implements AutoCloseable {
             case CLIENTS -> clients();
             case DISKS -> logs.directories().stream().map(this::disk);
             case CHANGES -> history.since(query.sinceMs()).stream();
-            case LAG -> committedOffsets(selected);
+            case LAG -> LagRows.positions(groups, selected, image());
             case BROKERS -> Stream.of(state.get());
             case TRAFFIC -> Stream.of(BrokerTraffic.row(brokerId(), network));
         };
@@ -243,21 +242,6 @@ public final class BrokerActivity implements AutoCloseable {
                 trend.growthBytesPerSecond(),
                 trend.observedSeconds(),
                 directory.full() ? 0 : trend.fullInSeconds(directory.usableBytes()));
-    }
-
-    /** The asking broker adds the lag. Two brokers that asked each other for end offsets here would block each other. */
-    private Stream<LagRow> committedOffsets(Predicate<String> selected) throws IOException {
-        return groups.committed().entrySet().stream()
-                .filter(group -> selected.test(group.getKey()))
-                .mapMulti((group, rows) -> group.getValue()
-                        .forEach((partition, offset) -> rows.accept(new LagRow(
-                                group.getKey(),
-                                partition.topic(),
-                                partition.partition(),
-                                offset,
-                                ActivityRows.NONE,
-                                ActivityRows.NONE,
-                                ActivityRows.NONE))));
     }
 
     @Override

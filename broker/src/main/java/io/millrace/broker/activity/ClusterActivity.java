@@ -27,7 +27,6 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
@@ -117,37 +116,16 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
             case CLIENTS -> clients(access);
             case DISKS -> disks(access);
             case CHANGES -> changes(access, query.sinceMs());
-            case LAG -> collect(access, Subject.LAG, query.argument(), LagRow.class, this::withLag);
+            case LAG ->
+                collect(
+                        access,
+                        Subject.LAG,
+                        query.argument(),
+                        LagRow.class,
+                        rows -> LagRows.withLag(rows, consumerLag));
             case TRAFFIC -> traffic(access);
             case BROKERS -> collect(access, Subject.BROKERS, "", BrokerRow.class, List::stream);
         };
-    }
-
-    private Stream<LagRow> withLag(List<LagRow> offsets) {
-        Map<String, Map<TopicPartition, Long>> committed = new HashMap<>();
-        Map<List<Object>, LagRow> rows = new HashMap<>();
-        for (LagRow row : offsets) {
-            TopicPartition partition = new TopicPartition(row.topic(), row.partition());
-            committed.computeIfAbsent(row.group(), _ -> new HashMap<>()).put(partition, row.committedOffset());
-            rows.put(List.of(row.group(), partition), row);
-        }
-        consumerLag.of(committed, System.currentTimeMillis()).forEach((group, lags) -> {
-            for (ConsumerLag.PartitionLag lag : lags) {
-                TopicPartition id = lag.partition();
-                rows.put(
-                        List.of(group, id),
-                        new LagRow(
-                                group,
-                                id.topic(),
-                                id.partition(),
-                                lag.committed(),
-                                lag.range().end(),
-                                lag.records(),
-                                lag.behindMs()));
-            }
-        });
-        return rows.values().stream()
-                .sorted(Comparator.comparingLong(LagRow::lag).reversed());
     }
 
     private static <R> Stream<R> sum(List<R> rows, Function<R, Object> key, BinaryOperator<R> plus) {

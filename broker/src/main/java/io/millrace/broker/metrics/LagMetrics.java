@@ -11,11 +11,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lag of the consumer groups that this broker coordinates, by group and topic. Only the pairs with the largest lag are
+ * Lag of the groups that this broker coordinates, by group and topic. Only the pairs with the largest lag are
  * reported, so that their number is bounded.
  *
  * <p>Another thread computes the lag, because the leaders of partitions can be on other brokers. A scrape waits for it
@@ -39,27 +41,37 @@ final class LagMetrics implements MetricsSource {
         this.lag = lag;
     }
 
-    /** @param behindMs the largest of the topic's partitions */
-    private record TopicLag(String group, String topic, long records, long behindMs) {}
+    /**
+     * @param behindMs the largest of the topic's partitions
+     * @param hasOffsets whether the group has an offset in any partition of the topic
+     * @param leftOut number of partitions with records but without an offset
+     */
+    private record TopicLag(String group, String topic, long records, long behindMs, boolean hasOffsets, int leftOut) {}
 
     @Override
     public void addTo(MetricFamilies metrics) {
         List<TopicLag> lags = current();
         metrics.gauge(
-                "millrace_consumer_group_state", "1 for the present state of a consumer group with committed offsets.");
+                "millrace_consumer_group_state", "1 for the present state of a group with offsets or partitions.");
         lags.stream()
                 .map(TopicLag::group)
                 .distinct()
                 .forEach(group -> metrics.sample(1, "group", group, "state", states.getOrDefault(group, "Unknown")));
         metrics.gauge(
                 "millrace_consumer_lag_records",
-                "Records that a consumer group has not consumed, for groups that this broker coordinates.");
-        lags.forEach(lag -> metrics.sample(lag.records(), "group", lag.group(), "topic", lag.topic()));
+                "Records that a consumer, share or streams group has not consumed, for groups that this broker coordinates.");
+        lags.stream()
+                .filter(TopicLag::hasOffsets)
+                .forEach(lag -> metrics.sample(lag.records(), "group", lag.group(), "topic", lag.topic()));
+        metrics.gauge(
+                "millrace_consumer_uncommitted_partitions",
+                "Assigned partitions with records in which a group has no offset. Its lag does not include them.");
+        lags.forEach(lag -> metrics.sample(lag.leftOut(), "group", lag.group(), "topic", lag.topic()));
         metrics.gauge(
                 "millrace_consumer_lag_seconds",
-                "Time since the oldest record that a consumer group has not consumed was written.");
+                "Time since the oldest record that a group has not consumed was written.");
         lags.stream()
-                .filter(lag -> lag.behindMs() != ConsumerLag.UNKNOWN)
+                .filter(lag -> lag.hasOffsets() && lag.behindMs() != ConsumerLag.UNKNOWN)
                 .forEach(lag ->
                         metrics.sample(lag.behindMs() / MS_PER_SECOND, "group", lag.group(), "topic", lag.topic()));
     }
@@ -85,8 +97,10 @@ final class LagMetrics implements MetricsSource {
     private List<TopicLag> largest() {
         List<TopicLag> lags = new ArrayList<>();
         try {
-            states = groups.states();
-            lag.of(groups.committed(), System.currentTimeMillis()).forEach((group, partitions) -> {
+            List<ListedGroup> listed = groups.list();
+            states = listed.stream()
+                    .collect(Collectors.toMap(ListedGroup::groupId, ListedGroup::groupState, (one, _) -> one));
+            lag.of(groups.positions().of(listed), System.currentTimeMillis()).forEach((group, partitions) -> {
                 Map<String, TopicLag> topics = new TreeMap<>();
                 partitions.forEach(partition ->
                         topics.merge(partition.partition().topic(), ofPartition(group, partition), LagMetrics::sum));
@@ -96,17 +110,30 @@ final class LagMetrics implements MetricsSource {
             LOG.warn("This scrape has no consumer lag, because the group coordinator does not answer", e);
         }
         return lags.stream()
-                .sorted(Comparator.comparingLong(TopicLag::records).reversed())
+                .sorted(Comparator.comparingLong(TopicLag::records)
+                        .thenComparingInt(TopicLag::leftOut)
+                        .reversed())
                 .limit(SAMPLES_MAX)
                 .toList();
     }
 
     private static TopicLag ofPartition(String group, PartitionLag lag) {
-        return new TopicLag(group, lag.partition().topic(), lag.records(), lag.behindMs());
+        return new TopicLag(
+                group,
+                lag.partition().topic(),
+                lag.records(),
+                lag.behindMs(),
+                lag.committed() >= 0,
+                lag.isLeftOut() ? 1 : 0);
     }
 
     private static TopicLag sum(TopicLag one, TopicLag other) {
         return new TopicLag(
-                one.group(), one.topic(), one.records() + other.records(), Math.max(one.behindMs(), other.behindMs()));
+                one.group(),
+                one.topic(),
+                one.records() + other.records(),
+                Math.max(one.behindMs(), other.behindMs()),
+                one.hasOffsets() || other.hasOffsets(),
+                one.leftOut() + other.leftOut());
     }
 }

@@ -12,7 +12,10 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -80,6 +83,33 @@ class ConsoleServerTest {
         assertThat(console.get("group?group=" + URLEncoder.encode("<i>g</i>", StandardCharsets.UTF_8)))
                 .contains("'committed':1,'end':3,'lag':2");
         assertThat(console.get("topic?topic=read")).contains("'group':'<i>g</i>','lag':2");
+    }
+
+    @Test
+    void countsAssignedPartitionsThatTheLagLeavesOut() throws Exception {
+        console.createTopic("assigned", 1);
+        console.post("produce", "{'topic':'assigned','value':'v'}");
+        Map<String, Object> config = Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + broker.addresses().values().iterator().next().getPort(),
+                "group.id",
+                "starting",
+                "group.protocol",
+                "consumer",
+                "enable.auto.commit",
+                false);
+        try (var member = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of("assigned"));
+            await().atMost(ConsoleClient.PATIENCE)
+                    .until(() -> member.poll(Duration.ofMillis(50)).isEmpty()
+                            && !member.assignment().isEmpty());
+            for (String page : List.of("groups?search=starting", "topic?topic=assigned", "group?group=starting")) {
+                console.awaitText(page, "'lag':0,'behindMs':0,'uncommitted':1");
+            }
+            assertThat(console.get("group?group=starting"))
+                    .contains("no offset in 1 of")
+                    .doesNotContain("were deleted");
+        }
     }
 
     @Test

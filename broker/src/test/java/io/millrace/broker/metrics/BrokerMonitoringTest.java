@@ -19,6 +19,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -93,6 +94,42 @@ class BrokerMonitoringTest {
             assertThat(get("/metrics").lines().filter(line -> line.startsWith("millrace_share_group")))
                     .contains("millrace_share_group_locked_records{group=\"workers\",topic=\"a\"} 3.0")
                     .contains("millrace_share_group_waiting_records{group=\"workers\",topic=\"a\"} 7.0");
+        }
+    }
+
+    @Test
+    void lagOfShareGroupLeavesOutAcceptedRecordsBehindItsStartOffset() throws Exception {
+        try (Admin admin = Admin.create(client)) {
+            admin.alterShareGroupOffsets("workers", Map.of(PARTITION, 0L)).all().get();
+        }
+        Map<String, Object> config = new HashMap<>(client);
+        config.putAll(Map.of("group.id", "workers", "share.acknowledgement.mode", "explicit"));
+        try (KafkaShareConsumer<String, String> member =
+                new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of("a"));
+            member.poll(PATIENCE)
+                    .forEach(record -> member.acknowledge(
+                            record, record.offset() < 2 ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT));
+            member.commitSync();
+        }
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(get("/metrics").lines())
+                        .contains("millrace_consumer_lag_records{group=\"workers\",topic=\"a\"} 2.0"));
+    }
+
+    @Test
+    void reportsAssignedPartitionsWithoutOffsetInsteadOfALag() {
+        Map<String, Object> config = new HashMap<>(client);
+        config.putAll(Map.of("group.protocol", "consumer", "enable.auto.commit", false));
+        try (KafkaConsumer<String, String> member =
+                new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of("a"));
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                member.poll(Duration.ofMillis(50));
+                assertThat(get("/metrics"))
+                        .contains("millrace_consumer_uncommitted_partitions{group=\"g\",topic=\"a\"} 1.0")
+                        .doesNotContain("millrace_consumer_lag_records{");
+            });
         }
     }
 

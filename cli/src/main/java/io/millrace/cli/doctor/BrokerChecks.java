@@ -152,14 +152,20 @@ record BrokerChecks(Diagnosis diagnosis, Admin admin, IntPredicate selected) {
 
     String consumers() {
         String behind = "more than " + Amounts.duration(LAG_MAX.toMillis()) + " behind";
+        List<LagRow> rows = read(admin, Subject.LAG, "", LagRow.class).rows();
         diagnosis.addForAny(
                 Level.WARNING,
                 "Groups that are " + behind,
-                read(admin, Subject.LAG, "", LagRow.class).rows().stream()
+                rows.stream()
                         .filter(row -> row.lagMs() > LAG_MAX.toMillis())
                         .map(LagRow::group)
                         .distinct(),
                 "'millrace doctor --group GROUP' finds the reason.");
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Groups whose lag is not known in assigned partitions without an offset",
+                rows.stream().filter(LagRow::isLeftOut).map(LagRow::group).distinct(),
+                "A consumer may fail before its first commit, or wait for new records. 'millrace group lag GROUP' names the partitions.");
         return "No group is known to be " + behind + '.';
     }
 }

@@ -31,8 +31,10 @@ import org.jspecify.annotations.Nullable;
  * copy its state, and how many records wait.
  *
  * @param lags by partition of a source topic, as far as the group has committed offsets
+ * @param uncommitted partitions of source topics that have records, but no committed offset
  */
-record StreamsGroupReport(StreamsGroupDescription group, Map<TopicPartition, Long> lags) {
+record StreamsGroupReport(
+        StreamsGroupDescription group, Map<TopicPartition, Long> lags, Set<TopicPartition> uncommitted) {
     static StreamsGroupReport of(Admin admin, StreamsGroupDescription group) {
         String groupId = group.groupId();
         Map<TopicPartition, @Nullable OffsetAndMetadata> committed =
@@ -41,8 +43,7 @@ record StreamsGroupReport(StreamsGroupDescription group, Map<TopicPartition, Lon
                 AdminCommand.await(admin.listStreamsGroupOffsets(Map.of(groupId, new ListStreamsGroupOffsetsSpec()))
                         .partitionsToOffsetAndMetadata(groupId)));
         committed.values().removeIf(offset -> offset == null);
-        ListOffsetsResult ends = admin.listOffsets(
-                committed.keySet().stream().collect(Collectors.toMap(Function.identity(), _ -> OffsetSpec.latest())));
+        ListOffsetsResult ends = offsets(admin, committed.keySet(), OffsetSpec.latest());
         Map<TopicPartition, Long> lags =
                 new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
         committed.forEach((partition, offset) -> {
@@ -51,19 +52,43 @@ record StreamsGroupReport(StreamsGroupDescription group, Map<TopicPartition, Lon
                 lags.put(partition, Math.max(0, end - offset.offset()));
             }
         });
-        return new StreamsGroupReport(group, lags);
+        return new StreamsGroupReport(group, lags, uncommitted(admin, group, committed.keySet()));
+    }
+
+    private static Set<TopicPartition> uncommitted(
+            Admin admin, StreamsGroupDescription group, Set<TopicPartition> committed) {
+        Set<String> inputs = new HashSet<>();
+        group.subtopologies().forEach(subtopology -> inputs.addAll(topics(subtopology)));
+        inputs.retainAll(AdminCommand.await(admin.listTopics().names()));
+        Set<TopicPartition> partitions = new HashSet<>();
+        AdminCommand.await(admin.describeTopics(inputs).allTopicNames())
+                .forEach((name, topic) -> topic.partitions()
+                        .forEach(partition -> partitions.add(new TopicPartition(name, partition.partition()))));
+        partitions.removeAll(committed);
+        ListOffsetsResult starts = offsets(admin, partitions, OffsetSpec.earliest());
+        ListOffsetsResult ends = offsets(admin, partitions, OffsetSpec.latest());
+        partitions.removeIf(partition ->
+                AdminCommand.await(starts.partitionResult(partition)).offset()
+                        >= AdminCommand.await(ends.partitionResult(partition)).offset());
+        return partitions;
+    }
+
+    private static ListOffsetsResult offsets(Admin admin, Set<TopicPartition> partitions, OffsetSpec spec) {
+        return admin.listOffsets(partitions.stream().collect(Collectors.toMap(Function.identity(), _ -> spec)));
     }
 
     /**
      * A task of the application.
      *
      * @param lag number of records that wait; null if the group has not committed any offset of the task
+     * @param uncommitted the input topics whose records the lag leaves out, because they have no committed offset
      * @param member the member that processes the task; null if none does
      */
     private record Task(
             String subtopology,
             int partition,
             @Nullable Long lag,
+            List<String> uncommitted,
             @Nullable StreamsGroupMemberDescription member,
             List<String> standbys) {}
 
@@ -110,6 +135,10 @@ record StreamsGroupReport(StreamsGroupDescription group, Map<TopicPartition, Lon
                 waiting.isEmpty()
                         ? null
                         : waiting.stream().mapToLong(Long::longValue).sum(),
+                topics(subtopology).stream()
+                        .filter(topic -> uncommitted.contains(new TopicPartition(topic, partition)))
+                        .sorted()
+                        .toList(),
                 members(id, partition, StreamsGroupMemberAssignment::activeTasks)
                         .findFirst()
                         .orElse(null),
@@ -139,11 +168,20 @@ record StreamsGroupReport(StreamsGroupDescription group, Map<TopicPartition, Lon
         tasks.forEach(task -> table.row(
                 task.subtopology(),
                 task.partition(),
-                task.lag(),
+                task.lag() == null || task.uncommitted().isEmpty() ? task.lag() : task.lag() + "+",
                 task.member() == null ? null : task.member().clientId(),
                 task.member() == null ? null : task.member().clientHost(),
                 task.standbys().isEmpty() ? null : String.join(", ", task.standbys())));
-        return header + table.text();
+        String leftOut = tasks.stream()
+                .flatMap(task -> task.uncommitted().stream())
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(", "));
+        return header
+                + table.text()
+                + (leftOut.isEmpty()
+                        ? ""
+                        : "LAG leaves out partitions without a committed offset, in: " + leftOut + '\n');
     }
 
     Map<String, @Nullable Object> json() {
@@ -163,6 +201,7 @@ record StreamsGroupReport(StreamsGroupDescription group, Map<TopicPartition, Lon
             fields.put("host", task.member().clientHost());
         }
         fields.put("standbys", task.standbys());
+        fields.put("uncommittedTopics", task.uncommitted());
         return fields;
     }
 }

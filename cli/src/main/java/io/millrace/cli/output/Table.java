@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** A text table with aligned columns: columns of numbers to the right, others to the left. */
 public final class Table {
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
-    private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d)?( ([kMGTP]?B(/s)?|s|min|h|days))?");
+    private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d)?(\\+| ([kMGTP]?B(/s)?|s|min|h|days))?");
     private static final String COLUMN_GAP = "  ";
 
     private final List<List<String>> rows = new ArrayList<>();

@@ -10,6 +10,7 @@ import io.millrace.cli.output.Table;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +23,9 @@ import picocli.CommandLine.Parameters;
         header = "Show which groups are behind, in records and in time.",
         description = """
         Shows one row for each group and topic, or for each partition of one group. BEHIND
-        is the age of the oldest record after the committed offset. For share groups, use
-        'millrace group describe'.\
+        is the age of the oldest record after the committed offset. A share group's lag is its
+        unfinished records. An assigned partition without an offset has no known lag: a total
+        that leaves one out ends with '+'.\
         """,
         footer = """
         Examples:
@@ -33,6 +35,9 @@ import picocli.CommandLine.Parameters;
 public final class GroupLagCommand extends ReportCommand<LagRow> {
     @Parameters(arity = "0..1", paramLabel = "[GROUP]", description = "Id of a group. Default: all groups.")
     String group = "";
+
+    /** Number of partitions in the last report that may have records, but have no offset. */
+    private long leftOut;
 
     @Override
     ActivityReport<LagRow> read(Admin admin) {
@@ -44,11 +49,14 @@ public final class GroupLagCommand extends ReportCommand<LagRow> {
                         .noneMatch(listed -> listed.groupId().equals(group))) {
             throw CliException.groupNotFound(group);
         }
+        leftOut = report.rows().stream().filter(LagRow::isLeftOut).count();
         Collection<LagRow> rows = group.isEmpty() && !json
                 ? report.rows().stream()
-                        .collect(Collectors.toMap(
-                                row -> List.of(row.group(), row.topic()), row -> row, GroupLagCommand::sum))
+                        .collect(Collectors.groupingBy(row -> List.of(row.group(), row.topic())))
                         .values()
+                        .stream()
+                        .map(GroupLagCommand::total)
+                        .toList()
                 : report.rows();
         Comparator<LagRow> order = Comparator.comparingLong(
                         (LagRow row) -> row.lagMs() < 0 ? Long.MAX_VALUE : row.lagMs())
@@ -59,17 +67,28 @@ public final class GroupLagCommand extends ReportCommand<LagRow> {
         return new ActivityReport<>(rows.stream().sorted(order).toList(), report.missingBrokers(), report.truncated());
     }
 
-    /** A sum is unknown if one of its parts is. */
-    private static LagRow sum(LagRow one, LagRow other) {
+    /** Adds up the partitions that have an offset. The total is {@code uncommitted} if it leaves others out. */
+    private static LagRow total(List<LagRow> partitions) {
+        List<LagRow> counted =
+                partitions.stream().filter(row -> !row.uncommitted()).toList();
+        boolean isPartial = partitions.stream().anyMatch(LagRow::isLeftOut);
+        boolean isUnknown = isPartial && counted.isEmpty();
         long none = ActivityRows.NONE;
+        LagRow first = partitions.getFirst();
         return new LagRow(
-                one.group(),
-                one.topic(),
+                first.group(),
+                first.topic(),
                 -1,
                 none,
                 none,
-                one.lag() == none || other.lag() == none ? none : one.lag() + other.lag(),
-                one.lagMs() == none || other.lagMs() == none ? none : Math.max(one.lagMs(), other.lagMs()));
+                isUnknown || counted.stream().anyMatch(row -> row.lag() == none)
+                        ? none
+                        : counted.stream().mapToLong(LagRow::lag).sum(),
+                isUnknown || counted.stream().anyMatch(row -> row.lagMs() == none)
+                        ? none
+                        : counted.stream().mapToLong(LagRow::lagMs).max().orElse(0),
+                first.type(),
+                isPartial);
     }
 
     @Override
@@ -80,12 +99,16 @@ public final class GroupLagCommand extends ReportCommand<LagRow> {
         for (LagRow row : rows) {
             String behind = row.lagMs() == ActivityRows.NONE ? "unknown" : Amounts.duration(row.lagMs());
             if (group.isEmpty()) {
-                table.row(row.group(), row.topic(), known(row.lag()), behind);
+                table.row(
+                        row.group(),
+                        row.topic(),
+                        row.uncommitted() && row.lag() >= 0 ? row.lag() + "+" : known(row.lag()),
+                        behind);
             } else {
                 table.row(
                         row.topic(),
                         row.partition(),
-                        row.committedOffset(),
+                        known(row.committedOffset()),
                         known(row.endOffset()),
                         known(row.lag()),
                         behind);
@@ -96,6 +119,14 @@ public final class GroupLagCommand extends ReportCommand<LagRow> {
 
     private static @Nullable Long known(long value) {
         return value == ActivityRows.NONE ? null : value;
+    }
+
+    @Override
+    Optional<String> remark() {
+        return leftOut == 0
+                ? Optional.empty()
+                : Optional.of("Assigned partitions with records but without an offset, which no lag includes: "
+                        + leftOut + ". A consumer may fail before its first commit, or wait for new records.");
     }
 
     @Override

@@ -47,6 +47,11 @@ abstract class ReportCommand<R extends Record> extends AdminCommand {
     /** Returns the sentence that replaces an empty table. */
     abstract String nothing();
 
+    /** Returns what the reader of the table has to know about its numbers, if anything. */
+    Optional<String> remark() {
+        return Optional.empty();
+    }
+
     @Override
     protected final void run(Admin admin) {
         if (limit != null && limit < 1) {
@@ -87,6 +92,7 @@ abstract class ReportCommand<R extends Record> extends AdminCommand {
             if (rows.size() < all) {
                 print("... and " + (all - rows.size()) + " more. --limit " + all + " shows them.\n");
             }
+            remark().ifPresent(text -> print(text + '\n'));
         }
         if (!report.missingBrokers().isEmpty()) {
             warn("The report lacks the part of these brokers, which do not answer: " + report.missingBrokers()

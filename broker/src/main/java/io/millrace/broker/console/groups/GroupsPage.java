@@ -6,6 +6,7 @@ import io.millrace.broker.console.view.ConsoleRequest;
 import io.millrace.broker.console.view.ConsoleView;
 import io.millrace.broker.console.view.JsonObject;
 import io.millrace.broker.lag.ConsumerLag.PartitionLag;
+import io.millrace.broker.lag.GroupPosition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -62,7 +63,8 @@ public final class GroupsPage {
                                 .sorted()
                                 .toList())
                 .put("lag", GroupOffsets.records(lags))
-                .put("behindMs", GroupOffsets.behindMs(lags));
+                .put("behindMs", GroupOffsets.behindMs(lags))
+                .put("uncommitted", GroupOffsets.leftOut(lags));
     }
 
     public JsonObject describe(ConsoleRequest request) throws ConsoleException, IOException {
@@ -72,8 +74,8 @@ public final class GroupsPage {
                 .filter(listed -> listed.id().equals(id))
                 .findFirst()
                 .orElseThrow(() -> new ConsoleException("There is no group " + id));
-        Map<String, Map<TopicPartition, Long>> committed = offsets.committed(List.of(group));
-        List<PartitionLag> lags = new ArrayList<>(offsets.lagsAt(committed).getOrDefault(id, List.of()));
+        Map<String, Map<TopicPartition, GroupPosition>> positions = offsets.positions(List.of(group));
+        List<PartitionLag> lags = new ArrayList<>(offsets.lagsAt(positions).getOrDefault(id, List.of()));
         lags.sort(Comparator.<PartitionLag, String>comparing(
                         lag -> lag.partition().topic())
                 .thenComparingInt(lag -> lag.partition().partition()));
@@ -85,7 +87,7 @@ public final class GroupsPage {
                 .put(
                         "causes",
                         new LagCauses(view, history, group, members)
-                                .find(committed.getOrDefault(id, Map.of()).keySet(), lags))
+                                .find(positions.getOrDefault(id, Map.of()).keySet(), lags))
                 .put(
                         "partitions",
                         lags.stream()
@@ -95,7 +97,8 @@ public final class GroupsPage {
                                         .put("committed", lag.committed())
                                         .put("end", lag.range().end())
                                         .put("lag", lag.records())
-                                        .put("behindMs", lag.behindMs()))
+                                        .put("behindMs", lag.behindMs())
+                                        .put("uncommitted", lag.isLeftOut() ? 1 : 0))
                                 .toList());
     }
 }

@@ -24,10 +24,10 @@ record LagCauses(ConsoleView view, LagHistory history, GroupOffsets.Group group,
     private static final Set<String> REBALANCING =
             Set.of("PreparingRebalance", "CompletingRebalance", "Assigning", "Reconciling");
 
-    /** @param committed the partitions in which the group has an offset */
-    List<JsonObject> find(Set<TopicPartition> committed, List<PartitionLag> lags) {
+    /** @param partitions those in which the group has an offset, or that a member has */
+    List<JsonObject> find(Set<TopicPartition> partitions, List<PartitionLag> lags) {
         List<JsonObject> causes = new ArrayList<>();
-        committed.stream()
+        partitions.stream()
                 .filter(id -> view.partition(id)
                         .filter(partition -> !partition.hasLeader())
                         .isPresent())
@@ -35,7 +35,8 @@ record LagCauses(ConsoleView view, LagHistory history, GroupOffsets.Group group,
                 .forEach(id -> causes.add(ProblemNote.of(
                         "error", "Partition " + id + " has no leader", "Start the brokers that are down.")));
         lags.stream()
-                .filter(lag -> lag.committed() < lag.range().start())
+                .filter(lag ->
+                        lag.committed() >= 0 && lag.committed() < lag.range().start())
                 .findFirst()
                 .ifPresent(
                         lag -> causes.add(
@@ -58,20 +59,12 @@ record LagCauses(ConsoleView view, LagHistory history, GroupOffsets.Group group,
                     .limit(CAUSES_MAX)
                     .forEach(lag -> causes.add(stuck(lag, history.unchangedMs(group.id(), lag, nowMs))));
         }
-        uncommitted(committed).ifPresent(causes::add);
+        uncommitted(GroupOffsets.leftOut(lags)).ifPresent(causes::add);
         return causes;
     }
 
-    /** Finds assigned partitions with records but without an offset. They have no lag, although nothing may be consumed. */
-    private Optional<JsonObject> uncommitted(Set<TopicPartition> committed) {
-        List<TopicPartition> assigned = members.stream()
-                .flatMap(member -> member.partitions().stream())
-                .filter(id -> !committed.contains(id))
-                .distinct()
-                .toList();
-        long count = view.leaders().ranges(assigned).values().stream()
-                .filter(range -> range.end() > range.start())
-                .count();
+    /** Assigned partitions with records but without an offset have no lag, although nothing may be consumed. */
+    private static Optional<JsonObject> uncommitted(long count) {
         return count == 0
                 ? Optional.empty()
                 : Optional.of(

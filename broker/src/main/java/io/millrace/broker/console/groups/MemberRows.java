@@ -3,13 +3,11 @@ package io.millrace.broker.console.groups;
 import io.millrace.broker.console.view.ConsoleException;
 import io.millrace.broker.console.view.ConsoleView;
 import io.millrace.broker.console.view.JsonObject;
+import io.millrace.broker.lag.MemberPartitions;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -50,11 +48,8 @@ record MemberRows(ConsoleView view, GroupOffsets.Group listed) {
         var request = new DescribeGroupsRequestData().setGroups(List.of(listed.id()));
         var group = describe(request, new DescribeGroupsResponseData()).groups().getFirst();
         return members(group.errorCode(), group.errorMessage(), group.members())
-                .map(member -> row(
-                        member.memberId(),
-                        member.clientId(),
-                        member.clientHost(),
-                        ClassicAssignment.partitions(member.memberAssignment()).stream()));
+                .map(member ->
+                        row(member.memberId(), member.clientId(), member.clientHost(), MemberPartitions.of(member)));
     }
 
     private Stream<Row> consumer() throws ConsoleException, IOException {
@@ -63,7 +58,8 @@ record MemberRows(ConsoleView view, GroupOffsets.Group listed) {
                 .groups()
                 .getFirst();
         return members(group.errorCode(), group.errorMessage(), group.members())
-                .map(member -> row(member.memberId(), member.clientId(), member.clientHost(), assigned(member)));
+                .map(member ->
+                        row(member.memberId(), member.clientId(), member.clientHost(), MemberPartitions.of(member)));
     }
 
     private Stream<Row> share() throws ConsoleException, IOException {
@@ -71,41 +67,18 @@ record MemberRows(ConsoleView view, GroupOffsets.Group listed) {
         var group =
                 describe(request, new ShareGroupDescribeResponseData()).groups().getFirst();
         return members(group.errorCode(), group.errorMessage(), group.members())
-                .map(member -> row(member.memberId(), member.clientId(), member.clientHost(), assigned(member)));
+                .map(member ->
+                        row(member.memberId(), member.clientId(), member.clientHost(), MemberPartitions.of(member)));
     }
 
-    private static Stream<TopicPartition> assigned(ConsumerGroupDescribeResponseData.Member member) {
-        return member.assignment().topicPartitions().stream()
-                .flatMap(topic -> partitions(topic.topicName(), topic.partitions()));
-    }
-
-    private static Stream<TopicPartition> assigned(ShareGroupDescribeResponseData.Member member) {
-        return member.assignment().topicPartitions().stream()
-                .flatMap(topic -> partitions(topic.topicName(), topic.partitions()));
-    }
-
-    /** A member has the input partitions of its active tasks. */
     private Stream<Row> streams() throws ConsoleException, IOException {
         var request = new StreamsGroupDescribeRequestData().setGroupIds(List.of(listed.id()));
         var group = describe(request, new StreamsGroupDescribeResponseData())
                 .groups()
                 .getFirst();
-        Map<String, List<String>> inputs = new HashMap<>();
-        if (group.topology() != null && group.topology().subtopologies() != null) {
-            for (var subtopology : group.topology().subtopologies()) {
-                List<String> topics = new ArrayList<>(subtopology.sourceTopics());
-                subtopology.repartitionSourceTopics().forEach(topic -> topics.add(topic.name()));
-                inputs.put(subtopology.subtopologyId(), topics);
-            }
-        }
         return members(group.errorCode(), group.errorMessage(), group.members())
                 .map(member -> row(
-                        member.memberId(),
-                        member.clientId(),
-                        member.clientHost(),
-                        member.assignment().activeTasks().stream()
-                                .flatMap(tasks -> inputs.getOrDefault(tasks.subtopologyId(), List.of()).stream()
-                                        .flatMap(topic -> partitions(topic, tasks.partitions())))));
+                        member.memberId(), member.clientId(), member.clientHost(), MemberPartitions.of(group, member)));
     }
 
     /** Kafka's classes for the four types of group have no common interface, so the callers pass their fields. */
@@ -117,10 +90,6 @@ record MemberRows(ConsoleView view, GroupOffsets.Group listed) {
 
     private <T extends ApiMessage> T describe(ApiMessage request, T response) throws IOException {
         return view.sendAsBroker(listed.coordinator(), request.lowestSupportedVersion(), request, response);
-    }
-
-    private static Stream<TopicPartition> partitions(String topic, List<Integer> indexes) {
-        return indexes.stream().sorted().map(index -> new TopicPartition(topic, index));
     }
 
     private Row row(String id, String client, String host, Stream<TopicPartition> partitions) {

@@ -6,6 +6,15 @@ export const number = value => value == null ? '–' : value.toLocaleString('en-
 /** @param {number} count @param {string} noun */
 export const plural = (count, noun) => `${number(count)} ${noun}${count === 1 ? '' : 's'}`;
 
+/** Lag in records, and the partitions that it leaves out. @param {Lag} of */
+export function lag(of) {
+  if (!of.uncommitted) return number(of.lag);
+  return `${of.lag ? `${number(of.lag)} + ` : ''}${plural(of.uncommitted, 'partition')} without offset`;
+}
+
+/** @param {Lag} of */
+export const behind = of => duration(of.uncommitted && !of.behindMs ? -1 : of.behindMs);
+
 /** Local time in the order of ISO 8601. @param {number} ms */
 export const time = ms => new Date(ms).toLocaleString('sv-SE');
 

@@ -1,7 +1,7 @@
 import { get, post } from './api.js';
 import { chart } from './chart.js';
 import { h, show, button, card, figures, heading, link, problem, recordLink, report, some, table, tag } from './dom.js';
-import { duration, number, words } from './format.js';
+import { behind, duration, lag, number, words } from './format.js';
 import { askWithPreview, field, input, searchBox, select } from './forms.js';
 import { live } from './live.js';
 
@@ -15,8 +15,8 @@ export function groups(page) {
     const found = await get('groups', { search: search.value });
     return report({ total: found.total, rows: found.groups }, {
       Group: group => link('group', group.id),
-      '#Lag in records': group => number(group.lag),
-      '#Lag in time': group => duration(group.behindMs),
+      '#Lag in records': lag,
+      '#Lag in time': behind,
       State: state,
       Type: group => words(group.type),
       Topics: group => some(group.topics.map(name => link('topic', name))),
@@ -36,8 +36,8 @@ export function group(page) {
       figures({
         State: [state(group), ' ', tag(words(group.type))],
         Members: number(group.members.length),
-        'Lag in records': number(group.lag),
-        'Lag in time': duration(group.behindMs),
+        'Lag in records': lag(group),
+        'Lag in time': behind(group),
       }),
       h('div', { class: 'halves' },
         card('Lag in records', chart(points.map(([ms, records]) => [ms, records]), ['Records'], number)),
@@ -59,9 +59,9 @@ const members = group => table(group.members, {
 const partitions = group => table(group.partitions, {
   Topic: row => link('topic', row.topic),
   '#Partition': row => row.partition,
-  '#Lag in records': row => number(row.lag),
-  '#Lag in time': row => duration(row.behindMs),
-  '#Next offset': row => row.lag ? recordLink(number(row.committed), row.topic, row.partition, row.committed) : number(row.committed),
+  '#Lag in records': row => row.uncommitted ? 'unknown' : number(row.lag),
+  '#Lag in time': behind,
+  '#Next offset': row => row.lag ? recordLink(number(row.committed), row.topic, row.partition, row.committed) : number(row.committed < 0 ? null : row.committed),
   '#End offset': row => number(row.end),
   'Read by': row => some(group.members.filter(member => member.partitions.includes(`${row.topic}-${row.partition}`)).map(member => member.client)),
 }, 'The group has not committed offsets.');

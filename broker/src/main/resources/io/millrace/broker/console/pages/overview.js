@@ -1,6 +1,6 @@
 import { get } from './api.js';
 import { h, card, figures, heading, link, note, problem, table } from './dom.js';
-import { bytes, duration, number, rate } from './format.js';
+import { behind, bytes, lag, number, rate } from './format.js';
 import { live } from './live.js';
 import { total, traffic } from './traffic.js';
 
@@ -30,10 +30,10 @@ export function overview(page) {
 }
 
 async function laggingGroups() {
-  return table((await get('groups')).groups.filter(group => group.lag).slice(0, ROWS), {
+  return table((await get('groups')).groups.filter(group => group.lag || group.uncommitted).slice(0, ROWS), {
     Group: group => link('group', group.id),
-    '#Records': group => number(group.lag),
-    '#Time': group => duration(group.behindMs),
+    '#Records': lag,
+    '#Time': behind,
   }, 'No group has unread records.');
 }
 

@@ -1,7 +1,7 @@
 import { IDENTITY } from './activity.js';
 import { get, post } from './api.js';
 import { h, button, card, figures, heading, link, note, report, table, tag } from './dom.js';
-import { bytes, duration, number, rate, time } from './format.js';
+import { behind, bytes, duration, lag, number, rate, time } from './format.js';
 import { ask, check, input } from './forms.js';
 import { live } from './live.js';
 
@@ -31,8 +31,8 @@ function summary(topic) {
   });
   const groups = table(topic.groups.toSorted((a, b) => b.lag - a.lag), {
     Group: reader => link('group', reader.group),
-    '#Lag': reader => number(reader.lag),
-    '#Time': reader => duration(reader.behindMs),
+    '#Lag': lag,
+    '#Time': behind,
   }, 'No group has committed offsets here.');
   return [figures({
     Records: number(topic.layout.reduce((sum, row) => sum + (row.end ?? 0) - (row.start ?? 0), 0)),

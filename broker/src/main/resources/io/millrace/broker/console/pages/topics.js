@@ -1,6 +1,6 @@
 import { get, post } from './api.js';
 import { h, button, card, heading, link, note, some, table, tag } from './dom.js';
-import { bytes, number, plural, rate } from './format.js';
+import { bytes, lag, number, plural, rate } from './format.js';
 import { ask, check, field, input, searchBox, select } from './forms.js';
 import { live } from './live.js';
 
@@ -31,7 +31,7 @@ export function topics(page) {
         '#Partitions': topic => number(topic.partitions),
         '#Replicas': topic => topic.replicas,
         'Read by': topic => some(topic.groups.map(reader => link('group', reader.group))),
-        '#Largest lag': topic => topic.groups.length ? number(Math.max(...topic.groups.map(reader => reader.lag))) : '–',
+        '#Largest lag': topic => topic.groups.length ? lag(topic.groups.toSorted((a, b) => b.lag - a.lag || b.uncommitted - a.uncommitted)[0]) : '–',
       }, search.value ? 'No topic has this in its name.' : 'There are no topics yet. Create one, or let a producer create it.'),
     ];
   });

@@ -15,7 +15,11 @@ class LagHistoryTest {
 
     private static PartitionLag lag(String topic, long committed) {
         return new PartitionLag(
-                new TopicPartition(topic, 0), committed, new LeaderLogs.Range(0, 10), committed < 10 ? 7 : 0);
+                new TopicPartition(topic, 0),
+                committed,
+                new LeaderLogs.Range(0, 10),
+                10 - committed,
+                committed < 10 ? 7 : 0);
     }
 
     @Test

@@ -82,6 +82,8 @@ class ConfigurationPageTest {
             %s
             ## Topic keys
 
+            For tests, Kafka's `internal.segment.bytes` overrides `segment.bytes` and has no minimum.
+
             | Key | Type | Default | Valid values | Broker key | Description |
             |---|---|---|---|---|---|
             %s

@@ -1,5 +1,8 @@
 package io.millrace.storage;
 
+import io.millrace.protocol.state.StateKind;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.storage.producer.ProducerBudget;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -17,7 +20,7 @@ import org.apache.kafka.common.TopicIdPartition;
  * @param checkpointIntervalMs pause between two checkpoints, which limit what recovery reads
  * @param checkpointBytes a checkpoint includes a producer snapshot after this much was written to a log
  * @param producerIdExpirationMs {@code producer.id.expiration.ms}
- * @param maxProducersPerPartition maximum number of producers that a log keeps state of
+ * @param producers limits the producers that the logs keep state of
  * @param openFiles limits of open files
  * @param journalFromLogs number of logs from which a flush of small appends uses the journal
  * @param reserveBytes {@code log.dir.reserve.bytes}: with less free space on its volume, a directory rejects appends of clients.
@@ -34,7 +37,7 @@ public record LogStoreConfig(
         long checkpointIntervalMs,
         int checkpointBytes,
         long producerIdExpirationMs,
-        int maxProducersPerPartition,
+        ProducerBudget producers,
         OpenFileLimits openFiles,
         int journalFromLogs,
         long reserveBytes,
@@ -61,7 +64,7 @@ public record LogStoreConfig(
                 5_000,
                 16 << 20,
                 86_400_000,
-                100_000,
+                new ProducerBudget(StateBudget.unlimited(StateKind.PRODUCERS)),
                 OpenFileLimits.DEFAULTS,
                 2,
                 SHARE_OF_VOLUME,
@@ -71,19 +74,23 @@ public record LogStoreConfig(
     }
 
     public LogStoreConfig withConfigs(Function<TopicIdPartition, Optional<LogConfig>> ofLogs) {
-        return with(clock, ofLogs, cleaner);
+        return with(clock, ofLogs, cleaner, producers);
     }
 
     public LogStoreConfig withClock(InstantSource source) {
-        return with(source, configs, cleaner);
+        return with(source, configs, cleaner, producers);
     }
 
     public LogStoreConfig withCleaner(CleanerConfig changed) {
-        return with(clock, configs, changed);
+        return with(clock, configs, changed, producers);
+    }
+
+    public LogStoreConfig withProducerBudget(StateBudget budget) {
+        return with(clock, configs, cleaner, new ProducerBudget(budget));
     }
 
     private LogStoreConfig with(
-            InstantSource source, Function<TopicIdPartition, Optional<LogConfig>> ofLogs, CleanerConfig cleaning) {
+            InstantSource source, Function<TopicIdPartition, Optional<LogConfig>> ofLogs, CleanerConfig cleaning, ProducerBudget budget) {
         return new LogStoreConfig(
                 directories,
                 source,
@@ -92,7 +99,7 @@ public record LogStoreConfig(
                 checkpointIntervalMs,
                 checkpointBytes,
                 producerIdExpirationMs,
-                maxProducersPerPartition,
+                budget,
                 openFiles,
                 journalFromLogs,
                 reserveBytes,

@@ -1,5 +1,6 @@
 package io.millrace.storage;
 
+import java.util.function.UnaryOperator;
 import io.millrace.storage.partition.RelocatableLog;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.sim.ManualWorkers;
@@ -19,7 +20,7 @@ import org.apache.kafka.common.Uuid;
 /** A store on a simulated disk. Its workers run only in {@link #runWorkers}, which most methods call before they return. */
 public final class SimStore {
     private final Random random;
-    private final LogStoreConfig config;
+    private LogStoreConfig config;
     private SimDisk disk;
     private ManualWorkers workers = new ManualWorkers();
     private DiskLogStore store;
@@ -50,7 +51,7 @@ public final class SimStore {
                 defaults.checkpointIntervalMs(),
                 1,
                 defaults.producerIdExpirationMs(),
-                defaults.maxProducersPerPartition(),
+                defaults.producers(),
                 defaults.openFiles(),
                 defaults.journalFromLogs(),
                 0,
@@ -132,6 +133,12 @@ public final class SimStore {
         disk.capacity("a", Long.MAX_VALUE);
         workers = new ManualWorkers();
         store = DiskLogStore.open(config, disk, workers);
+    }
+
+    /** Stops cleanly and starts again with another configuration. */
+    public void restart(UnaryOperator<LogStoreConfig> change) throws IOException {
+        config = change.apply(config);
+        restart();
     }
 
     /** Stops cleanly and starts again. */

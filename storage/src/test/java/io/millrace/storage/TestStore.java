@@ -47,7 +47,7 @@ public final class TestStore implements AutoCloseable {
                 config.checkpointIntervalMs(),
                 config.checkpointBytes(),
                 config.producerIdExpirationMs(),
-                config.maxProducersPerPartition(),
+                config.producers(),
                 limits,
                 config.journalFromLogs(),
                 config.reserveBytes(),

@@ -116,7 +116,7 @@ final class CleanerRun {
                 volume.disk(),
                 log.state().path(),
                 range.settledTo(),
-                volume.config().maxProducersPerPartition());
+                volume.config().producers().perLogMax());
         CleanableLog cleanable = range.findBefore(snapshot.decidedTo());
         if (snapshot.decidedTo() < range.find().cleanableTo()) {
             log.checkpoint(1); // writes a newer snapshot, so that the next run can clean more

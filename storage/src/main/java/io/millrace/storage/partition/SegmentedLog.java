@@ -295,6 +295,10 @@ public final class SegmentedLog {
         return writer.producers().verifications();
     }
 
+    public int producerCount() {
+        return writer.producers().count();
+    }
+
     CompletableFuture<List<LogProducer>> producers() {
         return withWriter(log ->
                 log.producers().active().stream().map(SegmentedLog::producer).toList());

@@ -1,5 +1,6 @@
 package io.millrace.storage.producer;
 
+import java.util.function.Consumer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,10 +47,10 @@ public final class ProducerSnapshot {
             int coordinatorEpoch,
             long transactionStart) {}
 
-    static void addEntries(long id, ProducerState state, List<Entry> entries) {
+    static void addEntries(long id, ProducerState state, Consumer<Entry> entries) {
         for (int i = 0; i < state.count() - 1; i++) {
             ProducedBatch batch = state.batch(i);
-            entries.add(new Entry(
+            entries.accept(new Entry(
                     id,
                     state.epoch(),
                     batch,
@@ -57,7 +58,7 @@ public final class ProducerSnapshot {
                     state.coordinatorEpoch(),
                     ProducerState.NO_TRANSACTION));
         }
-        entries.add(new Entry(
+        entries.accept(new Entry(
                 id,
                 state.epoch(),
                 state.isEmpty() ? null : state.batch(state.count() - 1),
@@ -68,12 +69,10 @@ public final class ProducerSnapshot {
 
     /** Returns the contents of the file. */
     public static ByteBuffer write(ProducerStates states) {
-        List<Entry> entries = states.entries();
-        ByteBuffer file = ByteBuffer.allocate(ENTRIES + entries.size() * ENTRY_SIZE);
-        file.putShort(VERSION).putInt(0).putInt(entries.size());
-        for (Entry entry : entries) {
-            put(entry, file);
-        }
+        int count = states.entryCount();
+        ByteBuffer file = ByteBuffer.allocate(ENTRIES + count * ENTRY_SIZE);
+        file.putShort(VERSION).putInt(0).putInt(count);
+        states.forEachEntry(entry -> put(entry, file));
         file.flip();
         return file.putInt(CRC, crc(file));
     }
@@ -95,25 +94,31 @@ public final class ProducerSnapshot {
      * @return false if the file is damaged. The states are then unchanged
      */
     public static boolean read(ByteBuffer file, ProducerStates into) {
-        Optional<List<Entry>> entries = entries(file);
-        entries.ifPresent(all -> all.forEach(into::restore));
-        return entries.isPresent();
+        return forEachEntry(file, into::restore);
     }
 
     /** Returns a file's entries, empty if the file is damaged. */
     public static Optional<List<Entry>> entries(ByteBuffer file) {
-        if (file.limit() < ENTRIES
-                || file.getShort(0) != VERSION
-                || file.getInt(CRC) != crc(file)
-                || (file.limit() - ENTRIES) % ENTRY_SIZE != 0
-                || file.getInt(COUNT) != (file.limit() - ENTRIES) / ENTRY_SIZE) {
-            return Optional.empty();
-        }
         List<Entry> entries = new ArrayList<>();
-        for (int at = ENTRIES; at < file.limit(); at += ENTRY_SIZE) {
-            entries.add(entry(file.slice(at, ENTRY_SIZE)));
+        return forEachEntry(file, entries::add) ? Optional.of(entries) : Optional.empty();
+    }
+
+    public static boolean isValid(ByteBuffer file) {
+        return file.limit() >= ENTRIES
+                && file.getShort(0) == VERSION
+                && file.getInt(CRC) == crc(file)
+                && (file.limit() - ENTRIES) % ENTRY_SIZE == 0
+                && file.getInt(COUNT) == (file.limit() - ENTRIES) / ENTRY_SIZE;
+    }
+
+    private static boolean forEachEntry(ByteBuffer file, Consumer<Entry> action) {
+        if (!isValid(file)) {
+            return false;
         }
-        return Optional.of(entries);
+        for (int at = ENTRIES; at < file.limit(); at += ENTRY_SIZE) {
+            action.accept(entry(file.slice(at, ENTRY_SIZE)));
+        }
+        return true;
     }
 
     private static Entry entry(ByteBuffer from) {

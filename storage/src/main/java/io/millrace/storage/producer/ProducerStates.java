@@ -1,5 +1,6 @@
 package io.millrace.storage.producer;
 
+import java.util.function.Consumer;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.storage.verification.Verification;
@@ -20,15 +21,16 @@ import org.jspecify.annotations.Nullable;
  * The producers of one log (KIP-98). Checks the sequences and transactions of their batches. Owned by the log's writer, and by the loading
  * thread before the log is open.
  *
- * <p>Two things differ from Kafka. The number of producers is limited: above the limit, those that have been idle longest and have no
- * open transaction expire early. And a producer expires when it has been idle for the configured time, whatever timestamps its records
- * have. So a producer of old records does not lose its state at once.
+ * <p>Two things differ from Kafka. The number of producers is limited by a {@link ProducerBudget}: above the limit, those that have been
+ * idle longest and have no open transaction are evicted. Like an expired producer, an evicted one continues with any sequence. And a
+ * producer expires when it has been idle for the configured time, whatever timestamps its records have. So a producer of old records
+ * does not lose its state at once.
  */
 public final class ProducerStates {
     /** From this transaction version on, each transaction of a producer has its own epoch (KIP-890). */
     private static final int EPOCH_PER_TRANSACTION_VERSION = 2;
 
-    private final int maxProducers;
+    private final ProducerBudget budget;
     private Verifications verifications = new Verifications();
     private final Map<Long, ProducerState> byId = new LinkedHashMap<>(16, 0.75f, true);
     private final TreeMap<Long, Long> openTransactions = new TreeMap<>();
@@ -41,12 +43,20 @@ public final class ProducerStates {
 
     private @Nullable ProducerState recent;
 
+    private volatile int count;
+
+    /** Creates states that count for no shared budget. */
     public ProducerStates(int maxProducers) {
-        this.maxProducers = maxProducers;
+        this(ProducerBudget.perLog(maxProducers));
     }
 
+    public ProducerStates(ProducerBudget budget) {
+        this.budget = budget;
+    }
+
+    /** Number of producers. Safe for any thread. */
     public int count() {
-        return byId.size();
+        return count;
     }
 
     /** The transaction verifications of this log, which other threads use too. */
@@ -229,7 +239,7 @@ public final class ProducerStates {
         saveForRevert(id);
         short epoch = RecordBatchFormat.producerEpoch(batches, at);
         long baseOffset = RecordBatchFormat.baseOffset(batches, at);
-        ProducerState state = stateOrNew(id);
+        ProducerState state = stateOrNew(id, nowMs);
         state.add(epoch, ProducedBatch.of(batches, at, baseOffset), nowMs);
         if (!RecordBatchFormat.isTransactional(batches, at)) {
             return null;
@@ -248,7 +258,7 @@ public final class ProducerStates {
         long id = RecordBatchFormat.producerId(batches, at);
         long offset = RecordBatchFormat.baseOffset(batches, at);
         saveForRevert(id);
-        ProducerState state = stateOrNew(id);
+        ProducerState state = stateOrNew(id, nowMs);
         long first = state.transactionStart();
         state.endTransaction(RecordBatchFormat.producerEpoch(batches, at), marker.coordinatorEpoch(), nowMs);
         verifications.transactionEnded(id);
@@ -277,6 +287,7 @@ public final class ProducerStates {
     public void revertChanges() {
         before.forEach(this::restore);
         before.clear();
+        count = byId.size();
         recentId = -1;
         recent = null;
         openTransactions.clear();
@@ -307,30 +318,34 @@ public final class ProducerStates {
         return recent;
     }
 
-    private ProducerState stateOrNew(long id) {
+    private ProducerState stateOrNew(long id, long nowMs) {
         ProducerState state = state(id);
         if (state == null) {
             state = new ProducerState();
             byId.put(id, state);
             recent = state;
-            expireExcess();
+            evictDownTo(budget.added(byId.size()), nowMs);
         }
         return state;
     }
 
-    private void expireExcess() {
+    /** Evicts the producers that were idle longest. The latest one and those with an open transaction always stay. */
+    public void evictDownTo(int maxProducers, long nowMs) {
         Iterator<ProducerState> oldestFirst = byId.values().iterator();
         while (byId.size() > maxProducers && oldestFirst.hasNext()) {
             ProducerState oldest = oldestFirst.next();
             if (!oldest.hasTransaction() && oldest != recent) {
                 oldestFirst.remove();
+                budget.evicted(nowMs - oldest.lastActiveMs());
             }
         }
+        count = byId.size();
     }
 
     /** Removes producers that have been idle for the expiration time, unless they have an open transaction. */
     public void expire(long nowMs, long expirationMs) {
         byId.values().removeIf(state -> !state.hasTransaction() && nowMs - state.lastActiveMs() >= expirationMs);
+        count = byId.size();
         recentId = -1;
         recent = null;
     }
@@ -348,15 +363,19 @@ public final class ProducerStates {
         return last;
     }
 
-    /** Returns all states for a snapshot, the least recently used producer first. */
-    List<ProducerSnapshot.Entry> entries() {
-        List<ProducerSnapshot.Entry> entries = new ArrayList<>();
-        byId.forEach((id, state) -> ProducerSnapshot.addEntries(id, state, entries));
-        return entries;
+    /** Visits all states for a snapshot, the least recently used producer first. */
+    void forEachEntry(Consumer<ProducerSnapshot.Entry> action) {
+        byId.forEach((id, state) -> ProducerSnapshot.addEntries(id, state, action));
+    }
+
+    int entryCount() {
+        return byId.values().stream()
+                .mapToInt(state -> Math.max(1, state.count()))
+                .sum();
     }
 
     void restore(ProducerSnapshot.Entry entry) {
-        ProducerState state = stateOrNew(entry.producerId());
+        ProducerState state = stateOrNew(entry.producerId(), entry.timestampMs());
         openTransactions.remove(state.transactionStart());
         if (entry.batch() != null) {
             state.add(entry.epoch(), entry.batch(), entry.timestampMs());

@@ -7,6 +7,7 @@
  * {@link io.millrace.storage.producer.ProducerCheckResult}  the result of a check: accepted, duplicate or refused
  * {@link io.millrace.storage.producer.TransactionChange}    the transaction that a batch has started or ended
  * {@link io.millrace.storage.producer.ProducerSnapshot}     all states as a file in Kafka's format
+ * {@link io.millrace.storage.producer.ProducerBudget}       the heap for the producers of all logs
  * </pre>
  */
 @NullMarked

@@ -42,12 +42,21 @@ public final class ProducerLoader {
     private boolean deletedSnapshots;
 
     ProducerLoader(Volume volume, Path path, List<Segment> segments, long endOffset) {
+        this(
+                volume,
+                path,
+                segments,
+                endOffset,
+                new ProducerStates(volume.config().producers()));
+    }
+
+    private ProducerLoader(Volume volume, Path path, List<Segment> segments, long endOffset, ProducerStates producers) {
         this.volume = volume;
         this.disk = volume.disk();
         this.path = path;
         this.segments = segments;
         this.endOffset = endOffset;
-        this.producers = new ProducerStates(volume.config().maxProducersPerPartition());
+        this.producers = producers;
     }
 
     /**
@@ -60,22 +69,20 @@ public final class ProducerLoader {
             throws IOException {
         Disk disk = volume.disk();
         Path snapshot = SegmentName.path(path, firstBaseOffset, SegmentName.SNAPSHOT);
-        if (disk.exists(snapshot) && isValid(disk, snapshot)) {
+        if (disk.exists(snapshot) && ProducerSnapshot.isValid(CheckedFile.readAll(disk, snapshot))) {
             try (FileChannel channel = disk.openToWrite(snapshot)) {
                 channel.force(true);
             }
             disk.syncDirectory(path);
         } else {
-            ProducerLoader loader = new ProducerLoader(volume, path, deleted, Long.MAX_VALUE);
+            ProducerStates producers =
+                    new ProducerStates(volume.config().producers().perLogMax());
+            ProducerLoader loader = new ProducerLoader(volume, path, deleted, Long.MAX_VALUE, producers);
             long first = deleted.getFirst().baseOffset();
             NavigableSet<Long> older = snapshots(disk.list(path)).subSet(first, true, firstBaseOffset, false);
             loader.replay(loader.readNewestSnapshot(older, first), Long.MAX_VALUE);
             CheckedFile.replace(disk, snapshot, ProducerSnapshot.write(loader.producers));
         }
-    }
-
-    private static boolean isValid(Disk disk, Path snapshot) throws IOException {
-        return ProducerSnapshot.read(CheckedFile.readAll(disk, snapshot), new ProducerStates(Integer.MAX_VALUE));
     }
 
     /** Returns the offsets of the snapshots among a log's files. */
@@ -204,6 +211,7 @@ public final class ProducerLoader {
                 TransactionChange change = needsRecord
                         ? producers.apply(cursor.batch(), 0, volume.nowMs())
                         : producers.apply(cursor.header(), cursor.headerIndex(), volume.nowMs());
+                producers.confirmChanges();
                 if (change instanceof TransactionChange.Ended ended
                         && !ended.committed()
                         && ended.lastOffset() >= indexFrom) {

@@ -53,6 +53,7 @@ public final class DiskLogStore implements LogStore {
     private final LogDirRequests requests;
     private final RetentionSweep retention;
     private final LogCleaner cleaner;
+    private final ProducerEviction producerEviction;
     private volatile Consumer<Path> onOffline = path -> {};
 
     private DiskLogStore(LogStoreConfig config, Workers workers, OpenFiles openFiles, OpenLogDirs directories) {
@@ -66,6 +67,7 @@ public final class DiskLogStore implements LogStore {
         this.requests = new LogDirRequests(config, directories, placement, logs, moves);
         this.retention = new RetentionSweep(directories, logs, config);
         this.cleaner = new LogCleaner(config.cleaner(), logs::all, workers);
+        this.producerEviction = new ProducerEviction(config.producers());
     }
 
     /** Opens a store without earlier runs. */
@@ -197,7 +199,7 @@ public final class DiskLogStore implements LogStore {
         directories.all().forEach(directory -> directory.volume().expireProducersAfter(idleMs));
     }
 
-    /** Checks the free space, deletes files that are due, and continues moves. */
+    /** Checks the free space, deletes files that are due, continues moves, and evicts producers above their budget. */
     public void tick() {
         for (LogDirectory directory : directories.all()) {
             directory.workers().flusher().deferredWrites().passAllToAppender();
@@ -206,6 +208,7 @@ public final class DiskLogStore implements LogStore {
         }
         requests.continueMoves();
         moves.wakeAll();
+        producerEviction.run(logs.all(), config.clock().millis());
     }
 
     /** Passes all changed logs to the next checkpoint of their directories, and closes files above the limit. */

@@ -129,7 +129,7 @@ class CleanerOracleTest {
                 defaults.checkpointIntervalMs(),
                 1, // each checkpoint writes a producer snapshot
                 defaults.producerIdExpirationMs(),
-                defaults.maxProducersPerPartition(),
+                defaults.producers(),
                 defaults.openFiles(),
                 defaults.journalFromLogs(),
                 defaults.reserveBytes(),

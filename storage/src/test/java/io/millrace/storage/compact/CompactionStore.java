@@ -97,7 +97,7 @@ public final class CompactionStore {
                 1,
                 1,
                 defaults.producerIdExpirationMs(),
-                defaults.maxProducersPerPartition(),
+                defaults.producers(),
                 defaults.openFiles(),
                 defaults.journalFromLogs(),
                 0,

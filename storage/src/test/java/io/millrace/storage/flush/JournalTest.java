@@ -300,7 +300,7 @@ class JournalTest {
                 defaults.checkpointIntervalMs(),
                 defaults.checkpointBytes(),
                 defaults.producerIdExpirationMs(),
-                defaults.maxProducersPerPartition(),
+                defaults.producers(),
                 defaults.openFiles(),
                 defaults.journalFromLogs(),
                 bytes,

@@ -13,6 +13,7 @@ import io.millrace.storage.OpenFileLimits;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.compact.KeyOffsets;
 import io.millrace.storage.partition.RelocatableLog;
+import io.millrace.storage.producer.ProducerBudget;
 import io.millrace.storage.sim.ManualWorkers;
 import io.millrace.storage.sim.SimDisk;
 import io.millrace.storage.sim.SimulatedCrash;
@@ -150,7 +151,7 @@ final class ModelRun {
                 1,
                 1 + random.nextInt(4_000),
                 Long.MAX_VALUE / 2,
-                1_000,
+                ProducerBudget.perLog(1_000),
                 OpenFileLimits.keeping(1 + random.nextInt(6)),
                 1 + random.nextInt(3),
                 0,

@@ -1,5 +1,6 @@
 package io.millrace.coordinator;
 
+import io.millrace.protocol.state.StateBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -19,6 +20,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Invariant: a reply is sent only after every change that led to the state it was decided on is committed. Undoing the changes of a
  * failed append therefore never contradicts what a client was told.
+ *
+ * <p>The state counts for a budget that all shards of the coordinator share. If a client's command makes it grow without room, its
+ * changes are undone before they reach a batch. Loaded state and the broker's own commands are never refused.
  */
 final class ActiveShard<C, R> {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveShard.class);
@@ -29,11 +33,15 @@ final class ActiveShard<C, R> {
     /** Commands can name thousands of topics. */
     private static final int MAX_LOGGED_CHARS = 200;
 
+    /** Obsolete timers are looked for when this much state, and half of the remaining size, has been removed. */
+    private static final int TIMER_CLEANUP_BYTES = 64 << 10;
+
     private final String name;
     private final CoordinatorShardFactory<C, R> factory;
     private final CoordinatorShard<C, R> shard;
     private final UndoLog undo;
     private final ShardLimits limits;
+    private final StateBudget budget;
     private final Timers<C> timers = new Timers<>();
 
     /** Batches that are not committed, oldest first. While {@link #appending}, the first takes no more records. */
@@ -44,17 +52,25 @@ final class ActiveShard<C, R> {
 
     private boolean appending;
 
+    /** The part of the budget's usage that belongs to this shard. */
+    private long countedBytes;
+
+    private long bytesRemovedSinceTimerCleanup;
+
     ActiveShard(
             String name,
             CoordinatorShardFactory<C, R> factory,
             CoordinatorShard<C, R> shard,
             UndoLog undo,
-            ShardLimits limits) {
+            ShardLimits limits,
+            StateBudget budget) {
         this.name = name;
         this.factory = factory;
         this.shard = shard;
         this.undo = undo;
         this.limits = limits;
+        this.budget = budget;
+        countState();
     }
 
     /** Executes a client's command. The handle gets a reply in every case, now or later. */
@@ -104,17 +120,55 @@ final class ActiveShard<C, R> {
                     maxBatchBytes);
             return Errors.RECORD_LIST_TOO_LARGE;
         }
+        Optional<Admission> admission =
+                replyHandles.isEmpty() || result.changes().isEmpty() ? Optional.empty() : shard.admission(command);
+        long[] undoMarks = replay(result.changes());
+        if (admission.isPresent()
+                && !budget.hasRoom(
+                        undo.heapBytes() - countedBytes, admission.get().priority())) {
+            undo.undoTo(undoMarks[0]);
+            budget.limited("Refused " + admission.get().subject() + " with "
+                    + admission.get().error());
+            return admission.get().error();
+        }
+        countState();
         EncodedRecord first = first(records);
         // Records that fit one batch share it even if the result is not atomic: undoing one of two batches would leave
         // a state
         // that no command has decided.
         if (first != null && fitsOneBatch) {
-            openBatch(first, bytes);
+            openBatch(first, bytes, undoMarks[0]);
         }
-        apply(result, records, now.wallMs());
+        addToBatches(records, undoMarks, now.wallMs());
         deliverWhenCommitted(result.replies(), replyHandles);
         result.timers().forEach(timers::add);
+        removeObsoleteTimers();
         return Errors.NONE;
+    }
+
+    /** Returns the undo mark before each change. */
+    private long[] replay(List<R> changes) {
+        long[] undoMarks = new long[changes.size()];
+        for (int i = 0; i < undoMarks.length; i++) {
+            undoMarks[i] = undo.mark();
+            shard.replay(changes.get(i));
+        }
+        return undoMarks;
+    }
+
+    private void countState() {
+        long growth = undo.heapBytes() - countedBytes;
+        budget.add(growth);
+        countedBytes += growth;
+        bytesRemovedSinceTimerCleanup += Math.max(0, -growth);
+    }
+
+    /** Timers outlive their members, for as long as the client chose. Members that come and go would fill the heap with them. */
+    private void removeObsoleteTimers() {
+        if (bytesRemovedSinceTimerCleanup > Math.max(TIMER_CLEANUP_BYTES, countedBytes / 2)) {
+            bytesRemovedSinceTimerCleanup = 0;
+            timers.removeIf(shard::isObsolete);
+        }
     }
 
     private List<Optional<EncodedRecord>> encode(List<R> changes) {
@@ -137,13 +191,13 @@ final class ActiveShard<C, R> {
         return bytes;
     }
 
-    private void apply(CoordinatorResult<C, R> result, List<Optional<EncodedRecord>> records, long timestampMs) {
+    private void addToBatches(List<Optional<EncodedRecord>> records, long[] undoMarks, long timestampMs) {
         for (int i = 0; i < records.size(); i++) {
             EncodedRecord record = records.get(i).orElse(null);
             if (record != null) {
-                openBatch(record, CoordinatorBatch.maxBytes(record)).add(timestampMs, record);
+                openBatch(record, CoordinatorBatch.maxBytes(record), undoMarks[i])
+                        .add(timestampMs, record);
             }
-            shard.replay(result.changes().get(i));
         }
     }
 
@@ -157,17 +211,17 @@ final class ActiveShard<C, R> {
     }
 
     /**
-     * The batch that takes records of this size, of which this is the first. A new batch remembers the current state, to which a failed
-     * append returns.
+     * The batch that takes records of this size, of which this is the first. A new batch remembers the state before them, to which a
+     * failed append returns.
      */
-    private CoordinatorBatch openBatch(EncodedRecord first, long recordBytes) {
+    private CoordinatorBatch openBatch(EncodedRecord first, long recordBytes, long undoMark) {
         CoordinatorBatch last = batches.peekLast();
         boolean isOpen = last != null && !(appending && batches.size() == 1);
         if (last == null
                 || !isOpen
                 || !last.accepts(first)
                 || !last.hasRoom(recordBytes, limits.maxBatchBytes().getAsInt())) {
-            last = new CoordinatorBatch(undo.mark(), first);
+            last = new CoordinatorBatch(undoMark, first);
             batches.addLast(last);
         }
         return last;
@@ -225,6 +279,7 @@ final class ActiveShard<C, R> {
     void appendRejected(Errors error, Timestamps now) {
         appending = false;
         undo.undoTo(batches.getFirst().undoMark());
+        countState();
         List<CoordinatorBatch> undone = new ArrayList<>(batches);
         batches.clear();
         undone.removeFirst().fail(error);
@@ -252,8 +307,10 @@ final class ActiveShard<C, R> {
         return timers.nextMs();
     }
 
-    /** Fails all requests that have no reply yet. */
+    /** Fails all requests that have no reply yet, and gives the shard's part of the budget back. */
     void close(Errors error) {
+        budget.add(-countedBytes);
+        countedBytes = 0;
         List<ReplyHandle<?>> remaining = new ArrayList<>(unanswered);
         unanswered.clear();
         remaining.forEach(replyHandle -> replyHandle.fail(error));

@@ -24,6 +24,10 @@ public final class BoundedRegex {
     private static final java.util.regex.Pattern COUNT =
             java.util.regex.Pattern.compile("(\\)?)\\{([0-9]{1,4})(?:,([0-9]{0,4}))?}");
 
+    private static final java.util.regex.Pattern UNICODE_CLASS = java.util.regex.Pattern.compile("\\\\[pP]");
+    private static final int INSTRUCTION_BYTES = 100;
+    private static final int UNICODE_CLASS_BYTES = 6_000;
+
     private BoundedRegex() {}
 
     /** @throws PatternSyntaxException if the text is not a regular expression, or would take too much memory */
@@ -39,6 +43,12 @@ public final class BoundedRegex {
             throw new PatternSyntaxException("counted repetitions such as {1000} expand to too many copies");
         }
         return Pattern.compile(text);
+    }
+
+    /** Estimates the heap of a compiled expression. A Unicode class such as {@code \pL} has a table of its ranges. */
+    public static long heapBytes(String text) {
+        return maxRepetitions(text) * text.length() * INSTRUCTION_BYTES
+                + UNICODE_CLASS.matcher(text).results().count() * UNICODE_CLASS_BYTES;
     }
 
     /** An upper bound of how often any part is copied. Only counts after a parenthesis multiply other counts. */

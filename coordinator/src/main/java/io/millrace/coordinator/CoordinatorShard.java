@@ -19,6 +19,20 @@ public interface CoordinatorShard<C, R> {
      */
     void replay(R change);
 
+    /**
+     * The terms on which a client's command may make the state grow. Called before its changes are replayed.
+     *
+     * @return empty if the command is never refused
+     */
+    default Optional<Admission> admission(C command) {
+        return Optional.empty();
+    }
+
+    /** Whether the command of a timer has no effect any more, because its subject is gone. */
+    default boolean isObsolete(C timerCommand) {
+        return false;
+    }
+
     /** A command to execute after the records of this one were too large for the log; none by default. */
     default Optional<C> afterTooLarge(C command) {
         return Optional.empty();

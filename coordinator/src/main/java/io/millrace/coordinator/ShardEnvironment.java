@@ -1,5 +1,7 @@
 package io.millrace.coordinator;
 
+import io.millrace.protocol.state.StateKind;
+import io.millrace.protocol.state.StateBudget;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -9,6 +11,17 @@ import java.util.function.Supplier;
  * @param timer wakes shards for their next timer
  * @param workers a small pool on which shards execute commands, without blocking
  * @param loader executes loads, which read from disk and may block
+ * @param budget the heap for the state of all shards
  */
 public record ShardEnvironment(
-        ShardLog log, Supplier<Timestamps> clock, WakeTimer timer, Executor workers, Executor loader) {}
+        ShardLog log, Supplier<Timestamps> clock, WakeTimer timer, Executor workers, Executor loader, StateBudget budget) {
+    /** Creates an environment without a limit of the state. */
+    public ShardEnvironment(
+            ShardLog log, Supplier<Timestamps> clock, WakeTimer timer, Executor workers, Executor loader) {
+        this(log, clock, timer, workers, loader, StateBudget.unlimited(StateKind.GROUPS));
+    }
+
+    public ShardEnvironment limitedBy(StateBudget limit) {
+        return new ShardEnvironment(log, clock, timer, workers, loader, limit);
+    }
+}

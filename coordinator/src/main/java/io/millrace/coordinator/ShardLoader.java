@@ -1,5 +1,6 @@
 package io.millrace.coordinator;
 
+import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -91,7 +92,7 @@ final class ShardLoader<C, R> {
     }
 
     /** The loaded shard, ready for commands. */
-    ActiveShard<C, R> activate(ShardLimits limits) {
-        return new ActiveShard<>(name, factory, shard, undo, limits);
+    ActiveShard<C, R> activate(ShardLimits limits, StateBudget budget) {
+        return new ActiveShard<>(name, factory, shard, undo, limits, budget);
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.coordinator;
 
+import org.apache.kafka.common.errors.RetriableException;
 import io.millrace.protocol.ErrorMapping;
 import java.util.ArrayDeque;
 import java.util.OptionalLong;
@@ -214,11 +215,21 @@ final class ShardRunner<C, R> {
             LOG.warn("{}: The log has rejected an append: {}", name, rejected.error());
             shard.appendRejected(AppendErrors.toClient(rejected), now());
         } else {
-            LOG.warn("{}: An append has failed with unknown outcome. The shard is reloaded.", name, failure);
+            logUnknownOutcome(failure);
             unload(AppendErrors.toClient(failure));
             reload();
         }
         append();
+    }
+
+    /** A retriable error is usual when the leader moves, so it is logged without a stack trace. */
+    private void logUnknownOutcome(Throwable failure) {
+        Errors error = Errors.forException(failure);
+        if (error.exception() instanceof RetriableException) {
+            LOG.warn("{}: An append has ended with {}, and its outcome is unknown. The shard is reloaded.", name, error);
+        } else {
+            LOG.warn("{}: An append has failed with unknown outcome. The shard is reloaded.", name, failure);
+        }
     }
 
     /** Reloads at once the first time, later after a pause: timers would otherwise repeat a failing append without one. */
@@ -251,7 +262,7 @@ final class ShardRunner<C, R> {
             loadLater(leaderEpoch);
             return;
         }
-        ActiveShard<C, R> shard = finished.activate(limits);
+        ActiveShard<C, R> shard = finished.activate(limits, environment.budget());
         activeShard = shard;
         shard.execute(factory.loadedCommand(), now());
         commandsAfterLoad.forEach(command -> shard.execute(command, now()));

@@ -1,5 +1,6 @@
 package io.millrace.coordinator;
 
+import java.util.function.Predicate;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +21,16 @@ final class Timers<C> {
         if (existing == null || existing > timer.atMs()) {
             earliest.put(timer.command(), timer.atMs());
             queue.add(timer);
+            if (queue.size() > 2 * earliest.size()) {
+                removeIf(_ -> false);
+            }
         }
+    }
+
+    /** Removes the timers of these commands, and all that were replaced. */
+    void removeIf(Predicate<C> isObsolete) {
+        earliest.keySet().removeIf(isObsolete);
+        queue.removeIf(timer -> !Long.valueOf(timer.atMs()).equals(earliest.get(timer.command())));
     }
 
     OptionalLong nextMs() {

@@ -4,11 +4,21 @@ import java.util.ArrayDeque;
 
 /**
  * Undoes changes of the {@link UndoMap}s that share this log. It has one step per change, back to the oldest change that is not committed.
- * Owned by the shard's thread.
+ * It also adds up the estimated heap of the maps. Owned by the shard's thread.
  */
 public final class UndoLog {
     private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
     private long discarded;
+    private long heapBytes;
+
+    /** The estimated heap of all entries of the maps. */
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    void addHeapBytes(long bytes) {
+        heapBytes += bytes;
+    }
 
     void add(Runnable step) {
         steps.addLast(step);

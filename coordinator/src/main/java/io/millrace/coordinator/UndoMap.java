@@ -4,15 +4,24 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A hash map whose changes the {@link UndoLog} can undo. Values are never null. */
 public final class UndoMap<K, V> {
     private final Map<K, V> entries = new HashMap<>();
     private final UndoLog undo;
+    private final ToLongBiFunction<K, V> heapBytes;
 
+    /** Creates a map whose entries are counted elsewhere. */
     public UndoMap(UndoLog undo) {
+        this(undo, (_, _) -> 0);
+    }
+
+    /** @param heapBytes estimates an entry for {@link UndoLog#heapBytes}; equal entries must have equal sizes */
+    public UndoMap(UndoLog undo, ToLongBiFunction<K, V> heapBytes) {
         this.undo = undo;
+        this.heapBytes = heapBytes;
     }
 
     public @Nullable V get(K key) {
@@ -20,18 +29,28 @@ public final class UndoMap<K, V> {
     }
 
     public void put(K key, V value) {
-        addUndoStep(key, entries.put(key, value));
+        addUndoStep(key, set(key, value));
     }
 
     public void remove(K key) {
-        V before = entries.remove(key);
+        V before = set(key, null);
         if (before != null) {
             addUndoStep(key, before);
         }
     }
 
     private void addUndoStep(K key, @Nullable V before) {
-        undo.add(before == null ? () -> entries.remove(key) : () -> entries.put(key, before));
+        undo.add(() -> set(key, before));
+    }
+
+    private @Nullable V set(K key, @Nullable V value) {
+        V before = value == null ? entries.remove(key) : entries.put(key, value);
+        undo.addHeapBytes(sizeOf(key, value) - sizeOf(key, before));
+        return before;
+    }
+
+    private long sizeOf(K key, @Nullable V value) {
+        return value == null ? 0 : heapBytes.applyAsLong(key, value);
     }
 
     public boolean isEmpty() {

@@ -1,5 +1,9 @@
 package io.millrace.coordinator.share;
 
+import java.util.Optional;
+import io.millrace.protocol.state.StateBudget.Priority;
+import io.millrace.protocol.state.HeapSizes;
+import io.millrace.coordinator.Admission;
 import io.millrace.coordinator.CoordinatorResult;
 import io.millrace.coordinator.CoordinatorShard;
 import io.millrace.coordinator.Reply;
@@ -21,11 +25,16 @@ import org.jspecify.annotations.Nullable;
  * has read a state, no earlier leader can write it. Used by the thread of the shard.
  */
 final class ShareCoordinatorShard implements CoordinatorShard<ShareStateCommand, ShareStateRecord> {
+    private static final int STATE_BYTES = 220;
+    private static final int BATCH_BYTES = 40;
+    private static final Admission NEW_PARTITION = new Admission(Priority.NEW, Errors.POLICY_VIOLATION, "a further partition of a share group");
+    private static final Admission WRITE = Admission.ongoing("acknowledgements of a share group");
+
     private final UndoMap<SharePartitionKey, ShareState> states;
     private final Supplier<ClusterImage> image;
 
     ShareCoordinatorShard(UndoLog undo, Supplier<ClusterImage> image) {
-        this.states = new UndoMap<>(undo);
+        this.states = new UndoMap<>(undo, (key, state) -> STATE_BYTES + HeapSizes.of(key.groupId()) + (long) BATCH_BYTES * state.batches().size());
         this.image = image;
     }
 
@@ -39,6 +48,13 @@ final class ShareCoordinatorShard implements CoordinatorShard<ShareStateCommand,
             }
             case DeleteUnknownTopics _ -> new CoordinatorResult<>(tombstones(), List.of(), List.of(), false);
         };
+    }
+
+    @Override
+    public Optional<Admission> admission(ShareStateCommand command) {
+        return command instanceof Serve serve
+                ? Optional.of(states.get(serve.request().partition()) == null ? NEW_PARTITION : WRITE)
+                : Optional.empty();
     }
 
     private record Decision(ShareStateResult result, List<ShareStateRecord> changes) {

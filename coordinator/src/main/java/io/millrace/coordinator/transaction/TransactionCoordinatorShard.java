@@ -1,5 +1,10 @@
 package io.millrace.coordinator.transaction;
 
+import java.util.Optional;
+import java.util.Map;
+import io.millrace.protocol.state.StateBudget.Priority;
+import io.millrace.protocol.state.HeapSizes;
+import io.millrace.coordinator.Admission;
 import io.millrace.coordinator.CoordinatorResult;
 import io.millrace.coordinator.CoordinatorShard;
 import io.millrace.coordinator.Reply;
@@ -36,6 +41,15 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
      */
     private static final int MIN_TIMEOUT_AFTER_LOAD_MS = 10_000;
 
+    /** The transaction, its producers, its entry and its timer. */
+    private static final int TRANSACTION_BYTES = 350;
+
+    /** Mostly what the log of the partition keeps of an open transaction. It cannot evict that, so the coordinator bounds it. */
+    private static final int PARTITION_BYTES = 400;
+
+    private static final Admission NEW_ID = new Admission(Priority.NEW, Errors.POLICY_VIOLATION, "a new transactional id");
+    private static final Admission PARTITIONS = Admission.ongoing("further partitions of a transaction");
+
     private final TransactionConfig config;
     private final UndoMap<String, Transaction> transactions;
     private final EndTxn endTxn;
@@ -44,9 +58,26 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
     /** @param markerWriter see {@link EndTxn} */
     TransactionCoordinatorShard(TransactionConfig config, UndoLog undo, Consumer<Transaction> markerWriter) {
         this.config = config;
-        this.transactions = new UndoMap<>(undo);
+        this.transactions = new UndoMap<>(undo, TransactionCoordinatorShard::heapBytes);
         this.endTxn = new EndTxn(markerWriter);
         this.initProducerId = new InitProducerId(endTxn);
+    }
+
+    private static long heapBytes(String id, Transaction transaction) {
+        long bytes = TRANSACTION_BYTES + 2 * HeapSizes.of(id);
+        for (Map.Entry<String, List<Integer>> topic : transaction.partitions().entrySet()) {
+            bytes += HeapSizes.of(topic.getKey()) + (long) PARTITION_BYTES * topic.getValue().size();
+        }
+        return bytes;
+    }
+
+    /** An id is never evicted: its producer would fail, and earlier epochs would not be fenced any more. */
+    @Override
+    public Optional<Admission> admission(TransactionShardCommand command) {
+        if (command instanceof TransactionShardCommand.Init init && transactions.get(init.id()) == null) {
+            return Optional.of(NEW_ID);
+        }
+        return command instanceof TransactionShardCommand.Add ? Optional.of(PARTITIONS) : Optional.empty();
     }
 
     @Nullable

@@ -1,12 +1,11 @@
 package io.millrace.coordinator.group.consumer;
 
+import io.millrace.protocol.state.HeapSizes;
+import io.millrace.protocol.state.BoundedCache;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers which topics the subscribers of a regular expression may see, so that a group does not get partitions that its members cannot
@@ -14,25 +13,16 @@ import org.jspecify.annotations.Nullable;
  * shard, members send their subscriptions again. Safe for any thread.
  */
 final class RegexSubscribers {
-    private static final int MAX_ENTRIES = 10_000;
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 100;
+    private static final int ENTRY_BYTES = 300;
 
     private record Subscription(String groupId, String regex) {}
 
-    /** In order of last use. Guarded by itself. */
-    private final Map<Subscription, Predicate<String>> visible = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Subscription, Predicate<String>> eldest) {
-            return size() > MAX_ENTRIES;
-        }
-    };
+    private final BoundedCache<Subscription, Predicate<String>> visible = new BoundedCache<>(MAX_BYTES);
 
     /** Returns whether nothing was known about the topics that subscribers may see. */
     boolean add(String groupId, String regex, Predicate<String> visibleTopics) {
-        synchronized (visible) {
-            return visible.put(new Subscription(groupId, regex), visibleTopics) == null;
-        }
+        return visible.put(new Subscription(groupId, regex), visibleTopics, ENTRY_BYTES + HeapSizes.of(groupId) + HeapSizes.of(regex));
     }
 
     /**
@@ -42,10 +32,7 @@ final class RegexSubscribers {
      * @param isRestricted whether the cluster has ACLs. Without them, and without a known subscriber, all topics are visible
      */
     Predicate<String> visibleTopics(String groupId, String regex, List<String> resolved, boolean isRestricted) {
-        @Nullable Predicate<String> known;
-        synchronized (visible) {
-            known = visible.get(new Subscription(groupId, regex));
-        }
+        Predicate<String> known = visible.get(new Subscription(groupId, regex));
         if (known != null) {
             return known;
         }

@@ -1,9 +1,9 @@
 package io.millrace.coordinator.group.consumer;
 
+import io.millrace.coordinator.BoundedRegex;
+import io.millrace.protocol.state.BoundedCache;
 import io.millrace.metadata.ClusterImage;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
@@ -14,19 +14,13 @@ import org.pcollections.PMap;
  * thread.
  */
 public final class TopicRegexCache {
-    private static final int MAX_ENTRIES = 1_000;
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 100;
+    private static final int ENTRY_BYTES = 1_000;
 
     private final RegexSubscribers subscribers = new RegexSubscribers();
 
-    /** By expression, in order of last use. Guarded by itself. */
-    private final Map<String, CachedRegex> entries = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, CachedRegex> eldest) {
-            return size() > MAX_ENTRIES;
-        }
-    };
+    /** By expression. */
+    private final BoundedCache<String, CachedRegex> entries = new BoundedCache<>(MAX_BYTES);
 
     /**
      * A compiled expression with its last result.
@@ -68,11 +62,9 @@ public final class TopicRegexCache {
     }
 
     private CachedRegex entry(String regex) {
-        synchronized (entries) {
-            CachedRegex known = entries.get(regex);
-            if (known != null) {
-                return known;
-            }
+        CachedRegex known = entries.get(regex);
+        if (known != null) {
+            return known;
         }
         CachedRegex created = new CachedRegex(new TopicRegex(regex), null, List.of());
         put(regex, created);
@@ -80,8 +72,6 @@ public final class TopicRegexCache {
     }
 
     private void put(String regex, CachedRegex entry) {
-        synchronized (entries) {
-            entries.put(regex, entry);
-        }
+        entries.put(regex, entry, ENTRY_BYTES + BoundedRegex.heapBytes(regex) + (long) Long.BYTES * entry.matches().size());
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.coordinator.group.shard;
 
+import io.millrace.coordinator.Admission;
 import io.millrace.coordinator.CoordinatorResult;
 import io.millrace.coordinator.CoordinatorShard;
 import io.millrace.coordinator.Timer;
@@ -260,6 +261,16 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
         if (before == null || !before.stateName().equals(after.stateName())) {
             LOG.debug("{} group {} is now in state {}", after.typeName(), after.groupId(), after.stateName());
         }
+    }
+
+    @Override
+    public Optional<Admission> admission(GroupShardCommand command) {
+        return GroupAdmission.of(store, command);
+    }
+
+    @Override
+    public boolean isObsolete(GroupShardCommand timerCommand) {
+        return GroupMembership.isObsolete(store, timerCommand);
     }
 
     @Override

@@ -21,15 +21,17 @@ import org.pcollections.PMap;
  *     deadlines on the steady clock
  * @param protocolCounts number of members that support a protocol, by protocol name
  * @param joining number of members with a pending JoinGroup request
+ * @param heapBytes estimated heap of members and pending members
  */
 public record ClassicGroupMembers(
         PMap<String, ClassicGroupMember> byId,
         PMap<String, String> staticMembers,
         PMap<String, Long> pendingMembers,
         PMap<String, Integer> protocolCounts,
-        int joining) {
+        int joining,
+        long heapBytes) {
     public static final ClassicGroupMembers NONE = new ClassicGroupMembers(
-            HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), 0);
+            HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), 0, 0);
 
     public int size() {
         return byId.size();
@@ -79,7 +81,8 @@ public record ClassicGroupMembers(
                 instanceId == null ? staticMembers : staticMembers.plus(instanceId, member.memberId()),
                 pendingMembers.isEmpty() ? pendingMembers : pendingMembers.minus(member.memberId()),
                 counts,
-                joining + (member.isJoining() ? 1 : 0) - (before != null && before.isJoining() ? 1 : 0));
+                joining + (member.isJoining() ? 1 : 0) - (before != null && before.isJoining() ? 1 : 0),
+                heapBytes + MemberSizes.of(member) - MemberSizes.of(before) - pendingBytes(member.memberId()));
     }
 
     public ClassicGroupMembers without(ClassicGroupMember member) {
@@ -89,7 +92,8 @@ public record ClassicGroupMembers(
                 instanceId == null ? staticMembers : staticMembers.minus(instanceId),
                 pendingMembers,
                 addToProtocolCounts(protocolCounts, member, -1),
-                joining - (member.isJoining() ? 1 : 0));
+                joining - (member.isJoining() ? 1 : 0),
+ heapBytes - MemberSizes.of(byId.get(member.memberId())));
     }
 
     /** Replaces each member by the result of the function. */
@@ -103,11 +107,15 @@ public record ClassicGroupMembers(
 
     public ClassicGroupMembers withPending(String memberId, long deadlineMs) {
         return new ClassicGroupMembers(
-                byId, staticMembers, pendingMembers.plus(memberId, deadlineMs), protocolCounts, joining);
+                byId, staticMembers, pendingMembers.plus(memberId, deadlineMs), protocolCounts, joining, heapBytes + MemberSizes.ofPending(memberId) - pendingBytes(memberId));
     }
 
     public ClassicGroupMembers withoutPending(String memberId) {
-        return new ClassicGroupMembers(byId, staticMembers, pendingMembers.minus(memberId), protocolCounts, joining);
+        return new ClassicGroupMembers(byId, staticMembers, pendingMembers.minus(memberId), protocolCounts, joining, heapBytes - pendingBytes(memberId));
+    }
+
+    private long pendingBytes(String memberId) {
+        return isPending(memberId) ? MemberSizes.ofPending(memberId) : 0;
     }
 
     private static PMap<String, Integer> addToProtocolCounts(

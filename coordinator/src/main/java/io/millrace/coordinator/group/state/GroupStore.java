@@ -1,5 +1,6 @@
 package io.millrace.coordinator.group.state;
 
+import java.util.Objects;
 import io.millrace.coordinator.UndoLog;
 import io.millrace.coordinator.UndoMap;
 import io.millrace.coordinator.group.consumer.ConsumerGroupState;
@@ -31,9 +32,13 @@ public final class GroupStore {
     private final UndoMap<String, UndoMap<TopicPartition, OffsetCommitValue>> offsets;
     private final PendingOffsets pendingOffsets;
 
+    /** The estimated heap of each group, without its offsets. */
+    private final UndoMap<String, Long> groupBytes;
+
     public GroupStore(UndoLog undo) {
         this.undo = undo;
         this.groups = new UndoMap<>(undo);
+        this.groupBytes = new UndoMap<>(undo, (_, bytes) -> bytes);
         this.offsets = new UndoMap<>(undo);
         this.pendingOffsets = new PendingOffsets(undo);
     }
@@ -80,7 +85,7 @@ public final class GroupStore {
     public void replay(GroupShardChange change) {
         switch (change) {
             case GroupShardChange.InMemory inMemory ->
-                groups.put(inMemory.group().groupId(), inMemory.group());
+                putGroup(inMemory.group(), null);
             case GroupShardChange.Logged logged -> replay(logged.record());
             case GroupShardChange.TransactionalOffset transactional ->
                 replay(transactional.producerId(), transactional.offset());
@@ -102,7 +107,7 @@ public final class GroupStore {
 
     private void replay(String groupId, @Nullable GroupMetadataValue value) {
         if (value != null) {
-            groups.put(groupId, ClassicGroup.fromRecord(groupId, value));
+            putGroup(ClassicGroup.fromRecord(groupId, value), null);
         } else if (groups.get(groupId) instanceof ClassicGroup) {
             removeGroup(groupId);
         }
@@ -118,7 +123,7 @@ public final class GroupStore {
             }
         } else if (known != null || record.value() != null) {
             ConsumerGroupState before = known == null ? ConsumerGroupState.create(groupId) : known;
-            groups.put(groupId, new ConsumerGroup(before.replay(record)));
+            putGroup(new ConsumerGroup(before.replay(record)), record);
         }
     }
 
@@ -132,7 +137,7 @@ public final class GroupStore {
             }
         } else if (known != null || record.value() != null) {
             ShareGroupState before = known == null ? ShareGroupState.create(groupId) : known;
-            groups.put(groupId, new ShareGroup(before.replay(record)));
+            putGroup(new ShareGroup(before.replay(record)), record);
         }
     }
 
@@ -146,13 +151,25 @@ public final class GroupStore {
             }
         } else if (known != null || record.value() != null) {
             StreamsGroupState before = known == null ? StreamsGroupState.create(groupId) : known;
-            groups.put(groupId, new StreamsGroup(before.replay(record)));
+            putGroup(new StreamsGroup(before.replay(record)), record);
+        }
+    }
+
+    /** @param record the record that has changed a part of the group, if any */
+    private void putGroup(Group group, @Nullable GroupRecord record) {
+        String groupId = group.groupId();
+        long before = Objects.requireNonNullElse(groupBytes.get(groupId), 0L);
+        long after = GroupSizes.after(groups.get(groupId), before, group, record);
+        groups.put(groupId, group);
+        if (after != before) {
+            groupBytes.put(groupId, after);
         }
     }
 
     /** Removes a group. If it has offsets, an empty classic group takes its place. */
     private void removeGroup(String groupId) {
         groups.remove(groupId);
+        groupBytes.remove(groupId);
         if (offsets.get(groupId) != null) {
             createGroupIfAbsent(groupId);
         }
@@ -180,7 +197,7 @@ public final class GroupStore {
         createGroupIfAbsent(key.group());
         UndoMap<TopicPartition, OffsetCommitValue> groupOffsets = offsets.get(key.group());
         if (groupOffsets == null) {
-            groupOffsets = new UndoMap<>(undo);
+            groupOffsets = new UndoMap<>(undo, (partition, offset) -> GroupSizes.ofOffset(partition.topic(), offset));
             offsets.put(key.group(), groupOffsets);
         }
         groupOffsets.put(new TopicPartition(key.topic(), key.partition()), value);
@@ -188,7 +205,7 @@ public final class GroupStore {
 
     private void createGroupIfAbsent(String groupId) {
         if (groups.get(groupId) == null) {
-            groups.put(groupId, ClassicGroup.create(groupId, GroupMetadataValue.NO_TIMESTAMP));
+            putGroup(ClassicGroup.create(groupId, GroupMetadataValue.NO_TIMESTAMP), null);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.coordinator.group.state;
 
+import io.millrace.protocol.state.HeapSizes;
 import io.millrace.coordinator.UndoLog;
 import io.millrace.coordinator.UndoMap;
 import io.millrace.coordinator.group.record.OffsetCommitKey;
@@ -23,8 +24,16 @@ public final class PendingOffsets {
     private final UndoMap<Long, OffsetList> byProducer;
 
     PendingOffsets(UndoLog undo) {
-        this.byOffset = new UndoMap<>(undo);
-        this.byProducer = new UndoMap<>(undo);
+        this.byOffset = new UndoMap<>(undo, PendingOffsets::heapBytes);
+        this.byProducer = new UndoMap<>(undo, (_, offsets) -> offsets.heapBytes());
+    }
+
+    private static long heapBytes(OffsetCommitKey key, List<PendingCommit> commits) {
+        long bytes = 0;
+        for (PendingCommit commit : commits) {
+            bytes += GroupSizes.ofOffset(key.topic(), commit.value());
+        }
+        return bytes;
     }
 
     /** @param value null if a later commit has taken effect already, so that this one never will */
@@ -37,8 +46,14 @@ public final class PendingOffsets {
     /**
      * The offsets that a transaction has committed, as an immutable linked list. An {@link UndoMap} needs immutable
      * values.
+     *
+     * @param heapBytes the estimated heap of the whole list
      */
-    private record OffsetList(OffsetCommitKey key, @Nullable OffsetList next) {}
+    private record OffsetList(OffsetCommitKey key, @Nullable OffsetList next, long heapBytes) {
+        OffsetList(OffsetCommitKey key, @Nullable OffsetList next) {
+            this(key, next, HeapSizes.MAP_ENTRY + HeapSizes.of(key.group()) + HeapSizes.of(key.topic()) + (next == null ? 0 : next.heapBytes()));
+        }
+    }
 
     void add(long producerId, OffsetCommitKey key, OffsetCommitValue value) {
         List<PendingCommit> commits = new ArrayList<>(commits(key));

@@ -25,13 +25,13 @@ public record TaskOffsets(Map<StreamsTask, Long> offsets, Map<StreamsTask, Long>
                 request.taskEndOffsets() == null ? endOffsets : byTask(request.taskEndOffsets(), topology));
     }
 
-    /** Keeps only the tasks of the topology, which limits the memory of a member. */
+    /** Keeps only the tasks of the topology, and one copy of each subtopology ID, which limits the memory of a member. */
     private static Map<StreamsTask, Long> byTask(List<TaskOffset> reported, TopologyCheck topology) {
         Map<StreamsTask, Long> byTask = new TreeMap<>();
         for (TaskOffset offset : reported) {
             StreamsTask task = new StreamsTask(offset.subtopologyId(), offset.partition());
             if (topology.contains(task)) {
-                byTask.put(task, offset.offset());
+                byTask.put(new StreamsTask(task.subtopology().intern(), task.partition()), offset.offset());
             }
         }
         return Collections.unmodifiableMap(byTask);

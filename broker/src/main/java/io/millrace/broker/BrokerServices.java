@@ -1,6 +1,7 @@
 package io.millrace.broker;
 
 import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.records.FetchSessions;
 import io.millrace.broker.api.records.RecordApis;
 import io.millrace.broker.api.transactions.ProducerIds;
 import io.millrace.broker.api.transactions.TransactionApis;
@@ -10,6 +11,7 @@ import io.millrace.broker.settings.HandlerSettings;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.coordinator.transaction.TransactionCoordinator;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.protocol.state.StateBudget;
 import io.millrace.replication.Replication;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +28,7 @@ public record BrokerServices(
         ProducerIds producerIds,
         TransactionVerifier verifier) {
     /** All handlers except those for ApiVersions and for the metadata quorum, which simulated brokers do not have. */
-    public List<ApiHandler<?>> handlers(HandlerSettings settings) {
+    public List<ApiHandler<?>> handlers(HandlerSettings settings, StateBudget fetchSessions) {
         List<ApiHandler<?>> handlers = new ArrayList<>();
         handlers.addAll(AdminApis.cluster(components, settings, transactions));
         handlers.addAll(AdminApis.topicsAndConfigs(components, settings));
@@ -37,7 +39,11 @@ public record BrokerServices(
         handlers.addAll(AdminApis.streams(components, settings));
         handlers.addAll(AdminApis.transactionParticipants(components, verifier));
         handlers.addAll(RecordApis.handlers(
-                components.metadata(), replication, verifier, settings.fetchBytesMax(), settings.fetchSessionsMax()));
+                components.metadata(),
+                replication,
+                verifier,
+                settings.fetchBytesMax(),
+                new FetchSessions(settings.fetchSessionsMax(), fetchSessions)));
         handlers.addAll(
                 TransactionApis.handlers(components.metadata(), producerIds, transactions, components.groups()));
         return handlers;

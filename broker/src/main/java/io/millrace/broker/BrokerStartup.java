@@ -16,6 +16,7 @@ import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.broker.console.ConsoleServer;
 import io.millrace.broker.console.view.ConsoleSources;
 import io.millrace.broker.lag.LeaderLogs;
+import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.broker.network.NetworkServer;
 import io.millrace.broker.network.peer.BrokerConnections;
 import io.millrace.broker.settings.AclSettings;
@@ -44,6 +45,7 @@ import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.local.LogDirIds;
 import io.millrace.protocol.BlockingPool;
 import io.millrace.protocol.BrokerRequests;
+import io.millrace.protocol.state.StateKind;
 import io.millrace.replication.Replication;
 import io.millrace.replication.follower.ReplicationEnvironment;
 import io.millrace.storage.LogStore;
@@ -79,14 +81,18 @@ final class BrokerStartup {
     private final ExecutorService blocking;
     private final PushedMetrics pushedMetrics = new PushedMetrics();
 
-    /** The identity of this broker and the cluster metadata. */
-    private record Metadata(ClusterNode node, MetadataLog log, EffectiveConfig config) {
+    /** The identity of this broker, its memory budgets and the cluster metadata. */
+    private record Metadata(ClusterNode node, BrokerMemory memory, EffectiveConfig config) {
+        MetadataLog log() {
+            return memory.metadata();
+        }
+
         int brokerId() {
             return node.identity().brokerId();
         }
     }
 
-    /** The logs of this broker, and how many connections the limit of open files leaves. */
+    /** The logs of this broker, and how many connections the limit of open files and the heap leave room for. */
     private record Storage(LocalLogDirs logDirs, TopicSettingsResolver topicSettings, int connectionsMax) {}
 
     /**
@@ -137,7 +143,7 @@ final class BrokerStartup {
         foundClusterIfNew(metadata);
         Brokers brokers = openBrokers(network, metadata, storage);
         CoordinatorSetup coordinators = openCoordinators(metadata, storage);
-        ShareGroups shares = coordinators.shares(metadata.brokerId(), brokers.requests(), blocking);
+        ShareGroups shares = coordinators.shares(brokers.requests(), blocking);
         BrokerServices services = openServices(metadata, storage, brokers, coordinators, shares);
         opened.add(network.server()); // once more: clients must be disconnected before the services are closed
         Optional<Path> clientProperties = register(network, metadata, storage);
@@ -177,7 +183,10 @@ final class BrokerStartup {
         int brokerId = node.identity().brokerId();
         return new Metadata(
                 node,
-                log,
+                new BrokerMemory(
+                        Runtime.getRuntime().maxMemory(),
+                        log,
+                        config.listeners().stream().anyMatch(ListenerConfig::isTls)),
                 new EffectiveConfig(
                         brokerId, config.properties().with(BrokerConfigs.NODE_ID, Integer.toString(brokerId))));
     }
@@ -211,10 +220,18 @@ final class BrokerStartup {
         FileDescriptors descriptors =
                 FileDescriptors.ofProcess(config.directories().size(), network.unopenedEventLoops());
         TopicSettingsResolver settings = new TopicSettingsResolver(metadata.brokerId(), metadata.config());
-        LocalLogDirs logDirs =
-                LocalLogDirs.open(config, metadata.node().identity(), metadata.log(), settings, descriptors.logFiles());
+        LocalLogDirs logDirs = LocalLogDirs.open(
+                config,
+                metadata.node().identity(),
+                metadata.log(),
+                settings,
+                descriptors.logFiles(),
+                metadata.memory().budget(StateKind.PRODUCERS));
         opened.add(logDirs.logs());
-        return new Storage(logDirs, settings, descriptors.connections());
+        return new Storage(
+                logDirs,
+                settings,
+                Math.min(descriptors.connections(), metadata.memory().connectionsMax()));
     }
 
     private Brokers openBrokers(StartingNetwork network, Metadata metadata, Storage storage) {
@@ -260,7 +277,7 @@ final class BrokerStartup {
         return new CoordinatorSetup(
                 values,
                 metadata.config().brokerValues(metadata.log().image()),
-                metadata.log(),
+                metadata.memory(),
                 storage.logDirs().replicas(),
                 storage.topicSettings(),
                 opened);
@@ -362,7 +379,8 @@ final class BrokerStartup {
             ClusterActivity activity)
             throws IOException {
         HandlerSettings settings = HandlerSettings.of(values);
-        List<ApiHandler<?>> handlers = new ArrayList<>(services.handlers(settings));
+        List<ApiHandler<?>> handlers =
+                new ArrayList<>(services.handlers(settings, metadata.memory().budget(StateKind.FETCH_SESSIONS)));
         handlers.addAll(AdminApis.acls(metadata.log(), network.server().authorizer()));
         handlers.addAll(DelegationTokenSetup.requests(values, metadata.log()).handlers());
         handlers.addAll(shares.handlers(services.components().groups()));

@@ -2,6 +2,8 @@ package io.millrace.broker;
 
 import io.millrace.broker.api.transactions.ProducerIds;
 import io.millrace.broker.groups.InternalTopicLog;
+import io.millrace.broker.memory.BrokerMemory;
+import io.millrace.broker.memory.FailoverReserve;
 import io.millrace.broker.settings.CoordinatorSettings;
 import io.millrace.broker.settings.HandlerSettings;
 import io.millrace.broker.settings.MaxMessageBytes;
@@ -27,6 +29,7 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.protocol.BlockingPool;
 import io.millrace.protocol.BrokerRequests;
+import io.millrace.protocol.state.StateKind;
 import io.millrace.replication.Replicas;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
@@ -39,6 +42,8 @@ final class CoordinatorSetup {
     private static final int WORKERS = 4;
 
     private final ConfigValues values;
+    private final int brokerId;
+    private final BrokerMemory memory;
     private final MetadataLog metadata;
     private final Replicas replicas;
     private final TopicSettingsResolver topicSettings;
@@ -50,12 +55,14 @@ final class CoordinatorSetup {
     CoordinatorSetup(
             ConfigValues values,
             ConfigValues current,
-            MetadataLog metadata,
+            BrokerMemory memory,
             Replicas replicas,
             TopicSettingsResolver topicSettings,
             OpenedResources opened) {
         this.values = values;
-        this.metadata = metadata;
+        this.brokerId = replicas.brokerId();
+        this.memory = memory;
+        this.metadata = memory.metadata();
         this.replicas = replicas;
         this.topicSettings = topicSettings;
         this.opened = opened;
@@ -64,14 +71,14 @@ final class CoordinatorSetup {
     }
 
     /** @param blocking runs work that may block */
-    ShareGroups shares(int brokerId, BrokerRequests requests, Executor blocking) {
+    ShareGroups shares(BrokerRequests requests, Executor blocking) {
         InternalTopicLog log = opened.add(new InternalTopicLog(
                 Topic.SHARE_GROUP_STATE_TOPIC_NAME,
                 replicas,
                 CoordinatorSettings.shareLoadBytes(values),
                 CoordinatorSettings.shareWrites(values)));
         HandlerSettings settings = HandlerSettings.of(values);
-        ShardEnvironment environment = threads.environment(log);
+        ShardEnvironment environment = environment(log, StateKind.SHARE_STATE);
         ShareCoordinator coordinator = opened.add(new ShareCoordinator(
                 partitions(log.topic(), settings.topicDefaults().shareState().partitions()),
                 environment,
@@ -84,6 +91,7 @@ final class CoordinatorSetup {
                 values,
                 coordinator,
                 replicas,
+                memory.budget(StateKind.SHARE_SESSIONS),
                 new ShareEnvironment(
                         states,
                         requests,
@@ -107,7 +115,7 @@ final class CoordinatorSetup {
                 HandlerSettings.of(values).topicDefaults().offsets().partitions());
         return GroupCoordinatorFactory.coordinator(
                 CoordinatorSettings.groups(values, partitions, maxMessageBytes(log.topic())),
-                threads.environment(log),
+                environment(log, StateKind.GROUPS),
                 new GroupContextSource(metadata::image, () -> consumerGroups),
                 shareStates);
     }
@@ -118,7 +126,7 @@ final class CoordinatorSetup {
         int partitions = partitions(
                 log.topic(),
                 HandlerSettings.of(values).topicDefaults().transactions().partitions());
-        ShardEnvironment environment = threads.environment(log);
+        ShardEnvironment environment = environment(log, StateKind.TRANSACTIONS);
         return TransactionCoordinatorFactory.coordinator(
                 CoordinatorSettings.transactions(values, partitions, maxMessageBytes(log.topic())),
                 environment,
@@ -129,6 +137,11 @@ final class CoordinatorSetup {
     /** Applies the dynamic settings of consumer groups. */
     void update(ConfigValues changed) {
         consumerGroups = CoordinatorSettings.consumerGroups(changed);
+    }
+
+    private ShardEnvironment environment(InternalTopicLog log, StateKind kind) {
+        metadata.subscribe(new FailoverReserve(brokerId, log.topic(), memory.budget(kind)));
+        return threads.environment(log).limitedBy(memory.budget(kind));
     }
 
     private IntSupplier maxMessageBytes(String topic) {

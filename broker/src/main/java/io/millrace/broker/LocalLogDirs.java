@@ -9,6 +9,7 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.local.LogDirIds;
 import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.local.RejoinedFile;
+import io.millrace.protocol.state.StateBudget;
 import io.millrace.replication.Replicas;
 import io.millrace.storage.LogDirectories;
 import io.millrace.storage.LogStore;
@@ -58,7 +59,8 @@ final class LocalLogDirs implements LogDirStatus {
             NodeIdentity identity,
             MetadataLog metadata,
             TopicSettingsResolver settings,
-            OpenFileLimits openFiles)
+            OpenFileLimits openFiles,
+            StateBudget producers)
             throws IOException {
         ClusterImage image = metadata.image();
         LogDirIds ids = LogDirIds.find(
@@ -68,10 +70,11 @@ final class LocalLogDirs implements LogDirStatus {
                 MissingLogDirs.knownIds(image, identity.brokerId()));
         LogStore logs = LogDirectories.open(
                 StorageSettings.logStore(
-                        config.values(),
-                        config.directories(),
-                        log -> settings.log(metadata.image(), log.topicId()),
-                        openFiles),
+                                config.values(),
+                                config.directories(),
+                                log -> settings.log(metadata.image(), log.topicId()),
+                                openFiles)
+                        .withProducerBudget(producers),
                 new PreviousLogDirs(image::has, ids.missing(), ids.returning()));
         return new LocalLogDirs(config, metadata, ids, logs, new Replicas(identity.brokerId(), logs, settings));
     }

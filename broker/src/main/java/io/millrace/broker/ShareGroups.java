@@ -27,6 +27,7 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.protocol.state.StateBudget;
 import io.millrace.replication.Replicas;
 import java.util.List;
 import org.apache.kafka.common.internals.Topic;
@@ -46,10 +47,14 @@ record ShareGroups(
         LatestOffsets latest,
         int fetchBytesMax) {
     static ShareGroups create(
-            ConfigValues values, ShareCoordinator coordinator, Replicas replicas, ShareEnvironment environment) {
-        SharePartitions partitions = new SharePartitions(environment);
-        ShareSessions sessions =
-                new ShareSessions(environment, partitions, values.intValue(BrokerShareGroupKeys.MAX_SESSIONS));
+            ConfigValues values,
+            ShareCoordinator coordinator,
+            Replicas replicas,
+            StateBudget sessionBudget,
+            ShareEnvironment environment) {
+        SharePartitions partitions = new SharePartitions(environment, sessionBudget);
+        ShareSessions sessions = new ShareSessions(
+                environment, partitions, values.intValue(BrokerShareGroupKeys.MAX_SESSIONS), sessionBudget);
         return new ShareGroups(
                 coordinator,
                 environment.states(),

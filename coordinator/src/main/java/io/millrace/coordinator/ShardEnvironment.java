@@ -1,7 +1,7 @@
 package io.millrace.coordinator;
 
-import io.millrace.protocol.state.StateKind;
 import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -14,7 +14,12 @@ import java.util.function.Supplier;
  * @param budget the heap for the state of all shards
  */
 public record ShardEnvironment(
-        ShardLog log, Supplier<Timestamps> clock, WakeTimer timer, Executor workers, Executor loader, StateBudget budget) {
+        ShardLog log,
+        Supplier<Timestamps> clock,
+        WakeTimer timer,
+        Executor workers,
+        Executor loader,
+        StateBudget budget) {
     /** Creates an environment without a limit of the state. */
     public ShardEnvironment(
             ShardLog log, Supplier<Timestamps> clock, WakeTimer timer, Executor workers, Executor loader) {

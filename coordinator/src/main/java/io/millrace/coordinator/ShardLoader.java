@@ -1,7 +1,7 @@
 package io.millrace.coordinator;
 
-import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.TransactionMarker;
+import io.millrace.protocol.state.StateBudget;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.TreeSet;

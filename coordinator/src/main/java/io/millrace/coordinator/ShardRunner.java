@@ -1,6 +1,5 @@
 package io.millrace.coordinator;
 
-import org.apache.kafka.common.errors.RetriableException;
 import io.millrace.protocol.ErrorMapping;
 import java.util.ArrayDeque;
 import java.util.OptionalLong;
@@ -10,6 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -226,7 +226,8 @@ final class ShardRunner<C, R> {
     private void logUnknownOutcome(Throwable failure) {
         Errors error = Errors.forException(failure);
         if (error.exception() instanceof RetriableException) {
-            LOG.warn("{}: An append has ended with {}, and its outcome is unknown. The shard is reloaded.", name, error);
+            LOG.warn(
+                    "{}: An append has ended with {}, and its outcome is unknown. The shard is reloaded.", name, error);
         } else {
             LOG.warn("{}: An append has failed with unknown outcome. The shard is reloaded.", name, failure);
         }

@@ -1,12 +1,12 @@
 package io.millrace.coordinator;
 
-import java.util.function.Predicate;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import java.util.function.Predicate;
 
 /** The timers of one shard, at most one per command. Owned by the shard's thread. */
 final class Timers<C> {

@@ -1,7 +1,7 @@
 package io.millrace.storage;
 
-import io.millrace.protocol.state.StateKind;
 import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
 import io.millrace.storage.producer.ProducerBudget;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -90,7 +90,10 @@ public record LogStoreConfig(
     }
 
     private LogStoreConfig with(
-            InstantSource source, Function<TopicIdPartition, Optional<LogConfig>> ofLogs, CleanerConfig cleaning, ProducerBudget budget) {
+            InstantSource source,
+            Function<TopicIdPartition, Optional<LogConfig>> ofLogs,
+            CleanerConfig cleaning,
+            ProducerBudget budget) {
         return new LogStoreConfig(
                 directories,
                 source,

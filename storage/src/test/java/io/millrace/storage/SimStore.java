@@ -1,6 +1,5 @@
 package io.millrace.storage;
 
-import java.util.function.UnaryOperator;
 import io.millrace.storage.partition.RelocatableLog;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.sim.ManualWorkers;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 

@@ -1,7 +1,7 @@
 package io.millrace.broker.audit;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
+import io.millrace.protocol.state.BoundedCache;
+import io.millrace.protocol.state.HeapSizes;
 
 /**
  * Decides which of the events that clients can cause as often as they like are written, so that no client fills the disk: the same event
@@ -10,20 +10,13 @@ import java.util.Map;
 final class RepeatedEvents {
     static final int SUPPRESS = -1;
 
-    private static final int MAX_ENTRIES = 10_000;
+    private static final int MAX_BYTES = 2 << 20;
     private static final long INTERVAL_MS = 60_000;
     private static final long SECOND_MS = 1_000;
 
     private final int linesPerSecond;
     /** The time at which each event was written last. */
-    private final Map<Object, Long> written = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Object, Long> eldest) {
-            return size() > MAX_ENTRIES;
-        }
-    };
+    private final BoundedCache<Object, Long> written = new BoundedCache<>(MAX_BYTES);
 
     private long second = Long.MIN_VALUE;
     private int lines;
@@ -45,8 +38,7 @@ final class RepeatedEvents {
             return SUPPRESS;
         }
         lines++;
-        written.remove(event);
-        written.put(event, nowMs);
+        written.put(event, nowMs, HeapSizes.MAP_ENTRY + HeapSizes.of(event.toString()));
         int before = suppressed;
         suppressed = 0;
         return before;

@@ -102,7 +102,8 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
             return;
         }
         if (!counts.hasRoom(listenerName)) {
-            pause(counts.total() + " are open, which is the limit of max.connections or of open files (ulimit -n)");
+            pause(counts.total() + " are open, which is the limit of max.connections, of open files (ulimit -n)"
+                    + " or of the heap (-Xmx)");
         } else if (rateDelayNanos() > 0) {
             pause("max.connection.creation.rate is exceeded");
         }

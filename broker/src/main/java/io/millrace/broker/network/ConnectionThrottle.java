@@ -5,6 +5,7 @@ import io.millrace.broker.quota.ClientQuotas;
 import io.millrace.broker.quota.QuotaRules;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.RequestHeader;
+import io.millrace.protocol.state.HeapSizes;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -106,7 +107,7 @@ final class ConnectionThrottle {
         String user = request.principal().getName();
         if (known == null || !known.isOf(quotas.rules(), user, request.clientId())) {
             known = quotas.limits(user, request.clientId());
-            limits = known;
+            limits = request.clientId().length() <= HeapSizes.KEPT_NAME_CHARS_MAX ? known : null;
         }
         return known;
     }

@@ -32,7 +32,7 @@ public final class StorageSettings {
                 defaults.checkpointIntervalMs(),
                 defaults.checkpointBytes(),
                 values.longValue(BrokerConfigs.PRODUCER_ID_EXPIRATION_MS),
-                defaults.maxProducersPerPartition(),
+                defaults.producers(),
                 openFiles,
                 defaults.journalFromLogs(),
                 values.longValue(BrokerConfigs.LOG_DIR_RESERVE_BYTES),

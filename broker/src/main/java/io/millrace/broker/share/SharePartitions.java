@@ -1,6 +1,8 @@
 package io.millrace.broker.share;
 
 import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.protocol.state.HeapSizes;
+import io.millrace.protocol.state.StateBudget;
 import io.millrace.replication.partition.Partition;
 import java.util.HashMap;
 import java.util.List;
@@ -13,10 +15,16 @@ import org.pcollections.PMap;
 
 /** The partitions that share groups read from this broker. Safe for any thread. */
 public final class SharePartitions {
+    /** A partition with some locked batches. */
+    private static final int PARTITION_BYTES = 3_000;
+
     private final ShareEnvironment environment;
+    private final StateBudget budget;
     private final Map<SharePartitionKey, SharePartition> partitions = new ConcurrentHashMap<>();
 
-    public SharePartitions(ShareEnvironment environment) {
+    /** @param budget counts the partitions. {@link ShareSessions} asks it for room */
+    public SharePartitions(ShareEnvironment environment, StateBudget budget) {
+        this.budget = budget;
         this.environment = environment;
     }
 
@@ -31,8 +39,10 @@ public final class SharePartitions {
             return known;
         }
         SharePartition created = new SharePartition(key, partition, environment);
-        SharePartition current =
-                partitions.compute(key, (_, other) -> other != null && other.isCurrent(partition) ? other : created);
+        SharePartition current = partitions.compute(key, (_, other) -> {
+            budget.add(other == null ? heapBytes(key) : 0);
+            return other != null && other.isCurrent(partition) ? other : created;
+        });
         if (current == created) {
             if (known != null) {
                 known.close();
@@ -82,7 +92,7 @@ public final class SharePartitions {
     void close(String groupId) {
         partitions.forEach((key, partition) -> {
             if (key.groupId().equals(groupId)) {
-                partition.closeWhenWritten(() -> partitions.remove(key, partition));
+                partition.closeWhenWritten(() -> remove(key, partition));
             }
         });
     }
@@ -90,10 +100,25 @@ public final class SharePartitions {
     /** Forgets partitions that this broker does not lead any more. */
     void closeStale() {
         partitions.forEach((key, partition) -> {
-            if (partition.isStale() && partitions.remove(key, partition)) {
+            if (partition.isStale() && remove(key, partition)) {
                 partition.close();
             }
         });
+    }
+
+    private boolean remove(SharePartitionKey key, SharePartition partition) {
+        boolean removed = partitions.remove(key, partition);
+        budget.add(removed ? -heapBytes(key) : 0);
+        return removed;
+    }
+
+    /** The heap that opening a partition adds. */
+    long bytesToOpen(SharePartitionKey key) {
+        return partitions.containsKey(key) ? 0 : heapBytes(key);
+    }
+
+    private static long heapBytes(SharePartitionKey key) {
+        return PARTITION_BYTES + HeapSizes.of(key.groupId());
     }
 
     private List<SharePartition> of(String groupId) {

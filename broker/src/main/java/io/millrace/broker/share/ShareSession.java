@@ -33,6 +33,10 @@ public final class ShareSession {
         return partitions.size();
     }
 
+    synchronized boolean has(SharePartitionKey partition) {
+        return partitions.contains(partition);
+    }
+
     synchronized void update(Collection<SharePartitionKey> added, Collection<SharePartitionKey> removed) {
         partitions.addAll(added);
         removed.forEach(partitions::remove);

@@ -2,6 +2,9 @@ package io.millrace.broker.share;
 
 import io.millrace.broker.api.RequestContext;
 import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.protocol.state.HeapSizes;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateBudget.Priority;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -18,19 +21,19 @@ public final class ShareSessions {
     private static final int FINAL_EPOCH = -1;
     private static final long CONNECTION_CHECK_MS = 1_000;
 
-    /** Maximum number of partitions of all sessions. */
-    private static final int PARTITIONS_MAX = 200_000;
+    private static final int SESSION_BYTES = 600;
+    private static final int PARTITION_BYTES = 110;
 
     private final ShareEnvironment environment;
     private final SharePartitions partitions;
     private final int sessionsMax;
+    private final StateBudget budget;
     /** Guarded by this. */
     private final Map<Member, ShareSession> sessions = new HashMap<>();
-    /** Number of partitions of all sessions. Guarded by this. */
-    private int partitionCount;
-
     /** @param sessionsMax {@code group.share.max.share.sessions} */
-    public ShareSessions(ShareEnvironment environment, SharePartitions partitions, int sessionsMax) {
+    public ShareSessions(
+            ShareEnvironment environment, SharePartitions partitions, int sessionsMax, StateBudget budget) {
+        this.budget = budget;
         this.environment = environment;
         this.partitions = partitions;
         this.sessionsMax = sessionsMax;
@@ -57,14 +60,14 @@ public final class ShareSessions {
     public synchronized Result next(Member member, int epoch, RequestContext request) {
         ShareSession known = sessions.get(member);
         if (isInitial(epoch)) {
-            if (known == null && sessions.size() >= sessionsMax) {
+            if (known == null && (sessions.size() >= sessionsMax || !admits(heapBytes(member, 0), Priority.NEW))) {
                 return Result.failed(Errors.SHARE_SESSION_LIMIT_REACHED);
             }
             ShareSession created = new ShareSession(request);
             if (sessions.isEmpty()) {
                 scheduleConnectionCheck();
             }
-            partitionCount -= known == null ? 0 : known.size();
+            budget.add(heapBytes(member, 0) - (known == null ? 0 : heapBytes(member, known.size())));
             sessions.put(member, created);
             return new Result(Errors.NONE, created);
         }
@@ -76,7 +79,7 @@ public final class ShareSessions {
                 : Result.failed(Errors.INVALID_SHARE_SESSION_EPOCH);
     }
 
-    /** Changes the partitions of a session. Returns SHARE_SESSION_LIMIT_REACHED if there would be too many. */
+    /** Changes the partitions of a session. Returns SHARE_SESSION_LIMIT_REACHED if the budget has no room for them. */
     public synchronized Errors update(
             Member member,
             ShareSession session,
@@ -85,13 +88,35 @@ public final class ShareSessions {
         if (sessions.get(member) != session) {
             return Errors.SHARE_SESSION_NOT_FOUND;
         }
-        if (partitionCount + added.size() > PARTITIONS_MAX) {
+        long growth = HeapSizes.sum(
+                added, key -> session.has(key) ? 0 : partitionBytes(member) + partitions.bytesToOpen(key));
+        if (!admits(growth, session.size() == 0 ? Priority.NEW : Priority.ONGOING)) {
             return Errors.SHARE_SESSION_LIMIT_REACHED;
         }
-        partitionCount -= session.size();
+        int before = session.size();
         session.update(added, removed);
-        partitionCount += session.size();
+        budget.add((session.size() - before) * partitionBytes(member));
         return Errors.NONE;
+    }
+
+    private boolean admits(long bytes, Priority priority) {
+        boolean hasRoom = budget.hasRoom(bytes, priority);
+        if (!hasRoom) {
+            budget.limited("Refused a share fetch with SHARE_SESSION_LIMIT_REACHED");
+        }
+        return hasRoom;
+    }
+
+    private static long heapBytes(Member member, int partitionCount) {
+        return SESSION_BYTES
+                + HeapSizes.of(member.groupId())
+                + HeapSizes.of(member.memberId())
+                + partitionCount * partitionBytes(member);
+    }
+
+    /** Each partition may have come with another request, and so with its own copy of the group ID. */
+    private static long partitionBytes(Member member) {
+        return PARTITION_BYTES + HeapSizes.of(member.groupId());
     }
 
     /** Ends a session, and releases the records of its member. */
@@ -100,7 +125,7 @@ public final class ShareSessions {
             if (!sessions.remove(member, session)) {
                 return;
             }
-            partitionCount -= session.size();
+            budget.add(-heapBytes(member, session.size()));
         }
         var _ = partitions
                 .release(member.groupId(), member.memberId())

@@ -1,8 +1,5 @@
 package io.millrace.coordinator.share;
 
-import java.util.Optional;
-import io.millrace.protocol.state.StateBudget.Priority;
-import io.millrace.protocol.state.HeapSizes;
 import io.millrace.coordinator.Admission;
 import io.millrace.coordinator.CoordinatorResult;
 import io.millrace.coordinator.CoordinatorShard;
@@ -14,8 +11,11 @@ import io.millrace.coordinator.UndoMap;
 import io.millrace.coordinator.share.ShareStateCommand.DeleteUnknownTopics;
 import io.millrace.coordinator.share.ShareStateCommand.Serve;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.protocol.state.HeapSizes;
+import io.millrace.protocol.state.StateBudget.Priority;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -27,14 +27,19 @@ import org.jspecify.annotations.Nullable;
 final class ShareCoordinatorShard implements CoordinatorShard<ShareStateCommand, ShareStateRecord> {
     private static final int STATE_BYTES = 220;
     private static final int BATCH_BYTES = 40;
-    private static final Admission NEW_PARTITION = new Admission(Priority.NEW, Errors.POLICY_VIOLATION, "a further partition of a share group");
+    private static final Admission NEW_PARTITION =
+            new Admission(Priority.NEW, Errors.POLICY_VIOLATION, "a further partition of a share group");
     private static final Admission WRITE = Admission.ongoing("acknowledgements of a share group");
 
     private final UndoMap<SharePartitionKey, ShareState> states;
     private final Supplier<ClusterImage> image;
 
     ShareCoordinatorShard(UndoLog undo, Supplier<ClusterImage> image) {
-        this.states = new UndoMap<>(undo, (key, state) -> STATE_BYTES + HeapSizes.of(key.groupId()) + (long) BATCH_BYTES * state.batches().size());
+        this.states = new UndoMap<>(
+                undo,
+                (key, state) -> STATE_BYTES
+                        + HeapSizes.of(key.groupId())
+                        + (long) BATCH_BYTES * state.batches().size());
         this.image = image;
     }
 

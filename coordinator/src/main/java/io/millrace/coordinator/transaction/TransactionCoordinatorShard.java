@@ -1,9 +1,5 @@
 package io.millrace.coordinator.transaction;
 
-import java.util.Optional;
-import java.util.Map;
-import io.millrace.protocol.state.StateBudget.Priority;
-import io.millrace.protocol.state.HeapSizes;
 import io.millrace.coordinator.Admission;
 import io.millrace.coordinator.CoordinatorResult;
 import io.millrace.coordinator.CoordinatorShard;
@@ -21,8 +17,12 @@ import io.millrace.coordinator.transaction.TransactionShardCommand.ExpiryDue;
 import io.millrace.coordinator.transaction.TransactionShardCommand.ListAll;
 import io.millrace.coordinator.transaction.TransactionShardCommand.MarkersDue;
 import io.millrace.coordinator.transaction.TransactionShardCommand.TimeoutDue;
+import io.millrace.protocol.state.HeapSizes;
+import io.millrace.protocol.state.StateBudget.Priority;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,8 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
     /** Mostly what the log of the partition keeps of an open transaction. It cannot evict that, so the coordinator bounds it. */
     private static final int PARTITION_BYTES = 400;
 
-    private static final Admission NEW_ID = new Admission(Priority.NEW, Errors.POLICY_VIOLATION, "a new transactional id");
+    private static final Admission NEW_ID =
+            new Admission(Priority.NEW, Errors.POLICY_VIOLATION, "a new transactional id");
     private static final Admission PARTITIONS = Admission.ongoing("further partitions of a transaction");
 
     private final TransactionConfig config;
@@ -66,7 +67,8 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
     private static long heapBytes(String id, Transaction transaction) {
         long bytes = TRANSACTION_BYTES + 2 * HeapSizes.of(id);
         for (Map.Entry<String, List<Integer>> topic : transaction.partitions().entrySet()) {
-            bytes += HeapSizes.of(topic.getKey()) + (long) PARTITION_BYTES * topic.getValue().size();
+            bytes += HeapSizes.of(topic.getKey())
+                    + (long) PARTITION_BYTES * topic.getValue().size();
         }
         return bytes;
     }

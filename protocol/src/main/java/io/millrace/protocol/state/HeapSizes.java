@@ -1,8 +1,8 @@
 package io.millrace.protocol.state;
 
-import java.util.function.ToLongFunction;
 import java.util.Collection;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Estimates the heap of strings and their collections in bytes, for a JVM with compressed references. */

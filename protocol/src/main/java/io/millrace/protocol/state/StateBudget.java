@@ -1,7 +1,7 @@
 package io.millrace.protocol.state;
 
-import java.util.OptionalLong;
 import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -123,6 +123,8 @@ public final class StateBudget {
 
     /** Time since the last refusal or eviction; empty if there was none. */
     public OptionalLong msSinceLimited() {
-        return limitedCount() == 0 ? OptionalLong.empty() : OptionalLong.of(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - limitedNanos));
+        return limitedCount() == 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - limitedNanos));
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.security.acl;
 
+import io.millrace.protocol.state.HeapSizes;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -13,8 +14,11 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * Decides which principal may do what. The metadata log's thread hands it changed ACLs and super users; any thread asks it.
  */
 public final class Authorizer {
+    private static final int DECISION_BYTES = 250;
+
     /** Decisions to remember. With more different questions, the memory starts again. */
-    private static final int DECISIONS_MAX = 50_000;
+    private static final int DECISIONS_MAX =
+            Math.clamp(Runtime.getRuntime().maxMemory() / 100 / DECISION_BYTES, 1, 50_000);
 
     private static final String ALL_NAMES = "*";
 
@@ -128,6 +132,9 @@ public final class Authorizer {
             return known;
         }
         AclDecision decision = now.decide(question);
+        if (name.length() > HeapSizes.KEPT_NAME_CHARS_MAX) {
+            return decision;
+        }
         if (now.decisions.size() >= DECISIONS_MAX) {
             now.decisions.clear();
         }

@@ -1,5 +1,6 @@
 package io.millrace.security.acl;
 
+import io.millrace.protocol.state.HeapSizes;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.resource.Resource;
@@ -30,7 +31,8 @@ public final class ClientAccess {
 
     /** The same client, with the client id that it has sent. It has no influence on what the client may do. */
     public ClientAccess withClientId(String sent) {
-        return clientId.equals(sent) ? this : new ClientAccess(authorizer, principal, host, sent);
+        String kept = HeapSizes.shortened(sent);
+        return clientId.equals(kept) ? this : new ClientAccess(authorizer, principal, host, kept);
     }
 
     public KafkaPrincipal principal() {

@@ -30,6 +30,8 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.StaticConfig;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.Replication;
 import io.millrace.replication.TopicSettingsSource;
@@ -47,6 +49,7 @@ import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.OpenFileLimits;
 import io.millrace.storage.PreviousLogDirs;
+import io.millrace.storage.producer.ProducerBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -150,7 +153,7 @@ public final class BrokerComponents {
                 3_000,
                 1_000,
                 TimeUnit.DAYS.toMillis(1),
-                1_000,
+                ProducerBudget.perLog(1_000),
                 OpenFileLimits.keeping(32),
                 2,
                 0,
@@ -211,7 +214,8 @@ public final class BrokerComponents {
 
     List<ApiHandler<?>> handlers() {
         return services.handlers(
-                new HandlerSettings(new TopicDefaults(1, (short) 3, TOPIC, TOPIC), false, true, 2_000, 1 << 20, 100));
+                new HandlerSettings(new TopicDefaults(1, (short) 3, TOPIC, TOPIC), false, true, 2_000, 1 << 20, 100),
+                StateBudget.unlimited(StateKind.FETCH_SESSIONS));
     }
 
     /** Starts to lead and follow partitions as the cluster image says. */

@@ -21,8 +21,8 @@ final class ProducerEviction {
     }
 
     void run(List<SegmentedLog> logs, long nowMs) {
-        OptionalInt kept =
-                budget.recount(logs.stream().mapToInt(SegmentedLog::producerCount).toArray());
+        OptionalInt kept = budget.recount(
+                logs.stream().mapToInt(SegmentedLog::producerCount).toArray());
         if (kept.isEmpty()) {
             return;
         }

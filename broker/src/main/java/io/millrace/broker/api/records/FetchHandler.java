@@ -72,7 +72,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         FetchSession session = sessions.session(request.sessionId());
         Errors error = session == null
                 ? Errors.FETCH_SESSION_ID_NOT_FOUND
-                : session.update(request, byTopicId, context.nowMs());
+                : sessions.update(session, request, byTopicId, context.nowMs());
         return session == null || error != Errors.NONE
                 ? CompletableFuture.completedFuture(new FetchResponseData().setErrorCode(error.code()))
                 : start(context, request, incrementalFetch(session, request));

@@ -1,5 +1,6 @@
 package io.millrace.broker.api.records;
 
+import io.millrace.protocol.state.HeapSizes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An incremental fetch session (KIP-227): remembers the partitions that a client fetches, so that its requests only
@@ -18,6 +20,8 @@ import org.apache.kafka.common.protocol.Errors;
  * Guarded by its own lock.
  */
 final class FetchSession {
+    private static final int PARTITION_BYTES = 190;
+
     private final int id;
     private final boolean usesTopicIds;
     private final long createdMs;
@@ -25,6 +29,7 @@ final class FetchSession {
     private int epoch = 1;
     private volatile long lastUsedMs;
     private volatile int size;
+    private volatile long heapBytes;
 
     FetchSession(int id, boolean usesTopicIds, List<FetchedPartition> initialPartitions, long nowMs) {
         this.id = id;
@@ -33,6 +38,20 @@ final class FetchSession {
         this.lastUsedMs = nowMs;
         initialPartitions.forEach(partition -> partitions.put(partition.key(), partition));
         this.size = partitions.size();
+        this.heapBytes = heapBytes(initialPartitions);
+    }
+
+    static long heapBytes(List<FetchedPartition> partitions) {
+        return HeapSizes.sum(partitions, FetchSession::heapBytes);
+    }
+
+    private static long heapBytes(@Nullable FetchedPartition partition) {
+        return partition == null ? 0 : PARTITION_BYTES + HeapSizes.of(partition.topic());
+    }
+
+    /** The estimated heap of the session. */
+    long heapBytes() {
+        return heapBytes;
     }
 
     int id() {
@@ -64,26 +83,34 @@ final class FetchSession {
         if (byTopicId != usesTopicIds) {
             return Errors.FETCH_SESSION_TOPIC_ID_ERROR;
         }
+        long bytes = heapBytes;
         for (FetchTopic topic : request.topics()) {
-            topic.partitions().forEach(requested -> addOrUpdate(topic, requested));
+            for (FetchPartition requested : topic.partitions()) {
+                bytes += heapBytes(addOrUpdate(topic, requested));
+            }
         }
         for (ForgottenTopic topic : request.forgottenTopicsData()) {
-            topic.partitions().forEach(index -> partitions.remove(key(topic.topic(), topic.topicId(), index)));
+            for (int index : topic.partitions()) {
+                bytes -= heapBytes(partitions.remove(key(topic.topic(), topic.topicId(), index)));
+            }
         }
+        heapBytes = bytes;
         size = partitions.size();
         epoch = nextEpoch(epoch);
         lastUsedMs = nowMs;
         return Errors.NONE;
     }
 
-    private void addOrUpdate(FetchTopic topic, FetchPartition requested) {
+    /** Returns the partition if it is new. */
+    private @Nullable FetchedPartition addOrUpdate(FetchTopic topic, FetchPartition requested) {
         FetchedPartition existing = partitions.get(key(topic.topic(), topic.topicId(), requested.partition()));
         if (existing != null) {
             existing.update(requested);
-        } else {
-            FetchedPartition added = new FetchedPartition(topic, requested);
-            partitions.put(added.key(), added);
+            return null;
         }
+        FetchedPartition added = new FetchedPartition(topic, requested);
+        partitions.put(added.key(), added);
+        return added;
     }
 
     private static FetchedPartition.Key key(String topic, Uuid topicId, int partition) {

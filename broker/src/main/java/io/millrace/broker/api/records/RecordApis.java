@@ -16,19 +16,18 @@ public final class RecordApis {
     /**
      * @param verifier verifies transactional batches
      * @param responseBytesMax fetch.max.bytes
-     * @param sessionSlots max.incremental.fetch.session.cache.slots
      */
     public static List<ApiHandler<?>> handlers(
             MetadataLog metadata,
             Replication replication,
             TransactionVerifier verifier,
             int responseBytesMax,
-            int sessionSlots) {
+            FetchSessions sessions) {
         Supplier<ClusterImage> image = metadata::image;
         Replicas replicas = replication.replicas();
         return List.of(
                 new ProduceHandler(replicas, image, verifier),
-                new FetchHandler(replication, new FetchSessions(sessionSlots), image, responseBytesMax),
+                new FetchHandler(replication, sessions, image, responseBytesMax),
                 new ListOffsetsHandler(replicas),
                 new OffsetForLeaderEpochHandler(replicas),
                 new DeleteRecordsHandler(replicas),

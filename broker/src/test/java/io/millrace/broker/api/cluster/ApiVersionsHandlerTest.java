@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.BrokerFixture;
 import io.millrace.broker.api.RequestDispatcher;
+import io.millrace.broker.api.records.FetchSessions;
 import io.millrace.broker.api.records.RecordApis;
 import io.millrace.protocol.ApiRegistry.VersionRange;
 import java.io.IOException;
@@ -32,7 +33,8 @@ class ApiVersionsHandlerTest {
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
         broker = new BrokerFixture(directory);
-        otherHandlers = RecordApis.handlers(broker.cluster.metadata, broker.replication, broker.verifier, 50 << 20, 10);
+        otherHandlers = RecordApis.handlers(
+                broker.cluster.metadata, broker.replication, broker.verifier, 50 << 20, new FetchSessions(10));
         handler = new ApiVersionsHandler(0, otherHandlers, broker.cluster.metadata::image);
     }
 

@@ -3,6 +3,8 @@ package io.millrace.broker.api.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.FetchRequests;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -16,7 +18,7 @@ class FetchSessionsTest {
     private static final long NOW = 1_000_000;
     private static final long LATER = NOW + FetchSessions.EVICTION_MS + 1;
 
-    private final FetchSessions sessions = new FetchSessions(2);
+    private FetchSessions sessions = new FetchSessions(2);
 
     @Test
     void createsNoMoreSessionsThanSlots() {
@@ -55,6 +57,37 @@ class FetchSessionsTest {
     void limitsPartitionsOfNewSession() {
         assertThat(create(0, NOW)).isNotNull();
         assertThat(create(FetchSessions.PARTITIONS_MAX + 1, NOW)).isNull();
+    }
+
+    @Test
+    void replacesStaleSessionsWhenTheirBudgetIsFull() {
+        var budget = new StateBudget(StateKind.FETCH_SESSIONS, 10_000);
+        sessions = new FetchSessions(100, budget);
+        created(15, NOW);
+        created(15, NOW);
+
+        assertThat(create(30, NOW)).isNull();
+        assertThat(budget.limitedCount()).isEqualTo(1);
+        FetchSession large = created(30, LATER);
+        assertThat(sessions.size()).isEqualTo(1);
+        assertThat(budget.usedBytes()).isEqualTo(large.heapBytes());
+    }
+
+    @Test
+    void endsASessionThatOutgrowsTheBudget() {
+        var budget = new StateBudget(StateKind.FETCH_SESSIONS, 10_000);
+        sessions = new FetchSessions(100, budget);
+        FetchSession session = created(1, NOW);
+
+        Errors error = Errors.NONE;
+        for (int epoch = 1; epoch < 100 && error == Errors.NONE; epoch++) {
+            error = sessions.update(session, FetchRequests.of("new", epoch, 0).setSessionEpoch(epoch), false, NOW);
+        }
+
+        assertThat(error).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
+        assertThat(session.size()).isGreaterThan(30);
+        assertThat(sessions.session(session.id())).isNull();
+        assertThat(budget.usedBytes()).isZero();
     }
 
     @Test

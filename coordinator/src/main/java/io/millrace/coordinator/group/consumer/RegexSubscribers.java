@@ -1,7 +1,7 @@
 package io.millrace.coordinator.group.consumer;
 
-import io.millrace.protocol.state.HeapSizes;
 import io.millrace.protocol.state.BoundedCache;
+import io.millrace.protocol.state.HeapSizes;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +22,10 @@ final class RegexSubscribers {
 
     /** Returns whether nothing was known about the topics that subscribers may see. */
     boolean add(String groupId, String regex, Predicate<String> visibleTopics) {
-        return visible.put(new Subscription(groupId, regex), visibleTopics, ENTRY_BYTES + HeapSizes.of(groupId) + HeapSizes.of(regex));
+        return visible.put(
+                new Subscription(groupId, regex),
+                visibleTopics,
+                ENTRY_BYTES + HeapSizes.of(groupId) + HeapSizes.of(regex));
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.millrace.coordinator.group.consumer;
 
 import io.millrace.coordinator.BoundedRegex;
-import io.millrace.protocol.state.BoundedCache;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.protocol.state.BoundedCache;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +72,11 @@ public final class TopicRegexCache {
     }
 
     private void put(String regex, CachedRegex entry) {
-        entries.put(regex, entry, ENTRY_BYTES + BoundedRegex.heapBytes(regex) + (long) Long.BYTES * entry.matches().size());
+        entries.put(
+                regex,
+                entry,
+                ENTRY_BYTES
+                        + BoundedRegex.heapBytes(regex)
+                        + (long) Long.BYTES * entry.matches().size());
     }
 }

@@ -93,7 +93,7 @@ public record ClassicGroupMembers(
                 pendingMembers,
                 addToProtocolCounts(protocolCounts, member, -1),
                 joining - (member.isJoining() ? 1 : 0),
- heapBytes - MemberSizes.of(byId.get(member.memberId())));
+                heapBytes - MemberSizes.of(byId.get(member.memberId())));
     }
 
     /** Replaces each member by the result of the function. */
@@ -107,11 +107,22 @@ public record ClassicGroupMembers(
 
     public ClassicGroupMembers withPending(String memberId, long deadlineMs) {
         return new ClassicGroupMembers(
-                byId, staticMembers, pendingMembers.plus(memberId, deadlineMs), protocolCounts, joining, heapBytes + MemberSizes.ofPending(memberId) - pendingBytes(memberId));
+                byId,
+                staticMembers,
+                pendingMembers.plus(memberId, deadlineMs),
+                protocolCounts,
+                joining,
+                heapBytes + MemberSizes.ofPending(memberId) - pendingBytes(memberId));
     }
 
     public ClassicGroupMembers withoutPending(String memberId) {
-        return new ClassicGroupMembers(byId, staticMembers, pendingMembers.minus(memberId), protocolCounts, joining, heapBytes - pendingBytes(memberId));
+        return new ClassicGroupMembers(
+                byId,
+                staticMembers,
+                pendingMembers.minus(memberId),
+                protocolCounts,
+                joining,
+                heapBytes - pendingBytes(memberId));
     }
 
     private long pendingBytes(String memberId) {

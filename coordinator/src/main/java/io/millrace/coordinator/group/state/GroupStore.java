@@ -1,6 +1,5 @@
 package io.millrace.coordinator.group.state;
 
-import java.util.Objects;
 import io.millrace.coordinator.UndoLog;
 import io.millrace.coordinator.UndoMap;
 import io.millrace.coordinator.group.consumer.ConsumerGroupState;
@@ -16,6 +15,7 @@ import io.millrace.coordinator.group.streams.StreamsGroupState;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -84,8 +84,7 @@ public final class GroupStore {
 
     public void replay(GroupShardChange change) {
         switch (change) {
-            case GroupShardChange.InMemory inMemory ->
-                putGroup(inMemory.group(), null);
+            case GroupShardChange.InMemory inMemory -> putGroup(inMemory.group(), null);
             case GroupShardChange.Logged logged -> replay(logged.record());
             case GroupShardChange.TransactionalOffset transactional ->
                 replay(transactional.producerId(), transactional.offset());

@@ -1,10 +1,10 @@
 package io.millrace.coordinator.group.state;
 
-import io.millrace.protocol.state.HeapSizes;
 import io.millrace.coordinator.UndoLog;
 import io.millrace.coordinator.UndoMap;
 import io.millrace.coordinator.group.record.OffsetCommitKey;
 import io.millrace.coordinator.group.record.OffsetCommitValue;
+import io.millrace.protocol.state.HeapSizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,13 @@ public final class PendingOffsets {
      */
     private record OffsetList(OffsetCommitKey key, @Nullable OffsetList next, long heapBytes) {
         OffsetList(OffsetCommitKey key, @Nullable OffsetList next) {
-            this(key, next, HeapSizes.MAP_ENTRY + HeapSizes.of(key.group()) + HeapSizes.of(key.topic()) + (next == null ? 0 : next.heapBytes()));
+            this(
+                    key,
+                    next,
+                    HeapSizes.MAP_ENTRY
+                            + HeapSizes.of(key.group())
+                            + HeapSizes.of(key.topic())
+                            + (next == null ? 0 : next.heapBytes()));
         }
     }
 

@@ -1,0 +1,179 @@
+package io.millrace.broker.memory;
+
+import static io.millrace.protocol.state.HeapSizes.MAP_ENTRY;
+import static io.millrace.protocol.state.HeapSizes.sum;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.MetadataCommand.AlterClientQuotas;
+import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MetadataCommand.ClientQuotaChange;
+import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.MetadataCommand.CreateAcls;
+import io.millrace.metadata.MetadataCommand.CreatePartitions;
+import io.millrace.metadata.MetadataCommand.CreateTopic;
+import io.millrace.metadata.MetadataCommand.SetDelegationToken;
+import io.millrace.metadata.MetadataCommand.SetScramCredential;
+import io.millrace.metadata.ReplicaIndex;
+import io.millrace.metadata.StoredScramCredential;
+import io.millrace.metadata.access.AccessImage;
+import io.millrace.metadata.access.DelegationTokenImage;
+import io.millrace.protocol.state.HeapSizes;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PMap;
+
+/**
+ * Estimates the heap in bytes that the metadata takes on the broker with the most replicas. Includes what a broker derives
+ * from it: open logs, and the indexes of ACLs and quotas. Used by one thread at a time.
+ */
+final class MetadataSizes {
+    private static final int TOPIC = 600;
+    private static final int PARTITION = 200;
+
+    /** A replica with records. Any empty one can get them, so all count as such. */
+    private static final int REPLICA = 6_700;
+
+    private static final int ACL = 250;
+    private static final int QUOTA = 700;
+    private static final int CREDENTIAL = 450;
+    private static final int TOKEN = 400;
+
+    private final Part topics = new Part();
+    private final Part configs = new Part();
+    private final Part users = new Part();
+    private final Part acls = new Part();
+    private final Part quotas = new Part();
+    private final Part tokens = new Part();
+
+    /** The size of one immutable collection of the image, which is measured again only when it has changed. */
+    private static final class Part {
+        private @Nullable Object measured;
+        private long bytes;
+
+        <T> long of(Object collection, Collection<T> items, ToLongFunction<T> size) {
+            if (!collection.equals(measured)) {
+                bytes = sum(items, size);
+            }
+            measured = collection;
+            return bytes;
+        }
+    }
+
+    long of(ClusterImage image) {
+        AccessImage access = image.access();
+        return (long) REPLICA * mostReplicas(image.replicas(), List.of())
+                + topics.of(
+                        image.topics(),
+                        image.topics().values(),
+                        topic -> ofTopic(topic.name(), topic.partitions().size()))
+                + configs.of(
+                        image.configs(),
+                        image.configs().entrySet(),
+                        entry -> ofConfigs(entry.getKey(), entry.getValue()))
+                + users.of(
+                        image.users(),
+                        image.users().entrySet(),
+                        user -> sum(user.getValue().values(), credential -> ofCredential(user.getKey(), credential)))
+                + acls.of(access.acls(), access.acls(), MetadataSizes::ofAcl)
+                + quotas.of(access.quotas(), access.quotas().keySet(), MetadataSizes::ofQuota)
+                + tokens.of(access.tokens(), access.tokens().values(), MetadataSizes::ofToken);
+    }
+
+    /** The growth by a command; 0 or less if it adds nothing. Internal topics and moved replicas are never refused. */
+    static long growth(ClusterImage image, MetadataCommand command) {
+        if (command instanceof CreateTopic topic) {
+            return Topic.isInternal(topic.name()) || image.topics().containsKey(topic.name())
+                    ? 0
+                    : ofTopic(topic.name(), 0)
+                            + ofConfigs(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), topic.configs())
+                            + ofNewPartitions(image, topic.assignment());
+        }
+        if (command instanceof CreatePartitions partitions) {
+            return ofNewPartitions(image, partitions.assignment());
+        }
+        if (command instanceof ChangeConfigs change) {
+            return sum(change.changes(), each -> ofChange(image, each));
+        }
+        return growthOfAccess(image, command);
+    }
+
+    private static long growthOfAccess(ClusterImage image, MetadataCommand command) {
+        AccessImage access = image.access();
+        if (command instanceof CreateAcls created) {
+            return sum(created.acls(), acl -> access.acls().contains(acl) ? 0 : ofAcl(acl));
+        }
+        if (command instanceof AlterClientQuotas altered) {
+            return sum(altered.changes(), change -> ofChange(access, change));
+        }
+        if (command instanceof SetDelegationToken set) {
+            return access.tokens().containsKey(set.token().id()) ? 0 : ofToken(set.token());
+        }
+        if (command instanceof SetScramCredential set) {
+            var known = image.users().get(set.user());
+            StoredScramCredential before = known == null ? null : known.get(set.mechanism());
+            return ofCredential(set.user(), set.credential()) - (before == null ? 0 : ofCredential(set.user(), before));
+        }
+        return 0;
+    }
+
+    private static long ofTopic(String name, int partitions) {
+        return TOPIC + 2 * HeapSizes.of(name) + (long) PARTITION * partitions;
+    }
+
+    private static long ofNewPartitions(ClusterImage image, List<List<Integer>> assignment) {
+        int added = mostReplicas(image.replicas(), assignment) - mostReplicas(image.replicas(), List.of());
+        return (long) PARTITION * assignment.size() + (long) REPLICA * added;
+    }
+
+    private static int mostReplicas(ReplicaIndex index, List<List<Integer>> added) {
+        Map<Integer, Integer> byBroker = new HashMap<>();
+        index.loads().forEach((broker, load) -> byBroker.put(broker, load.replicas()));
+        added.forEach(replicas -> replicas.forEach(broker -> byBroker.merge(broker, 1, Integer::sum)));
+        return byBroker.values().stream().reduce(0, Math::max);
+    }
+
+    private static long ofConfigs(ConfigResource resource, Map<String, String> values) {
+        return values.isEmpty() ? 0 : 2 * MAP_ENTRY + HeapSizes.of(resource.name()) + HeapSizes.of(values);
+    }
+
+    private static long ofChange(ClusterImage image, ConfigChange change) {
+        PMap<String, String> before = image.configs(change.resource());
+        return ofConfigs(change.resource(), before.minusAll(change.remove()).plusAll(change.set()))
+                - ofConfigs(change.resource(), before);
+    }
+
+    private static long ofChange(AccessImage access, ClientQuotaChange change) {
+        return change.set().isEmpty() || access.quotas().containsKey(change.entity()) ? 0 : ofQuota(change.entity());
+    }
+
+    private static long ofAcl(AclBinding acl) {
+        return ACL
+                + HeapSizes.of(acl.pattern().name())
+                + HeapSizes.of(acl.entry().principal())
+                + HeapSizes.of(acl.entry().host());
+    }
+
+    private static long ofQuota(ClientQuotaEntity entity) {
+        return QUOTA + HeapSizes.of(entity.entries());
+    }
+
+    private static long ofCredential(String user, StoredScramCredential credential) {
+        return CREDENTIAL + HeapSizes.of(user) + credential.salt().length;
+    }
+
+    private static long ofToken(DelegationTokenImage token) {
+        return TOKEN
+                + HeapSizes.of(token.owner().getName())
+                + HeapSizes.of(token.requester().getName())
+                + sum(token.renewers(), renewer -> MAP_ENTRY + HeapSizes.of(renewer.getName()));
+    }
+}

@@ -46,6 +46,8 @@
     <!-- only the libraries for tests are published: the other modules have no stable API -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <kafka.version>4.4.0</kafka.version>
+    <!-- the version that kafka-clients uses -->
+    <snappy.version>1.1.10.7</snappy.version>
     <ratis.version>3.3.0</ratis.version>
     <netty.version>4.2.18.Final</netty.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -132,6 +134,11 @@
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients</artifactId>
         <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>${snappy.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>

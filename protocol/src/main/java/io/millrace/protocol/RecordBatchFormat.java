@@ -141,6 +141,22 @@ public final class RecordBatchFormat {
         return (attributes(buffer, at) & DELETE_HORIZON_MASK) != 0;
     }
 
+    /** Returns a copy of the header, at index 0. */
+    public static ByteBuffer copyHeader(ByteBuffer buffer, int at) {
+        return ByteBuffer.allocate(HEADER_SIZE).put(0, buffer, at, HEADER_SIZE);
+    }
+
+    /** Makes the base timestamp a {@linkplain #hasDeleteHorizon delete horizon}. Does not update the CRC. */
+    public static void setDeleteHorizon(ByteBuffer buffer, int at, long horizonMs) {
+        buffer.putShort(at + ATTRIBUTES, (short) (attributes(buffer, at) | DELETE_HORIZON_MASK));
+        buffer.putLong(at + BASE_TIMESTAMP, horizonMs);
+    }
+
+    /** Sets the compression type, and the timestamp type CreateTime without a delete horizon. Does not update the CRC. */
+    public static void resetAttributes(ByteBuffer buffer, int at, int compressionId) {
+        buffer.putShort(at + ATTRIBUTES, (short) ((attributes(buffer, at) & TRANSACTIONAL_MASK) | compressionId));
+    }
+
     /** Sets base offset and leader epoch, which lie outside the CRC. */
     public static void assign(ByteBuffer buffer, int at, long baseOffset, int leaderEpoch) {
         buffer.putLong(at + BASE_OFFSET, baseOffset);

@@ -3,6 +3,7 @@ package io.millrace.broker.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.records.RecordMemory.Lease;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.replication.validation.RecordBatchValidation;
 import io.millrace.replication.validation.RecordConversion;
@@ -80,11 +81,14 @@ public final class BatchTarget {
         if (RecordBatchValidation.check(batch, settings, ApiKeys.PRODUCE.latestVersion(), NOW_MS) != null) {
             return;
         }
-        if (!RecordBatchValidation.needsDecompression(batch, settings, NOW_MS)) {
+        if (!RecordBatchValidation.needsDecompression(batch, settings)
+                || RecordConversion.acceptQuickly(batch, settings, NOW_MS)) {
             assertReadable(batch, hasCreateTimes);
         } else if (new RecordConversion(settings, NOW_MS).convert(batch)
-                instanceof RecordConversion.Converted.Batch(ByteBuffer converted)) {
-            assertReadable(converted, hasCreateTimes);
+                instanceof RecordConversion.Converted.Batch converted) {
+            try (Lease _ = converted.memory()) {
+                assertReadable(converted.batch(), hasCreateTimes);
+            }
         }
     }
 

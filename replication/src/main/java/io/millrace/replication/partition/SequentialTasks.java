@@ -3,6 +3,7 @@ package io.millrace.replication.partition;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,10 +32,11 @@ public final class SequentialTasks {
             }
             busy = true;
         }
-        executor.execute(this::runAll);
+        executor.execute(() -> runSome(executor));
     }
 
-    private void runAll() {
+    /** Gives up the thread after each task, so that busy partitions cannot keep all threads of the executor. */
+    private void runSome(Executor executor) {
         for (Runnable task = next(); task != null; task = next()) {
             try {
                 task.run();
@@ -43,6 +45,24 @@ public final class SequentialTasks {
                         "Decompressing or converting a produced batch failed unexpectedly; continuing with the next",
                         bug);
             }
+            if (hasNext() && continueLater(executor)) {
+                return;
+            }
+        }
+    }
+
+    private boolean continueLater(Executor executor) {
+        try {
+            executor.execute(() -> runSome(executor));
+            return true;
+        } catch (RejectedExecutionException stopping) {
+            return false;
+        }
+    }
+
+    private boolean hasNext() {
+        synchronized (tasks) {
+            return !tasks.isEmpty();
         }
     }
 

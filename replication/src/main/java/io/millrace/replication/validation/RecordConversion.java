@@ -1,40 +1,55 @@
 package io.millrace.replication.validation;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.records.BatchEncoder;
+import io.millrace.protocol.records.BatchMemory;
+import io.millrace.protocol.records.RecordMemory;
+import io.millrace.protocol.records.RecordMemory.Lease;
+import io.millrace.protocol.records.RecordStream;
 import io.millrace.replication.partition.TopicSettings;
+import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.compress.GzipCompression;
 import org.apache.kafka.common.compress.Lz4Compression;
 import org.apache.kafka.common.compress.ZstdCompression;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
-import org.apache.kafka.common.record.internal.MutableRecordBatch;
-import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
-import org.apache.kafka.common.utils.internals.CloseableIterator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decompresses a batch and checks its records. Writes the batch again if the topic has another compression type, or if
- * the records' offsets are not consecutive. Takes time and memory in proportion to the decompressed size, which is
- * limited, so it must not run on an event loop. For one batch only.
+ * Decompresses a batch, checks its records and corrects its largest timestamp. Writes the batch again if the topic has another
+ * compression type, or if the records' offsets are not consecutive. Loads no record. For one batch only.
  */
 public final class RecordConversion {
-    /** Size limit of one decompressed batch. */
-    static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
+    /** Size limit of one decompressed batch. It bounds the time that a few bytes can cost. */
+    static final int DECOMPRESSED_BYTES_MAX = 1 << 30;
+
+    /** Empty headers compress to almost nothing, but take about 100 bytes of a consumer's heap each. */
+    static final int HEADERS_MAX = 100_000;
+
+    private static final int QUICK_BATCH_BYTES_MAX = 128 << 10;
+    private static final int QUICK_DECOMPRESSED_BYTES_MAX = 1 << 20;
+    private static final int QUICK_RATIO_MAX = 64;
+    /** Above the largest block of LZ4. */
+    private static final int QUICK_HEAP_BYTES_MAX = 5 << 20;
+    /** How much the length and the two deltas of a record can grow when it is written again. */
+    private static final int RECORD_GROWTH_BYTES_MAX = 14;
+
+    private static final int CODEC_OVERHEAD_BYTES = 1024;
 
     private final TopicSettings settings;
     private final long nowMs;
     private final int decompressedBytesMax;
     private boolean consecutive = true;
+    private long firstTimestamp;
+    private long decompressedBytes;
 
     public RecordConversion(TopicSettings settings, long nowMs) {
         this(settings, nowMs, DECOMPRESSED_BYTES_MAX);
@@ -48,115 +63,152 @@ public final class RecordConversion {
 
     /** Result of a conversion. */
     public sealed interface Converted {
-        /** @param batch the batch to append: the original buffer or a new one */
-        record Batch(ByteBuffer batch) implements Converted {}
+        /**
+         * @param batch the batch to append: the original buffer or a new one
+         * @param memory that of a new buffer. The caller closes it when the batch is written
+         */
+        record Batch(ByteBuffer batch, @Nullable Lease memory) implements Converted {}
 
         record Rejected(RejectedBatch reason) implements Converted {}
     }
 
     /**
+     * Accepts an ordinary batch, which is small and valid, and stays as it is except for its largest timestamp. Never waits, and takes time in
+     * proportion to the compressed size, so it may run on an event loop.
+     *
+     * @return false if the batch has to be passed to {@link #convert}
+     */
+    public static boolean acceptQuickly(ByteBuffer records, TopicSettings settings, long nowMs) {
+        int size = records.remaining();
+        if (size > QUICK_BATCH_BYTES_MAX
+                || target(records, settings) != source(records)
+                || BatchMemory.toStream(records).heapBytes() > QUICK_HEAP_BYTES_MAX) {
+            return false;
+        }
+        var conversion =
+                new RecordConversion(settings, nowMs, Math.min(QUICK_DECOMPRESSED_BYTES_MAX, QUICK_RATIO_MAX * size));
+        try {
+            RecordValidation validation = conversion.check(records);
+            if (validation.result() != null || !conversion.consecutive) {
+                return false;
+            }
+            RecordBatchValidation.correctTimestamps(records, records.position(), validation.maxTimestamp());
+            return true;
+        } catch (IOException | KafkaException | TooLarge leftToConvert) {
+            return false;
+        }
+    }
+
+    /**
+     * Waits for memory, and takes time in proportion to the decompressed size, so it must not run on an event loop.
+     *
      * @param records a batch that has passed {@link RecordBatchValidation#check}. Its largest timestamp may be
      *     corrected
      */
     public Converted convert(ByteBuffer records) {
         try {
-            MutableRecordBatch batch = MemoryRecords.readableRecords(records.duplicate())
-                    .batches()
-                    .iterator()
-                    .next();
-            RecordValidation validation = check(batch, records);
+            RecordValidation validation;
+            try (Lease _ = RecordMemory.SHARED.reserve(BatchMemory.toStream(records))) {
+                validation = check(records);
+            }
             RejectedBatch invalid = validation.result();
             if (invalid != null) {
-                return rejected(invalid);
+                return new Converted.Rejected(invalid);
             }
-            CompressionType target = Objects.requireNonNullElse(settings.compression(), batch.compressionType());
-            if (!consecutive || target != batch.compressionType()) {
-                return result(compress(batch, target));
+            if (!consecutive || target(records, settings) != source(records)) {
+                return compress(records, validation.maxTimestamp());
             }
             RecordBatchValidation.correctTimestamps(records, records.position(), validation.maxTimestamp());
-            return result(records);
-        } catch (TooLarge tooLarge) {
-            return rejected(RejectedBatch.of(Errors.MESSAGE_TOO_LARGE, String.valueOf(tooLarge.getMessage())));
+            return new Converted.Batch(records, null);
+        } catch (TooLarge | RecordTooLargeException tooLarge) {
+            return rejected(Errors.MESSAGE_TOO_LARGE, String.valueOf(tooLarge.getMessage()));
         } catch (InvalidRecordException malformed) {
-            return rejected(RejectedBatch.of(Errors.INVALID_RECORD, String.valueOf(malformed.getMessage())));
+            return rejected(Errors.INVALID_RECORD, String.valueOf(malformed.getMessage()));
         } catch (IOException | RuntimeException broken) {
-            // Decompressors throw many types of exceptions for corrupt data.
-            return rejected(RejectedBatch.of(Errors.CORRUPT_MESSAGE, "The records cannot be decompressed."));
+            return rejected(Errors.CORRUPT_MESSAGE, "The records cannot be decompressed.");
         }
     }
 
-    private Converted result(ByteBuffer converted) {
-        int size = converted.remaining();
-        return size > settings.log().maxMessageBytes()
-                ? rejected(RejectedBatch.of(Errors.MESSAGE_TOO_LARGE, RecordBatchValidation.tooLarge(size, settings)))
-                : new Converted.Batch(converted);
+    private static CompressionType source(ByteBuffer records) {
+        return CompressionType.forId(RecordBatchFormat.compressionId(records, records.position()));
     }
 
-    private static Converted rejected(RejectedBatch reason) {
-        return new Converted.Rejected(reason);
+    private static CompressionType target(ByteBuffer records, TopicSettings settings) {
+        return Objects.requireNonNullElse(settings.compression(), source(records));
     }
 
-    private RecordValidation check(MutableRecordBatch batch, ByteBuffer records) throws IOException {
-        int at = records.position();
-        boolean logAppendTime = RecordBatchFormat.isLogAppendTime(records, at);
-        long baseTimestamp = RecordBatchFormat.baseTimestamp(records, at);
-        int count = RecordBatchFormat.recordCount(records, at);
+    private static Converted rejected(Errors error, String message) {
+        return new Converted.Rejected(RejectedBatch.of(error, message));
+    }
+
+    private RecordValidation check(ByteBuffer batch) throws IOException {
+        boolean logAppendTime = RecordBatchFormat.isLogAppendTime(batch, batch.position());
         RecordValidation validation = new RecordValidation(settings, nowMs, logAppendTime);
-        ByteBuffer compressed = records.duplicate().position(at + RecordBatchFormat.RECORDS);
-        try (InputStream in = Compression.of(batch.compressionType())
-                .build()
-                .wrapForInput(compressed, batch.magic(), BufferSupplier.NO_CACHING)) {
-            RecordStream stream = new RecordStream(in, recordBytesMax());
-            for (int index = 0; index < count; index++) {
-                RecordStream.Fields fields = stream.next();
-                if (stream.position() > decompressedBytesMax) {
+        int recordBytesMax = Math.min(settings.maxDecompressedBytes(), DECOMPRESSED_BYTES_MAX);
+        try (RecordStream records = RecordStream.of(batch)) {
+            for (int index = 0; records.next(); index++) {
+                RecordStream.requireRange("size", records.sizeInBytes(), recordBytesMax);
+                decompressedBytes = records.endPosition();
+                if (decompressedBytes > decompressedBytesMax) {
                     throw new TooLarge(
                             "The record batch has more than " + decompressedBytesMax + " bytes when decompressed.");
                 }
-                consecutive &= fields.offsetDelta() == index;
-                long timestamp = logAppendTime ? batch.maxTimestamp() : baseTimestamp + fields.timestampDelta();
-                validation.check(index, timestamp, fields.hasKey());
+                RecordStream.requireRange("header count", records.headerCount(), HEADERS_MAX);
+                consecutive &= records.offset() == index;
+                firstTimestamp = index == 0 ? records.timestamp() : firstTimestamp;
+                validation.check(index, records.timestamp(), records.hasKey());
             }
-            stream.requireEnd();
         }
         return validation;
     }
 
-    private ByteBuffer compress(MutableRecordBatch batch, CompressionType target) {
-        int estimate = Math.min(settings.log().maxMessageBytes(), 2 * batch.sizeInBytes());
-        ByteBufferOutputStream out = new ByteBufferOutputStream(Math.max(estimate, RecordBatchFormat.HEADER_SIZE));
-        try (MemoryRecordsBuilder builder = new MemoryRecordsBuilder(
-                        out,
-                        RecordBatchFormat.MAGIC_V2,
-                        compression(target),
-                        TimestampType.CREATE_TIME,
-                        0,
-                        RecordValidation.NO_TIMESTAMP,
-                        batch.producerId(),
-                        batch.producerEpoch(),
-                        batch.baseSequence(),
-                        batch.isTransactional(),
-                        false,
-                        batch.partitionLeaderEpoch(),
-                        0);
-                CloseableIterator<Record> iterator =
-                        batch.streamingIterator(BufferSupplier.NO_CACHING, recordBytesMax())) {
-            iterator.forEachRemaining(entry -> append(entry, builder, out));
-            return builder.build().buffer();
+    private Converted compress(ByteBuffer batch, long maxTimestamp) throws IOException {
+        CompressionType target = target(batch, settings);
+        ByteBuffer header = RecordBatchFormat.copyHeader(batch, batch.position())
+                .putLong(RecordBatchFormat.BASE_TIMESTAMP, firstTimestamp)
+                .putLong(RecordBatchFormat.MAX_TIMESTAMP, maxTimestamp);
+        RecordBatchFormat.resetAttributes(header, 0, target.id);
+        long plainBytes = decompressedBytes + (long) RECORD_GROWTH_BYTES_MAX * RecordBatchFormat.recordCount(header, 0);
+        // Snappy can make data a sixth larger, the others less.
+        int capacity =
+                (int) Math.min(settings.log().maxMessageBytes(), plainBytes + plainBytes / 5 + CODEC_OVERHEAD_BYTES);
+        Lease memory = RecordMemory.SHARED.reserve(BatchMemory.toStream(batch).plusHeap(capacity));
+        try (RecordStream records = RecordStream.of(batch)) {
+            ByteBuffer converted = ByteBuffer.allocate(capacity).position(RecordBatchFormat.HEADER_SIZE);
+            BatchEncoder.encode(header, compression(target), out -> copy(records, out), new LimitedOutput(converted));
+            return new Converted.Batch(converted.flip().put(0, header, 0, header.limit()), memory);
+        } catch (IOException | RuntimeException failure) {
+            memory.close();
+            throw failure;
+        }
+    }
+
+    private void copy(RecordStream records, DataOutputStream out) throws IOException {
+        for (int index = 0; records.next(); index++) {
+            records.copyTo(out, records.timestamp() - firstTimestamp, index);
         }
     }
 
     /** Fails as soon as the new batch exceeds max.message.bytes, rather than after writing all of it. */
-    private void append(Record entry, MemoryRecordsBuilder builder, ByteBufferOutputStream out) {
-        builder.append(entry);
-        if (out.position() > settings.log().maxMessageBytes()) {
-            throw new TooLarge(RecordBatchValidation.tooLarge(out.position(), settings));
-        }
-    }
+    private final class LimitedOutput extends OutputStream {
+        private final ByteBuffer buffer;
 
-    /** Limit for the size that a record claims: a larger one is rejected before its memory is allocated. */
-    private int recordBytesMax() {
-        return Math.min(settings.maxDecompressedBytes(), decompressedBytesMax);
+        LimitedOutput(ByteBuffer buffer) {
+            this.buffer = buffer;
+        }
+
+        @Override
+        public void write(int value) {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int at, int length) {
+            if (length > buffer.remaining()) {
+                throw new TooLarge(RecordBatchValidation.tooLarge(buffer.position() + length, settings));
+            }
+            buffer.put(bytes, at, length);
+        }
     }
 
     private Compression compression(CompressionType type) {

@@ -181,16 +181,11 @@ public class RecordBatchValidationTest {
     }
 
     @Test
-    void needsDecompressionOnlyToCheckOrConvertRecords() {
+    void needsDecompressionOnlyForCompressedRecords() {
         ByteBuffer gzip = TestBatches.batch(Compression.gzip().build(), TestBatches.recordWithoutKey(NOW, "v"));
-        ByteBuffer plain = TestBatches.batch(1, NOW);
 
-        assertThat(RecordBatchValidation.needsDecompression(gzip, settings, NOW))
-                .isFalse();
-        settings = settings(withCleanup(Cleanup.COMPACT));
-        assertThat(RecordBatchValidation.needsDecompression(gzip, settings, NOW))
-                .isTrue();
-        assertThat(RecordBatchValidation.needsDecompression(plain, settings, NOW))
+        assertThat(RecordBatchValidation.needsDecompression(gzip, settings)).isTrue();
+        assertThat(RecordBatchValidation.needsDecompression(TestBatches.batch(1, NOW), settings))
                 .isFalse();
     }
 

@@ -3,6 +3,7 @@ package io.millrace.replication.validation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.records.RecordMemory.Lease;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.replication.validation.RecordConversion.Converted;
 import io.millrace.storage.LogConfig;
@@ -12,6 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
 import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
@@ -51,6 +54,39 @@ class RecordConversionTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(value = CompressionType.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    void correctsMissingOrWrongLargestTimestamp(CompressionType type) {
+        ByteBuffer right = TestBatches.batch(
+                Compression.of(type).build(),
+                TestBatches.record(NOW - 9, "k", "v"),
+                TestBatches.record(NOW, "k", "v"),
+                TestBatches.record(NOW - 5, "k", "v"));
+
+        for (long wrong : new long[] {-1, 0, NOW - 9, NOW - 5, NOW + 1}) {
+            ByteBuffer quick =
+                    TestBatches.withChecksum(TestBatches.copy(right).putLong(RecordBatchFormat.MAX_TIMESTAMP, wrong));
+            ByteBuffer slow = TestBatches.copy(quick);
+
+            assertThat(RecordConversion.acceptQuickly(quick, settings(type), NOW))
+                    .isTrue();
+            assertThat(quick).isEqualTo(right);
+            assertThat(converted(new RecordConversion(settings(type), NOW), slow))
+                    .isEqualTo(right);
+        }
+    }
+
+    @Test
+    void leavesBatchThatExpandsVeryMuchToAThreadThatMayBlock() {
+        ByteBuffer batch =
+                TestBatches.batch(Compression.zstd().build(), TestBatches.record(NOW, "k", "0".repeat(500_000)));
+
+        assertThat(RecordConversion.acceptQuickly(batch, settings(CompressionType.ZSTD), NOW))
+                .isFalse();
+        assertThat(converted(new RecordConversion(settings(CompressionType.ZSTD), NOW), batch))
+                .isSameAs(batch);
+    }
+
     @Test
     void keepsProducerIdEpochAndSequence() {
         ByteBuffer batch = TestBatches.copy(MemoryRecords.withIdempotentRecords(
@@ -74,11 +110,15 @@ class RecordConversionTest {
         assertThat(error(conversion.convert(bomb))).isEqualTo(Errors.MESSAGE_TOO_LARGE);
     }
 
-    @Test
-    void rejectsBatchThatIsTooLargeAfterConversion() {
-        ByteBuffer batch =
-                TestBatches.batch(Compression.gzip().build(), TestBatches.record(NOW, "k", "0".repeat(2 << 20)));
-        RecordConversion conversion = new RecordConversion(settings(CompressionType.NONE), NOW);
+    @ParameterizedTest
+    @EnumSource(CompressionType.class)
+    void rejectsBatchThatIsTooLargeAfterConversion(CompressionType target) {
+        byte[] value = new byte[2 << 20];
+        new Random(1).nextBytes(value);
+        Compression source =
+                Compression.of(target == CompressionType.LZ4 ? "zstd" : "lz4").build();
+        ByteBuffer batch = TestBatches.batch(source, new SimpleRecord(NOW, value));
+        RecordConversion conversion = new RecordConversion(settings(target), NOW);
 
         assertThat(error(conversion.convert(batch))).isEqualTo(Errors.MESSAGE_TOO_LARGE);
     }
@@ -92,8 +132,8 @@ class RecordConversionTest {
         for (CompressionType target : CompressionType.values()) {
             assertThat(error(new RecordConversion(settings(target, 99_999), NOW).convert(batch)))
                     .isEqualTo(Errors.INVALID_RECORD);
-            assertThat(new RecordConversion(settings(target, 101_000), NOW).convert(batch))
-                    .isInstanceOf(Converted.Batch.class);
+            assertThat(records(converted(new RecordConversion(settings(target, 101_000), NOW), batch)))
+                    .hasSize(1);
         }
     }
 
@@ -127,7 +167,7 @@ class RecordConversionTest {
 
     @Test
     void rejectsRecordWithTooManyHeaders() {
-        Header[] headers = new Header[RecordStream.HEADERS_MAX + 1];
+        Header[] headers = new Header[RecordConversion.HEADERS_MAX + 1];
         Arrays.fill(headers, new RecordHeader("", null));
         ByteBuffer batch =
                 TestBatches.batch(Compression.lz4().build(), new SimpleRecord(NOW, (byte[]) null, null, headers));
@@ -154,7 +194,9 @@ class RecordConversionTest {
     }
 
     private static ByteBuffer converted(RecordConversion conversion, ByteBuffer batch) {
-        return ((Converted.Batch) conversion.convert(batch)).batch();
+        Converted.Batch converted = (Converted.Batch) conversion.convert(batch);
+        Optional.ofNullable(converted.memory()).ifPresent(Lease::close);
+        return converted.batch();
     }
 
     private static Errors error(Converted converted) {

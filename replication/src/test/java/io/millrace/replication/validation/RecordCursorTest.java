@@ -2,6 +2,8 @@ package io.millrace.replication.validation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.records.RecordStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -117,13 +119,12 @@ class RecordCursorTest {
 
     private static Optional<List<Seen>> readWithStream(byte[] bytes, int count) throws IOException {
         List<Seen> seen = new ArrayList<>();
-        RecordStream stream = new RecordStream(new ByteArrayInputStream(bytes), Integer.MAX_VALUE);
-        try {
-            for (int index = 0; index < count; index++) {
-                RecordStream.Fields fields = stream.next();
-                seen.add(new Seen(index, fields.timestampDelta(), fields.hasKey()));
+        ByteBuffer header =
+                ByteBuffer.allocate(RecordBatchFormat.HEADER_SIZE).putInt(RecordBatchFormat.RECORD_COUNT, count);
+        try (RecordStream stream = RecordStream.ofUncompressed(header, 0, new ByteArrayInputStream(bytes))) {
+            while (stream.next()) {
+                seen.add(new Seen(seen.size(), stream.timestamp(), stream.hasKey()));
             }
-            stream.requireEnd();
         } catch (InvalidRecordException malformed) {
             return Optional.empty();
         }

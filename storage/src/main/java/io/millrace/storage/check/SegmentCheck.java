@@ -108,7 +108,7 @@ public final class SegmentCheck {
         if (rules.records()) {
             int position = batch.position();
             long offset = batch.baseOffset();
-            RecordsCheck.problem(batch.batch())
+            RecordsCheck.problem(batch)
                     .ifPresent(problem ->
                             report.problem(files.log(), position, "the batch at offset " + offset + ": " + problem));
         }

@@ -1,38 +1,35 @@
 package io.millrace.storage.compact;
 
-import io.millrace.protocol.DecompressionLimits;
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.records.BatchEncoder;
+import io.millrace.protocol.records.RecordStream;
+import io.millrace.storage.segment.BatchCursor;
+import io.millrace.storage.segment.CleanedSegment;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
+import java.util.BitSet;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
-import org.apache.kafka.common.record.internal.MutableRecordBatch;
-import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Removes records from batches as {@link RecordRetention} decides. Offsets, timestamps, compression and producer stay. A batch
  * that keeps all of its records stays byte for byte. Reads the records twice instead of holding them in memory. Used by one
  * thread.
  */
-final class BatchRewriter implements AutoCloseable {
-    private static final int INITIAL_BYTES = 16 * 1024;
-
+final class BatchRewriter {
     private final RecordRetention rules;
-    private final BufferSupplier decompression = BufferSupplier.create();
-    private ByteBuffer output = ByteBuffer.allocate(INITIAL_BYTES);
 
     /** The result of the first pass over a batch's records. */
-    private static final class Count {
-        private int records;
-        private int kept;
+    private static final class Kept {
+        /** Indexes of the records in their batch. */
+        private final BitSet indexes = new BitSet();
+
+        private long firstTimestamp;
+        private long maxTimestamp = RecordBatch.NO_TIMESTAMP;
         private boolean hasTombstone;
     }
 
@@ -41,77 +38,79 @@ final class BatchRewriter implements AutoCloseable {
     }
 
     /**
-     * Returns what remains of the log's next batch.
+     * Appends what remains of the log's next batch, if anything.
      *
-     * @param batch a complete and valid batch, from position 0 to its limit
-     * @return a buffer that is valid until the next call, null if nothing remains
+     * @param header see {@link CleanerScan#verifiedHeader}
      * @throws org.apache.kafka.common.KafkaException if the records cannot be read
      */
-    @Nullable
-    ByteBuffer rewrite(ByteBuffer batch) {
-        rules.enter(batch);
-        if (rules.removesAll()) {
-            return rules.removesEmpty() ? null : emptied(batch);
-        }
-        MutableRecordBatch records = MemoryRecords.readableRecords(batch.duplicate())
-                .batches()
-                .iterator()
-                .next();
-        Count count = new Count();
-        forEach(records, data -> {
-            count.records++;
-            if (rules.keeps(batch, data)) {
-                count.kept++;
-                count.hasTombstone |= !data.hasValue();
+    void rewrite(BatchCursor batch, ByteBuffer header, CleanedSegment target) throws IOException {
+        rules.enter(header);
+        Kept kept = rules.removesAll() ? new Kept() : batch.readRecords(records -> select(header, records));
+        int count = RecordBatchFormat.recordCount(header, 0);
+        if (kept.indexes.isEmpty()) {
+            if (!rules.removesEmpty()) {
+                target.append(count == 0 ? batch.batch() : emptied(header));
             }
-        });
-        if (count.kept == 0) {
-            return rules.removesEmpty() ? null : emptied(batch);
+            return;
         }
-        long horizonMs = rules.horizonFor(batch, count.hasTombstone);
-        boolean newHorizon = horizonMs >= 0 && !RecordBatchFormat.hasDeleteHorizon(batch, 0);
-        return count.kept == count.records && !newHorizon ? batch : rebuild(batch, records, horizonMs);
-    }
-
-    private void forEach(MutableRecordBatch records, Consumer<Record> action) {
-        try (var each = records.streamingIterator(decompression, DecompressionLimits.STORED_RECORD_BYTES_MAX)) {
-            each.forEachRemaining(action);
+        long horizonMs = rules.horizonFor(header, kept.hasTombstone);
+        boolean newHorizon = horizonMs >= 0 && !RecordBatchFormat.hasDeleteHorizon(header, 0);
+        if (kept.indexes.cardinality() < count || newHorizon) {
+            rebuild(batch, newHeader(header, kept, horizonMs), kept, target);
+        } else if (batch.sizeInBytes() <= BatchCursor.SCAN_BYTES) {
+            target.append(batch.batch());
+        } else {
+            target.append(header, batch.bytesBehindHeader()::transferTo);
         }
     }
 
-    private ByteBuffer rebuild(ByteBuffer batch, MutableRecordBatch records, long horizonMs) {
-        ByteBufferOutputStream stream = new ByteBufferOutputStream(output.clear());
-        try (MemoryRecordsBuilder builder = builder(batch, stream, horizonMs)) {
-            forEach(records, data -> {
-                if (rules.keeps(batch, data)) {
-                    builder.append(data);
+    private Kept select(ByteBuffer header, RecordStream records) throws IOException {
+        Kept kept = new Kept();
+        for (int index = 0; records.next(); index++) {
+            if (rules.keeps(header, records)) {
+                if (kept.indexes.isEmpty()) {
+                    kept.firstTimestamp = records.timestamp();
                 }
-            });
-            builder.overrideLastOffset(RecordBatchFormat.lastOffset(batch, 0));
-            ByteBuffer rebuilt = builder.build().buffer();
-            output = stream.buffer(); // it may have grown
-            return rebuilt;
+                kept.indexes.set(index);
+                kept.maxTimestamp = Math.max(kept.maxTimestamp, records.timestamp());
+                kept.hasTombstone |= !records.hasValue();
+            }
         }
+        return kept;
     }
 
-    private static MemoryRecordsBuilder builder(ByteBuffer batch, ByteBufferOutputStream into, long horizonMs) {
-        boolean appendTime = RecordBatchFormat.isLogAppendTime(batch, 0);
-        return new MemoryRecordsBuilder(
-                into,
-                RecordBatch.MAGIC_VALUE_V2,
-                Compression.of(CompressionType.forId(RecordBatchFormat.compressionId(batch, 0)))
-                        .build(),
-                timestampType(batch),
-                RecordBatchFormat.baseOffset(batch, 0),
-                appendTime ? RecordBatchFormat.maxTimestamp(batch, 0) : RecordBatch.NO_TIMESTAMP,
-                RecordBatchFormat.producerId(batch, 0),
-                RecordBatchFormat.producerEpoch(batch, 0),
-                RecordBatchFormat.baseSequence(batch, 0),
-                RecordBatchFormat.isTransactional(batch, 0),
-                RecordBatchFormat.isControl(batch, 0),
-                RecordBatchFormat.leaderEpoch(batch, 0),
-                batch.limit(),
-                horizonMs);
+    private static ByteBuffer newHeader(ByteBuffer old, Kept kept, long horizonMs) {
+        ByteBuffer header = RecordBatchFormat.copyHeader(old, 0)
+                .putLong(RecordBatchFormat.BASE_TIMESTAMP, kept.firstTimestamp)
+                .putLong(RecordBatchFormat.MAX_TIMESTAMP, kept.maxTimestamp)
+                .putInt(RecordBatchFormat.RECORD_COUNT, kept.indexes.cardinality());
+        if (horizonMs >= 0) {
+            RecordBatchFormat.setDeleteHorizon(header, 0, horizonMs);
+        }
+        return header;
+    }
+
+    private static void rebuild(BatchCursor batch, ByteBuffer header, Kept kept, CleanedSegment target)
+            throws IOException {
+        Compression compression = Compression.of(CompressionType.forId(RecordBatchFormat.compressionId(header, 0)))
+                .build();
+        batch.readRecords(records -> {
+            target.append(
+                    header,
+                    file -> BatchEncoder.encode(header, compression, out -> copy(records, kept, header, out), file));
+            return header;
+        });
+    }
+
+    private static void copy(RecordStream records, Kept kept, ByteBuffer header, DataOutputStream out)
+            throws IOException {
+        long baseTimestamp = RecordBatchFormat.baseTimestamp(header, 0);
+        long baseOffset = RecordBatchFormat.baseOffset(header, 0);
+        for (int index = 0; index < kept.indexes.length() && records.next(); index++) {
+            if (kept.indexes.get(index)) {
+                records.copyTo(out, records.timestamp() - baseTimestamp, (int) (records.offset() - baseOffset));
+            }
+        }
     }
 
     private static TimestampType timestampType(ByteBuffer batch) {
@@ -119,11 +118,8 @@ final class BatchRewriter implements AutoCloseable {
     }
 
     /** Returns only the header, which has producer, offsets and sequences. */
-    private ByteBuffer emptied(ByteBuffer batch) {
-        if (RecordBatchFormat.recordCount(batch, 0) == 0) {
-            return batch;
-        }
-        ByteBuffer header = output.clear();
+    private static ByteBuffer emptied(ByteBuffer batch) {
+        ByteBuffer header = ByteBuffer.allocate(RecordBatchFormat.HEADER_SIZE);
         DefaultRecordBatch.writeEmptyHeader(
                 header,
                 RecordBatch.MAGIC_VALUE_V2,
@@ -138,10 +134,5 @@ final class BatchRewriter implements AutoCloseable {
                 RecordBatchFormat.isTransactional(batch, 0),
                 RecordBatchFormat.isControl(batch, 0));
         return header.flip();
-    }
-
-    @Override
-    public void close() {
-        decompression.close();
     }
 }

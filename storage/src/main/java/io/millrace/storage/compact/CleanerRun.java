@@ -13,7 +13,6 @@ import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.CleanedSegment;
 import io.millrace.storage.segment.Segment;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -199,11 +198,9 @@ final class CleanerRun {
             for (Segment segment : group) {
                 bytesBefore += segment.sizeInBytes();
                 scan.scan(segment, 0, batch -> {
-                    ByteBuffer kept = present.rewriter.rewrite(CleanerScan.verified(batch, segment));
-                    if (kept != null) {
-                        cleaned.append(kept);
-                        throttle.used(kept.limit());
-                    }
+                    int written = cleaned.sizeInBytes();
+                    present.rewriter.rewrite(batch, CleanerScan.verifiedHeader(batch, segment), cleaned);
+                    throttle.used(cleaned.sizeInBytes() - written);
                     return true;
                 });
             }
@@ -233,6 +230,5 @@ final class CleanerRun {
                 present.cleanedTo,
                 bytesBefore,
                 bytesAfter);
-        present.rewriter.close();
     }
 }

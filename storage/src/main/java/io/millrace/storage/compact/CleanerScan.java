@@ -1,19 +1,15 @@
 package io.millrace.storage.compact;
 
-import io.millrace.protocol.DecompressionLimits;
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.records.RecordStream;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Iterator;
 import java.util.List;
 import org.apache.kafka.common.errors.CorruptRecordException;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** Reads segments for compaction, within the limit of a {@link CleanerThrottle}. Used by one thread. */
 final class CleanerScan {
@@ -49,59 +45,52 @@ final class CleanerScan {
                 });
     }
 
-    /** Returns a batch after verifying its checksum: a rewritten batch gets a new one, which would hide the damage. */
-    static ByteBuffer verified(BatchCursor cursor, Segment segment) throws IOException {
+    /**
+     * Returns the header of a batch from position 0 on, or all of a control batch. Verifies the checksum: a rewritten batch gets a new one, which
+     * would hide the damage.
+     */
+    static ByteBuffer verifiedHeader(BatchCursor cursor, Segment segment) throws IOException {
         if (!cursor.hasValidChecksum()) {
             throw new CorruptRecordException("the checksum of the batch at byte " + cursor.position() + " of "
                     + segment.log().path() + " is wrong");
         }
-        return cursor.batch();
+        return RecordBatchFormat.isControl(cursor.header(), cursor.headerIndex())
+                ? cursor.batch()
+                : RecordBatchFormat.copyHeader(cursor.header(), cursor.headerIndex());
     }
 
     /** Collects the keys of the records in a range of offsets, until the map is full. */
     void collectKeys(SegmentList segments, long from, long to, List<AbortedTransaction> aborted, KeyOffsets keys)
             throws IOException {
         CleanedTransactions transactions = new CleanedTransactions(aborted, from);
-        try (BufferSupplier decompression = BufferSupplier.create()) {
-            for (int i = 0; i < segments.size() && segments.get(i).baseOffset() < to; i++) {
-                Segment segment = segments.get(i);
-                long end = segments.endOf(i, to);
-                if (end > from
-                        && !scan(segment, from, batch -> {
-                            ByteBuffer bytes = verified(batch, segment);
-                            return addKeys(bytes, from, transactions.isObsolete(bytes), keys, decompression);
-                        })) {
-                    return;
-                }
-                keys.processedTo(end - 1);
+        for (int i = 0; i < segments.size() && segments.get(i).baseOffset() < to; i++) {
+            Segment segment = segments.get(i);
+            long end = segments.endOf(i, to);
+            if (end > from
+                    && !scan(segment, from, batch -> {
+                        ByteBuffer header = verifiedHeader(batch, segment);
+                        boolean hasKeys = !transactions.isObsolete(header) && !RecordBatchFormat.isControl(header, 0);
+                        return addKeys(batch, hasKeys, from, keys);
+                    })) {
+                return;
             }
+            keys.processedTo(end - 1);
         }
     }
 
-    private static boolean addKeys(
-            ByteBuffer batch, long from, boolean obsolete, KeyOffsets keys, BufferSupplier decompression) {
-        if (!obsolete && !RecordBatchFormat.isControl(batch, 0)) {
-            var records = MemoryRecords.readableRecords(batch.duplicate())
-                    .batches()
-                    .iterator()
-                    .next();
-            try (var each = records.streamingIterator(decompression, DecompressionLimits.STORED_RECORD_BYTES_MAX)) {
-                if (!addKeys(each, from, keys)) {
-                    return false;
-                }
-            }
+    private static boolean addKeys(BatchCursor batch, boolean hasKeys, long from, KeyOffsets keys) throws IOException {
+        if (hasKeys && !batch.readRecords(records -> addKeys(records, from, keys))) {
+            return false;
         }
-        long last = RecordBatchFormat.lastOffset(batch, 0);
-        if (last >= from) {
-            keys.processedTo(last);
+        if (batch.lastOffset() >= from) {
+            keys.processedTo(batch.lastOffset());
         }
         return true;
     }
 
-    private static boolean addKeys(Iterator<Record> records, long from, KeyOffsets keys) {
-        while (records.hasNext()) {
-            Record next = records.next();
-            if (next.hasKey() && next.offset() >= from && !keys.put(next.key(), next.offset())) {
+    private static boolean addKeys(RecordStream records, long from, KeyOffsets keys) throws IOException {
+        while (records.next()) {
+            if (records.hasKey() && records.offset() >= from && !keys.put(records)) {
                 return false;
             }
         }

@@ -1,5 +1,7 @@
 package io.millrace.storage.compact;
 
+import io.millrace.protocol.records.RecordStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.DigestException;
 import java.security.MessageDigest;
@@ -50,9 +52,9 @@ public final class KeyOffsets {
         return keys;
     }
 
-    /** Adds a record. Returns false without a change if the map is full. */
-    boolean put(ByteBuffer key, long offset) {
-        int slot = find(key);
+    /** Adds the present record, and reads its key. Returns false without a change if the map is full. */
+    boolean put(RecordStream record) throws IOException {
+        int slot = find(record);
         if (entries[slot] == 0) {
             if (keys == maxKeys) {
                 return false;
@@ -61,17 +63,17 @@ public final class KeyOffsets {
             entries[slot + 1] = hashed.getLong(0);
             entries[slot + 2] = hashed.getLong(Long.BYTES);
         }
-        entries[slot] = offset + 1; // 0 marks a free slot
+        entries[slot] = record.offset() + 1; // 0 marks a free slot
         return true;
     }
 
-    /** Returns the last offset of a key, -1 without one. */
-    long get(ByteBuffer key) {
-        return entries[find(key)] - 1;
+    /** Reads the key of the present record, and returns its last offset, -1 without one. */
+    long get(RecordStream record) throws IOException {
+        return entries[find(record)] - 1;
     }
 
-    private int find(ByteBuffer key) {
-        digest.update(key.duplicate());
+    private int find(RecordStream record) throws IOException {
+        record.digestKey(digest);
         try {
             digest.digest(hash, 0, HASH_BYTES);
         } catch (DigestException e) {

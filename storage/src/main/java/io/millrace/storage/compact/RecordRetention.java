@@ -1,12 +1,13 @@
 package io.millrace.storage.compact;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.records.RecordStream;
 import io.millrace.storage.producer.LastRecord;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import org.apache.kafka.common.record.internal.Record;
 
 /**
  * Decides which records a compaction keeps. Used by one thread.
@@ -50,7 +51,7 @@ final class RecordRetention {
     /**
      * Starts the next batch of the log.
      *
-     * @param batch a complete batch, from position 0 on
+     * @param batch see {@link CleanerScan#verifiedHeader}
      */
     void enter(ByteBuffer batch) {
         obsolete = transactions.isObsolete(batch);
@@ -90,15 +91,15 @@ final class RecordRetention {
         return obsolete;
     }
 
-    /** Whether a record of the present batch is kept. */
-    boolean keeps(ByteBuffer batch, Record data) {
+    /** Whether a record of the present batch is kept. May read on to its value. */
+    boolean keeps(ByteBuffer batch, RecordStream data) throws IOException {
         if (obsolete) {
             return false;
         }
         if (RecordBatchFormat.isControl(batch, 0) || data.offset() > keys.latestOffset()) {
             return true;
         }
-        if (!data.hasKey() || data.offset() < keys.get(data.key())) {
+        if (!data.hasKey() || data.offset() < keys.get(data)) {
             return false;
         }
         OptionalLong horizon = deleteHorizonMs(batch);

@@ -1,26 +1,19 @@
 package io.millrace.storage.read;
 
+import io.millrace.protocol.records.RecordStream;
 import io.millrace.storage.PartitionLog.TimestampedOffset;
-import io.millrace.storage.disk.Reads;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
+import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.Segment.FoundBatch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
-import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MutableRecordBatch;
-import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** Finds records by timestamp. Time indexes lead to the batch, whose records are then read. Safe for any thread. */
 public final class TimestampLookup {
@@ -94,12 +87,7 @@ public final class TimestampLookup {
             if (batch.isEmpty()) {
                 return Optional.empty();
             }
-            Optional<TimestampedOffset> found = records(
-                            segment,
-                            batch.get(),
-                            record -> record.timestamp() >= timestampMs && record.offset() >= start)
-                    .stream()
-                    .findFirst();
+            Optional<TimestampedOffset> found = find(segment, batch.get(), start, timestampMs);
             if (found.isPresent()) {
                 return found;
             }
@@ -150,12 +138,7 @@ public final class TimestampLookup {
         if (first.isEmpty()) {
             return Optional.empty();
         }
-        Optional<TimestampedOffset> inFirst = Optional.empty();
-        for (TimestampedOffset record : records(segment, first.get(), record -> record.offset() >= start)) {
-            if (inFirst.isEmpty() || record.timestampMs() > inFirst.get().timestampMs()) {
-                inFirst = Optional.of(record);
-            }
-        }
+        Optional<TimestampedOffset> inFirst = latest(segment, first.get(), start);
         Optional<TimestampedOffset> inRest =
                 latestWithin(segment, first.get().position() + first.get().sizeInBytes(), to);
         return inRest.isEmpty()
@@ -170,42 +153,59 @@ public final class TimestampLookup {
         if (batch.isEmpty()) {
             return Optional.empty();
         }
-        long latest = batch.get().maxTimestampMs();
-        return records(segment, batch.get(), record -> record.timestamp() == latest).stream()
-                .findFirst();
+        return find(segment, batch.get(), 0, batch.get().maxTimestampMs());
     }
 
-    /** Returns the matching records of a batch, in order. Keys and values are skipped, whatever size they claim. */
-    private static List<TimestampedOffset> records(Segment segment, FoundBatch found, Predicate<Record> wanted)
+    /** Returns the first record of a batch, from an offset on, that is not older than a timestamp. */
+    private static Optional<TimestampedOffset> find(Segment segment, FoundBatch batch, long start, long timestampMs)
             throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(found.sizeInBytes());
-        String where =
-                "the batch at " + found.position() + " of " + segment.log().path();
-        if (!segment.log().using(channel -> Reads.fully(channel, bytes, found.position()))) {
-            throw new CorruptRecordException(where + " is truncated");
-        }
-        try {
-            MutableRecordBatch batch = MemoryRecords.readableRecords(bytes.flip())
-                    .batches()
-                    .iterator()
-                    .next();
-            batch.ensureValid();
-            return records(batch, wanted);
-        } catch (KafkaException e) {
-            throw new CorruptRecordException(where + " cannot be read", e);
-        }
-    }
-
-    private static List<TimestampedOffset> records(MutableRecordBatch batch, Predicate<Record> wanted) {
-        List<TimestampedOffset> found = new ArrayList<>();
-        try (var records = batch.skipKeyValueIterator(BufferSupplier.NO_CACHING)) {
-            while (records.hasNext()) {
-                Record record = records.next();
-                if (wanted.test(record)) {
-                    found.add(new TimestampedOffset(record.timestamp(), record.offset(), batch.partitionLeaderEpoch()));
+        return read(segment, batch, (records, leaderEpoch) -> {
+            while (records.next()) {
+                if (records.offset() >= start && records.timestamp() >= timestampMs) {
+                    return Optional.of(new TimestampedOffset(records.timestamp(), records.offset(), leaderEpoch));
                 }
             }
-        }
-        return found;
+            return Optional.empty();
+        });
+    }
+
+    /** Returns the first record with the largest timestamp of a batch, from an offset on. */
+    private static Optional<TimestampedOffset> latest(Segment segment, FoundBatch batch, long start)
+            throws IOException {
+        return read(segment, batch, (records, leaderEpoch) -> {
+            TimestampedOffset latest = null;
+            while (records.next()) {
+                if (records.offset() >= start && (latest == null || records.timestamp() > latest.timestampMs())) {
+                    latest = new TimestampedOffset(records.timestamp(), records.offset(), leaderEpoch);
+                }
+            }
+            return Optional.ofNullable(latest);
+        });
+    }
+
+    /** A search in the records of one batch. */
+    private interface RecordSearch {
+        Optional<TimestampedOffset> in(RecordStream records, int leaderEpoch) throws IOException;
+    }
+
+    private static Optional<TimestampedOffset> read(Segment segment, FoundBatch found, RecordSearch search)
+            throws IOException {
+        String where =
+                "the batch at " + found.position() + " of " + segment.log().path();
+        return segment.log().using(channel -> {
+            BatchCursor batch = new BatchCursor(
+                    channel, found.position(), found.position() + found.sizeInBytes(), BatchCursor.SCAN_BYTES);
+            if (!batch.next() || channel.size() < batch.endPosition()) {
+                throw new CorruptRecordException(where + " is truncated");
+            }
+            if (!batch.hasValidChecksum()) {
+                throw new CorruptRecordException(where + " has a wrong checksum");
+            }
+            try {
+                return batch.readRecords(records -> search.in(records, batch.leaderEpoch()));
+            } catch (InvalidRecordException | CorruptRecordException e) {
+                throw new CorruptRecordException(where + " cannot be read", e);
+            }
+        });
     }
 }

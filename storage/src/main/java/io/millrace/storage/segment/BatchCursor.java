@@ -1,11 +1,19 @@
 package io.millrace.storage.segment;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.records.BatchMemory;
+import io.millrace.protocol.records.LoadedBatch;
+import io.millrace.protocol.records.RecordMemory;
+import io.millrace.protocol.records.RecordMemory.Lease;
+import io.millrace.protocol.records.RecordStream;
+import io.millrace.storage.disk.FileRangeInput;
 import io.millrace.storage.disk.Reads;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.record.internal.CompressionType;
 
 /**
  * Iterates over the batches of a segment file, from a batch boundary. It stops at the limit, or before the first bytes that are not
@@ -124,12 +132,53 @@ public final class BatchCursor {
         return at();
     }
 
-    /** Returns the complete current batch. Valid until the cursor moves. */
+    /** Returns the complete current batch. Valid until the cursor moves. Only for small batches, such as markers, and for commands. */
     public ByteBuffer batch() throws IOException {
         if (!load(size)) {
             throw new IOException("The file ends within the batch at position " + position);
         }
         return chunk.slice(at(), size);
+    }
+
+    /** Reads from the records of one batch. */
+    public interface RecordReader<T> {
+        T read(RecordStream records) throws IOException;
+    }
+
+    /**
+     * Passes the records of the current batch to a reader, which must not reserve {@link RecordMemory}. A large batch is read from the file
+     * piece by piece, unless it is compressed. May wait for memory.
+     *
+     * @throws org.apache.kafka.common.errors.RecordTooLargeException if the heap is too small for the compressed batch
+     */
+    public <T> T readRecords(RecordReader<T> reader) throws IOException {
+        if (size <= SCAN_BYTES) {
+            ByteBuffer batch = batch();
+            try (Lease _ = RecordMemory.SHARED.reserve(BatchMemory.toStream(batch));
+                    RecordStream records = RecordStream.of(batch)) {
+                return reader.read(records);
+            }
+        }
+        if (RecordBatchFormat.compressionId(chunk, at()) == CompressionType.NONE.id) {
+            try (RecordStream records = RecordStream.ofUncompressed(chunk, at(), bytesBehindHeader())) {
+                return reader.read(records);
+            }
+        }
+        try (LoadedBatch batch = LoadedBatch.load(size, this::copyOfBatch);
+                RecordStream records = RecordStream.of(batch.bytes())) {
+            return reader.read(records);
+        }
+    }
+
+    private ByteBuffer copyOfBatch() throws IOException {
+        byte[] bytes = new byte[size];
+        new FileRangeInput(channel, position, endPosition()).readNBytes(bytes, 0, size);
+        return ByteBuffer.wrap(bytes);
+    }
+
+    /** Reads the rest of the current batch from the file. */
+    public InputStream bytesBehindHeader() {
+        return new FileRangeInput(channel, position + RecordBatchFormat.RECORDS, endPosition());
     }
 
     /** Whether the batch matches its checksum. Large batches are read in parts, because a damaged size field can have any value. */

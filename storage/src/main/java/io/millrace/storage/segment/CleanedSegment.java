@@ -4,6 +4,7 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.OpenFiles;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ public final class CleanedSegment {
     private final SegmentIndexes indexes;
     private final FileChannel channel;
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+    private final OutputStream output = new BufferedOutput();
     private int size;
 
     /** Creates the files. Those of an earlier attempt are overwritten. */
@@ -51,36 +53,79 @@ public final class CleanedSegment {
         return size;
     }
 
-    /** Appends a complete batch, which lies from position 0 to the buffer's limit. */
+    /** Appends a complete batch, which lies in an array from position 0 to the buffer's limit. */
     public void append(ByteBuffer batch) throws IOException {
-        indexes.add(
-                size,
-                batch.limit(),
-                RecordBatchFormat.lastOffset(batch, 0),
-                RecordBatchFormat.recordCount(batch, 0) == 0
-                        ? SegmentIndexes.NO_TIMESTAMP
-                        : RecordBatchFormat.maxTimestamp(batch, 0),
-                indexIntervalBytes);
-        size += batch.limit();
-        if (buffer.remaining() < batch.limit()) {
+        int records = RecordBatchFormat.RECORDS;
+        append(batch, out -> out.write(batch.array(), batch.arrayOffset() + records, batch.limit() - records));
+    }
+
+    /** Writes the bytes of a batch that follow its header. */
+    public interface BatchBody {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /**
+     * Appends a batch of any size.
+     *
+     * @param header at index 0. The body may change it
+     */
+    public void append(ByteBuffer header, BatchBody body) throws IOException {
+        if (buffer.remaining() < RecordBatchFormat.HEADER_SIZE) {
             writeBuffered();
         }
-        if (batch.limit() > buffer.capacity()) {
-            write(batch.duplicate().position(0));
-        } else {
-            buffer.put(batch.duplicate().position(0));
+        int start = size;
+        buffer.position(buffer.position() + RecordBatchFormat.HEADER_SIZE);
+        size += RecordBatchFormat.HEADER_SIZE;
+        body.writeTo(output);
+        writeHeader(header.slice(0, RecordBatchFormat.HEADER_SIZE), start);
+        indexes.add(
+                start,
+                size - start,
+                RecordBatchFormat.lastOffset(header, 0),
+                RecordBatchFormat.recordCount(header, 0) == 0
+                        ? SegmentIndexes.NO_TIMESTAMP
+                        : RecordBatchFormat.maxTimestamp(header, 0),
+                indexIntervalBytes);
+    }
+
+    private void writeHeader(ByteBuffer header, int position) throws IOException {
+        int bufferStart = size - buffer.position();
+        if (position >= bufferStart) {
+            buffer.put(position - bufferStart, header, 0, header.limit());
+            return;
+        }
+        while (header.hasRemaining()) {
+            channel.write(header, (long) position + header.position());
+        }
+    }
+
+    private final class BufferedOutput extends OutputStream {
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int at, int length) throws IOException {
+            int done = 0;
+            while (done < length) {
+                if (!buffer.hasRemaining()) {
+                    writeBuffered();
+                }
+                int part = Math.min(length - done, buffer.remaining());
+                buffer.put(bytes, at + done, part);
+                size = Math.addExact(size, part);
+                done += part;
+            }
         }
     }
 
     private void writeBuffered() throws IOException {
-        write(buffer.flip());
-        buffer.clear();
-    }
-
-    private void write(ByteBuffer bytes) throws IOException {
-        while (bytes.hasRemaining()) {
-            channel.write(bytes);
+        buffer.flip();
+        while (buffer.hasRemaining()) {
+            channel.write(buffer);
         }
+        buffer.clear();
     }
 
     /**

@@ -10,6 +10,7 @@ import io.millrace.protocol.ProduceBatches.PartitionBatch;
 import io.millrace.protocol.ProduceBatches.TopicBatches;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.RecordImport;
+import io.millrace.protocol.records.RecordMemory.Lease;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionAppend;
 import io.millrace.replication.partition.TopicSettings;
@@ -142,7 +143,8 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
     private void append(Append append, ByteBuffer batch) {
         Partition partition = append.partition;
         TopicSettings settings = partition.settings();
-        boolean convert = RecordBatchValidation.needsDecompression(batch, settings, nowMs);
+        boolean convert = RecordBatchValidation.needsDecompression(batch, settings)
+                && !RecordConversion.acceptQuickly(batch, settings, nowMs);
         if (convert || partition.conversions().busy()) {
             partition.conversions().run(context.blocking(), () -> {
                 if (convert) {
@@ -158,9 +160,11 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
 
     private void convertAndAppend(Append append, ByteBuffer batch, RecordConversion conversion) {
         switch (convert(batch, conversion)) {
-            case Converted.Batch converted ->
-                append.partition.append(
-                        new Append(append.partition, append.result, converted.batch(), append.transactionTerms()));
+            case Converted.Batch converted -> {
+                Append next = new Append(append.partition, append.result, converted.batch(), append.transactionTerms());
+                next.memory = converted.memory();
+                append.partition.append(next);
+            }
             case Converted.Rejected rejected -> {
                 context.releaseBody();
                 reject(append.partition, append.result, rejected.reason());
@@ -260,6 +264,8 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
         private final TransactionVerificationState terms;
         private final int bytes;
         private final int records;
+        /** That of a converted batch. Set before the append starts. */
+        private @Nullable Lease memory;
 
         Append(
                 Partition partition,
@@ -293,6 +299,9 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
 
         @Override
         protected void bufferFree() {
+            if (memory != null) {
+                memory.close();
+            }
             context.releaseBody();
         }
 

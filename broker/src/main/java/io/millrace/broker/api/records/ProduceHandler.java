@@ -34,8 +34,8 @@ public final class ProduceHandler implements ApiHandler<ProduceBatches> {
     /** Client id of Kafka's tools that may write to internal topics. */
     private static final String ADMIN_CLIENT_ID = "__admin_client";
 
-    /** Each conversion may need tens of megabytes. */
-    private static final int CONVERSIONS_MAX = 2;
+    /** More conversions would only take processors from the event loops. */
+    private static final int CONVERSIONS_MAX = Math.max(2, Runtime.getRuntime().availableProcessors());
 
     private final Semaphore conversionPermits = new Semaphore(CONVERSIONS_MAX);
     private final Replicas replicas;

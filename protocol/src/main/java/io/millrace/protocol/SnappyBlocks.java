@@ -1,0 +1,81 @@
+package io.millrace.protocol;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Iterates over the blocks of Snappy data without decompressing them. Java clients send a stream, and librdkafka a single block.
+ *
+ * <pre>
+ * stream  magic: 8 bytes  versions: 8 bytes, then any number of  size: int32  block; another stream may follow
+ * block   decompressed size: unsigned varint  data
+ * </pre>
+ */
+public final class SnappyBlocks {
+    private static final long MAGIC = 0x82_53_4e_41_50_50_59_00L;
+    private static final int HEADER_SIZE = 16;
+    /** At best, Snappy encodes 64 bytes in 3. */
+    private static final long RATIO_MAX = 22;
+
+    private static final int VARINT_BYTES_MAX = 5;
+
+    private final ByteBuffer data;
+    private boolean isSingleBlockAhead;
+    private int position;
+    private int size;
+
+    /** @param start the first byte of the data, which ends at the buffer's limit */
+    public SnappyBlocks(ByteBuffer data, int start) {
+        this.data = data;
+        this.position = start;
+        this.isSingleBlockAhead = !isHeader();
+    }
+
+    /** Moves to the next block. The present one must have {@link #decompressedSize valid sizes}. */
+    public boolean next() {
+        if (isSingleBlockAhead) {
+            isSingleBlockAhead = false;
+            size = data.limit() - position;
+            return true;
+        }
+        position += size;
+        size = 0;
+        while (isHeader()) {
+            position += HEADER_SIZE;
+        }
+        if (data.limit() - position < Integer.BYTES) {
+            return false;
+        }
+        size = data.getInt(position);
+        position += Integer.BYTES;
+        return true;
+    }
+
+    private boolean isHeader() {
+        return data.limit() - position >= HEADER_SIZE && data.getLong(position) == MAGIC;
+    }
+
+    /** Index of the block in the buffer. */
+    public int position() {
+        return position;
+    }
+
+    public int size() {
+        return size;
+    }
+
+    /** Returns -1 if the block exceeds the data, or claims more bytes than it can hold. */
+    public int decompressedSize() {
+        if (size > data.limit() - position) {
+            return -1;
+        }
+        long claimed = 0;
+        for (int i = 0; i < Math.min(size, VARINT_BYTES_MAX); i++) {
+            byte next = data.get(position + i);
+            claimed |= (next & 0x7fL) << (7 * i);
+            if (next >= 0) {
+                return claimed <= Math.min(RATIO_MAX * size, Integer.MAX_VALUE) ? (int) claimed : -1;
+            }
+        }
+        return -1;
+    }
+}

@@ -432,7 +432,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /**
      * Closes the connection if it has been idle for too long, if its user has been deleted, or if it holds memory that
-     * others wait for and makes no progress. Bytes received or sent since the last call count as progress.
+     * others wait for and makes no progress. Bytes received or sent since the last call count as progress, and so
+     * does waiting for memory.
      */
     void check(long nowNanos) {
         if (!isOpen()) {
@@ -441,7 +442,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
         long sendProgress =
                 outbound == null ? 0 : 31L * outbound.size() + outbound.currentProgress() + responses.piecesSent();
-        if (sendProgress != lastSendProgress) {
+        if (sendProgress != lastSendProgress || reader.isWaitingForMemory()) {
             lastSendProgress = sendProgress;
             lastProgressNanos = nowNanos;
         }
@@ -459,10 +460,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void closeIfOthersWait(long idleMs) {
-        if (reader.isReceivingLargeFrame() && listener.requestMemory().hasWaiters()) {
+        if (reader.delaysOthers()) {
             CloseReason.STALLED.mark(channel);
-            close("it sent only a part of a request of " + reader.nextSize() + " bytes, then almost nothing for "
-                    + idleMs + " ms, while others wait for memory");
+            close("it sent only a part of a request of " + reader.nextSize() + " bytes, then too little for " + idleMs
+                    + " ms, while others wait for memory");
         } else if (responses.isSendingLarge() && listener.responseMemory().hasWaiters()) {
             CloseReason.STALLED.mark(channel);
             close("it has not read a large response for " + idleMs + " ms, while others wait for memory");

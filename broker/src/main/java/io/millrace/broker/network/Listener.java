@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What all connections of one listener share.
  *
- * @param requestMemory limits the bytes of requests that are being received or handled
+ * @param requestMemory limits the bytes of requests that are being handled
  * @param responseMemory limits the memory of large responses
  * @param service returns null while the broker does not serve clients
  * @param quotas limits what each client may use

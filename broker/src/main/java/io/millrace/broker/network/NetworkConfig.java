@@ -8,7 +8,7 @@ import io.millrace.broker.quota.QuotaWindows;
  * @param eventLoops number of event loop threads ({@code num.network.threads})
  * @param requestBytesMax {@code socket.request.max.bytes}: a larger request closes its connection
  * @param queuedRequestBytesMax {@code queued.max.request.bytes}: limits the bytes of all requests that are being
- *     received or handled. Above it, connections are not read
+ *     handled. Above it, connections are not read. Partly received requests and large responses each have as much
  * @param connections limits on the number of connections, and on each connection
  * @param sendBufferBytes {@code socket.send.buffer.bytes}; -1 for the system's default
  * @param receiveBufferBytes {@code socket.receive.buffer.bytes}; -1 for the system's default

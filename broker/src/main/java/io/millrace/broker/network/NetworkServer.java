@@ -5,6 +5,7 @@ import io.millrace.broker.api.RequestStats;
 import io.millrace.broker.audit.AuditedAccess;
 import io.millrace.broker.network.NetworkConfig.ConnectionLimits;
 import io.millrace.broker.network.frame.FrameAllocator;
+import io.millrace.broker.network.frame.FrameMemory;
 import io.millrace.broker.network.frame.FrameReader;
 import io.millrace.broker.network.frame.MemoryBudget;
 import io.millrace.broker.network.frame.NetworkTraffic;
@@ -61,6 +62,7 @@ public final class NetworkServer implements AutoCloseable {
     private final Executor blocking;
     private final Executor responseWriters = new BlockingPool("response-writer", BlockingPool.MANY_TASKS);
     private final MemoryBudget requestMemory;
+    private final FrameMemory frameMemory;
     private final ResponseMemory responseMemory;
     private final ConnectionCounts counts;
     private final AcceptRates rates;
@@ -102,6 +104,7 @@ public final class NetworkServer implements AutoCloseable {
         this.epoll = epoll;
         this.allocator = allocator;
         this.requestMemory = new MemoryBudget(config.queuedRequestBytesMax());
+        this.frameMemory = new FrameMemory(config.queuedRequestBytesMax(), requestMemory);
         this.responseMemory = new ResponseMemory(config.queuedRequestBytesMax());
         ConnectionLimits limits = config.connections();
         this.counts = new ConnectionCounts(new ConnectionQuota(limits.connectionsMax(), limits.connectionsPerIpMax()));
@@ -233,7 +236,7 @@ public final class NetworkServer implements AutoCloseable {
 
     private void accepted(Channel channel, Listener listener, @Nullable TlsListener tls) {
         InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-        FrameReader reader = new FrameReader(config.requestBytesMax());
+        FrameReader reader = new FrameReader(config.requestBytesMax(), frameMemory);
         Connection connection = new Connection(listener, channel, address, reader);
         connections.put(channel, connection);
         statsOf(listener.name()).track(channel);
@@ -325,7 +328,12 @@ public final class NetworkServer implements AutoCloseable {
         return counts.total();
     }
 
-    /** Bytes of the requests that are being received or handled. */
+    /** Memory of the requests that are partly received. */
+    long partialRequestBytes() {
+        return frameMemory.used();
+    }
+
+    /** Bytes of the requests that are being handled. */
     public long queuedRequestBytes() {
         return requestMemory.used();
     }

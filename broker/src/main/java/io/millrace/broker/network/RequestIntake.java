@@ -49,6 +49,7 @@ final class RequestIntake {
     private final ResponseQueue responses;
     private final GroupedWrites writes;
     private final AtomicInteger queuedBytes = new AtomicInteger();
+    private final MemoryWait frameMemory;
     private final MemoryWait requestMemory;
     private final MemoryWait responseMemory;
     private volatile State state = new Reading();
@@ -62,6 +63,7 @@ final class RequestIntake {
         this.reader = reader;
         this.responses = responses;
         this.writes = new GroupedWrites(channel.eventLoop());
+        this.frameMemory = new MemoryWait(reader::awaitMemory);
         this.requestMemory = new MemoryWait(listener.requestMemory()::await);
         this.responseMemory = new MemoryWait(listener.responseMemory()::await);
     }
@@ -99,7 +101,7 @@ final class RequestIntake {
             return;
         }
         @Nullable ByteBuf deferred = paused instanceof Deferred(ByteBuf frame) ? frame : null;
-        if (deferred == null ? !hasRoom() : !hasResponseRoom()) {
+        if (deferred == null ? !mayRead() : !hasResponseRoom()) {
             awaitRequestMemory();
             return;
         }
@@ -135,8 +137,7 @@ final class RequestIntake {
 
     /** The next complete request; null if there is none, or if a limit is reached. */
     private @Nullable ByteBuf nextFrame() {
-        boolean admitted = reader.isReceivingLargeFrame();
-        if (!admitted && !hasRoom()) {
+        if (!mayRead()) {
             pause();
             return null;
         }
@@ -145,13 +146,19 @@ final class RequestIntake {
             return null;
         }
         ByteBuf frame = reader.next(size, channel.alloc());
-        if (!admitted && (frame != null || reader.isReceivingLargeFrame())) {
-            listener.requestMemory().take(size);
-        }
         if (frame != null) {
+            listener.requestMemory().take(size);
             queuedBytes.addAndGet(size);
+        } else if (reader.isWaitingForMemory()) {
+            pause();
+            frameMemory.begin();
         }
         return frame;
+    }
+
+    /** A frame that has its own buffer continues for as long as that buffer may grow. */
+    private boolean mayRead() {
+        return reader.isReceivingLargeFrame() || hasRoom();
     }
 
     private boolean hasRoom() {
@@ -252,9 +259,6 @@ final class RequestIntake {
     /** Releases the requests that have not been passed to a handler, when the connection ends. */
     void release() {
         writes.finish();
-        if (reader.isReceivingLargeFrame()) {
-            listener.requestMemory().giveBack(reader.nextSize());
-        }
         reader.release();
         if (state instanceof Deferred(ByteBuf frame)) {
             state = new Paused();

@@ -15,7 +15,14 @@ public final class NetworkSettings {
      */
     private static final int EVENT_LOOPS_MAX = 8;
 
+    private static final long QUEUED_BYTES_MAX = 512 << 20;
+
     private NetworkSettings() {}
+
+    /** Requests take direct memory, of which the launcher allows as much as of the heap. */
+    private static long defaultQueuedBytes(long heapBytes) {
+        return Math.clamp(heapBytes / 8, NetworkConfig.DEFAULTS.queuedRequestBytesMax(), QUEUED_BYTES_MAX);
+    }
 
     /** @param plaintextBrokers whether the brokers of the cluster connect to each other without TLS */
     public static NetworkConfig network(ConfigValues values, boolean plaintextBrokers) {
@@ -25,7 +32,7 @@ public final class NetworkSettings {
         return new NetworkConfig(
                 Math.min(EVENT_LOOPS_MAX, Runtime.getRuntime().availableProcessors()),
                 values.intValue(BrokerConfigs.SOCKET_REQUEST_MAX_BYTES),
-                queuedBytes < 0 ? defaults.queuedRequestBytesMax() : queuedBytes,
+                queuedBytes < 0 ? defaultQueuedBytes(Runtime.getRuntime().maxMemory()) : queuedBytes,
                 new ConnectionLimits(
                         defaults.connections().queuedBytesMax(),
                         defaults.connections().requestsMax(),

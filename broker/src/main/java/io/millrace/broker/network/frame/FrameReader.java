@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Splits the bytes of one connection into frames with as few copies as possible. It supplies the buffer for each read
  * from the socket. Small frames are slices of a chunk that they share. A frame that does not fit into the rest of the
- * chunk gets its own buffer, which the socket then fills exactly to the end of the frame.
+ * chunk gets its own buffer, which the socket then fills exactly to the end of the frame. Incomplete frames count
+ * towards the {@link FrameMemory}.
  *
  * <p>A frame is {@code size (4 bytes) bytes...} and is returned without its size field. Owned by the connection's event
  * loop.
@@ -21,10 +22,7 @@ public final class FrameReader {
     private static final int READ_BYTES_MIN = 4 << 10;
     /** Buffer for a read after {@link #release}, when the bytes are no longer split into frames here. */
     private static final int RELEASED_READ_BYTES = 16 << 10;
-    /**
-     * Up to this size a frame's buffer is allocated at once. Above it the buffer doubles as bytes arrive: a size field
-     * alone allocates little.
-     */
+    /** The largest buffer that is allocated for a size field alone. */
     static final int INITIAL_FRAME_BYTES_MAX = 2 << 20;
     /** Up to this many buffered bytes are moved to a small buffer, which frees their chunk. */
     private static final int TRIMMED_BYTES_MAX = 1 << 10;
@@ -32,9 +30,12 @@ public final class FrameReader {
     private static final int SIZE_FIELD_BYTES = 4;
     /** Fewer bytes of a large frame are no progress. Otherwise a client could hold its memory with a byte now and then. */
     private static final int PROGRESS_BYTES_MIN = 16 << 10;
+    /** Nor is less than this part of the frame's buffer. */
+    private static final int PROGRESS_STEPS_MAX = 16;
 
     private int frameBytesMax;
     private final int initialFrameBytesMax;
+    private final FrameMemory.Share memory;
     private @Nullable ByteBuf chunk;
     /** The frame being received, if it has its own buffer. */
     private @Nullable ByteBuf largeFrame;
@@ -52,18 +53,22 @@ public final class FrameReader {
      */
     private boolean busy;
 
-    public FrameReader(int frameBytesMax) {
-        this(frameBytesMax, INITIAL_FRAME_BYTES_MAX);
+    public FrameReader(int frameBytesMax, FrameMemory memory) {
+        this(frameBytesMax, INITIAL_FRAME_BYTES_MAX, memory);
     }
 
-    private FrameReader(int frameBytesMax, int initialFrameBytesMax) {
+    private FrameReader(int frameBytesMax, int initialFrameBytesMax, FrameMemory memory) {
         this.frameBytesMax = frameBytesMax;
         this.initialFrameBytesMax = initialFrameBytesMax;
+        this.memory = memory.newShare();
     }
 
     /** A reader for responses of other brokers: accepts frames of any size and allocates each at once. */
     public static FrameReader unlimited() {
-        return new FrameReader(Integer.MAX_VALUE, Integer.MAX_VALUE);
+        return new FrameReader(
+                Integer.MAX_VALUE,
+                Integer.MAX_VALUE,
+                new FrameMemory(Long.MAX_VALUE, new MemoryBudget(Long.MAX_VALUE)));
     }
 
     /** Changes the largest frame accepted from now on. */
@@ -77,7 +82,6 @@ public final class FrameReader {
             return allocator.directBuffer(RELEASED_READ_BYTES);
         }
         if (largeFrame != null) {
-            growIfFull(largeFrame);
             return largeFrame.retain();
         }
         if (chunk == null) {
@@ -100,12 +104,6 @@ public final class FrameReader {
         busy = full.readerIndex() >= CHUNK_BYTES / 2 && frameBytesMax >= CHUNK_BYTES;
     }
 
-    private void growIfFull(ByteBuf frame) {
-        if (!frame.isWritable()) {
-            frame.capacity((int) Math.min(largeFrameBytes, frame.capacity() * 2L));
-        }
-    }
-
     /** Takes back a {@link #readBuffer} after a read. */
     public void received(ByteBuf readBuffer) {
         readBuffer.release();
@@ -122,7 +120,8 @@ public final class FrameReader {
             if (largeFrame.writerIndex() < nextProgressBytes) {
                 return false;
             }
-            nextProgressBytes = largeFrame.writerIndex() + PROGRESS_BYTES_MIN;
+            nextProgressBytes =
+                    largeFrame.writerIndex() + Math.max(PROGRESS_BYTES_MIN, largeFrame.capacity() / PROGRESS_STEPS_MAX);
         }
         return true;
     }
@@ -130,6 +129,21 @@ public final class FrameReader {
     /** Whether a frame with its own buffer is being received. */
     public boolean isReceivingLargeFrame() {
         return largeFrame != null;
+    }
+
+    /** Whether the buffer of the incomplete frame is full, and cannot grow now. The socket must not be read then. */
+    public boolean isWaitingForMemory() {
+        return memory.isWaiting();
+    }
+
+    /** Calls back once, on any thread, when {@link #next} may get the memory. */
+    public void awaitMemory(Runnable onRoom) {
+        memory.await(onRoom);
+    }
+
+    /** Whether other connections wait for the memory of the incomplete frame. */
+    public boolean delaysOthers() {
+        return largeFrame != null && memory.delaysOthers();
     }
 
     /**
@@ -154,13 +168,17 @@ public final class FrameReader {
 
     /**
      * The next frame without its size field, or null if it is incomplete. Prepares a buffer of its own for an
-     * incomplete frame that does not fit into the chunk.
+     * incomplete frame that does not fit into the chunk, and enlarges that buffer when it is full.
      *
      * @param size the result of {@link #nextSize}
      */
     public @Nullable ByteBuf next(int size, ByteBufAllocator allocator) {
         if (largeFrame != null) {
-            return largeFrame.writerIndex() < largeFrameBytes ? null : takeLargeFrame(largeFrame);
+            if (largeFrame.writerIndex() == largeFrameBytes) {
+                return takeLargeFrame(largeFrame);
+            }
+            growIfFull(largeFrame);
+            return null;
         }
         ByteBuf from = chunk;
         if (from == null) {
@@ -179,13 +197,14 @@ public final class FrameReader {
 
     private ByteBuf takeLargeFrame(ByteBuf frame) {
         largeFrame = null;
+        memory.release();
         return frame;
     }
 
     private void beginLargeFrame(ByteBuf from, int size, ByteBufAllocator allocator) {
         overflowed(from);
         from.skipBytes(SIZE_FIELD_BYTES);
-        int capacity = Math.min(size, Math.max(initialFrameBytesMax, from.readableBytes()));
+        int capacity = hold(Math.min(size, initialFrameBytesMax), from.readableBytes());
         largeFrame = allocator.directBuffer(capacity, size).writeBytes(from);
         largeFrameBytes = size;
         nextProgressBytes = 0;
@@ -193,10 +212,34 @@ public final class FrameReader {
         chunk = null;
     }
 
+    /** Accounts for a buffer of the wanted size, or of less if memory is scarce. Returns that size. */
+    private int hold(int wantedBytes, int receivedBytes) {
+        if (memory.tryAhead(wantedBytes)) {
+            return wantedBytes;
+        }
+        int justified = Math.clamp(
+                (long) FrameMemory.GROWTH_FACTOR * receivedBytes,
+                SIZE_FIELD_BYTES + TRIMMED_BYTES_MAX,
+                ReusedChunk.BYTES);
+        int bytes = Math.min(wantedBytes, justified);
+        var _ = memory.tryHold(bytes); // cannot fail for this size
+        return bytes;
+    }
+
+    private void growIfFull(ByteBuf frame) {
+        if (!frame.isWritable()) {
+            int capacity = FrameMemory.grown(frame.capacity(), largeFrameBytes);
+            if (memory.tryHold(capacity)) {
+                frame.capacity(capacity);
+                nextProgressBytes = 0;
+            }
+        }
+    }
+
     /**
      * Frees memory when there is nothing to read for now: releases a chunk that is empty, and moves a few remaining
      * bytes to a small buffer. Where only small frames are allowed, as before authentication, any remaining bytes move
-     * to a buffer of their frame's size.
+     * to a buffer of their frame's size. If memory is scarce, they get a buffer in proportion to their number.
      */
     public void trim(ByteBufAllocator allocator) {
         ByteBuf present = chunk;
@@ -204,12 +247,17 @@ public final class FrameReader {
             return;
         }
         busy &= !present.isReadable() && (present.writerIndex() == 0 || present.writerIndex() >= READ_BYTES_MIN);
-        if (present.readableBytes() > TRIMMED_BYTES_MAX && frameBytesMax >= CHUNK_BYTES) {
+        if (!present.isReadable()) {
+            chunk = null;
+            present.release();
+            memory.release();
             return;
         }
-        int needed = present.isReadable() ? trimmedBytes(present) : 0;
-        if (needed < present.capacity()) {
-            chunk = needed == 0 ? null : allocator.directBuffer(needed, needed).writeBytes(present);
+        boolean keeps = present.readableBytes() > TRIMMED_BYTES_MAX && frameBytesMax >= CHUNK_BYTES;
+        int wanted = keeps ? present.capacity() : Math.min(present.capacity(), trimmedBytes(present));
+        int held = hold(wanted, present.readableBytes());
+        if (held < present.capacity()) {
+            chunk = allocator.directBuffer(held, held).writeBytes(present);
             present.release();
         }
     }
@@ -224,6 +272,7 @@ public final class FrameReader {
     /** Releases all buffers. Bytes that are read afterwards are discarded. */
     public void release() {
         released = true;
+        memory.release();
         if (chunk != null) {
             chunk.release();
             chunk = null;

@@ -31,6 +31,25 @@ public final class MemoryBudget {
         used.addAndGet(bytes);
     }
 
+    /** Takes the bytes if there is room. Unlike with {@link #take}, only one caller can exceed the limit. */
+    boolean tryTake(long bytes) {
+        return tryTakeBelow(bytesMax, bytes);
+    }
+
+    /** Takes the bytes if half of the budget is free afterwards. */
+    boolean tryTakeIfHalfFree(long bytes) {
+        return tryTakeBelow(bytesMax / 2 - bytes + 1, bytes);
+    }
+
+    private boolean tryTakeBelow(long limit, long bytes) {
+        for (long before = used.get(); before < limit; before = used.get()) {
+            if (used.compareAndSet(before, before + bytes)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     public void giveBack(long bytes) {
         if (used.addAndGet(-bytes) < bytesMax) {
             notifyWaiters();

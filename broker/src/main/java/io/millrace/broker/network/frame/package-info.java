@@ -7,8 +7,8 @@
  *               -> ResponsePieceWriter         sends a large response as fast as the client reads
  * </pre>
  *
- * {@link io.millrace.broker.network.frame.MemoryBudget} and {@link io.millrace.broker.network.frame.ResponseMemory}
- * limit the memory that all requests and all large responses use.
+ * {@link io.millrace.broker.network.frame.FrameMemory}, {@link io.millrace.broker.network.frame.MemoryBudget} and
+ * {@link io.millrace.broker.network.frame.ResponseMemory} limit the memory of partly received requests, complete requests and large responses.
  */
 @NullMarked
 package io.millrace.broker.network.frame;

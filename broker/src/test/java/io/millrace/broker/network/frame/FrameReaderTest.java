@@ -17,6 +17,8 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FrameReaderTest {
     private static final int FRAME_BYTES_MAX = 8 << 20;
@@ -24,17 +26,21 @@ class FrameReaderTest {
     private final long seed = Long.getLong("seed", 1);
     private final Random random = new Random(seed);
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
-    private final FrameReader reader = new FrameReader(FRAME_BYTES_MAX);
+    private final FrameMemory memory = new FrameMemory(64 << 20, new MemoryBudget(64 << 20));
+    private final FrameReader reader = new FrameReader(FRAME_BYTES_MAX, memory);
 
     @AfterEach
     void releasesAllMemory() {
         reader.release();
         FastThreadLocal.removeAll(); // as at the end of an event loop
         assertThat(allocator.metric().usedDirectMemory()).as("seed %s", seed).isZero();
+        assertThat(memory.used()).isZero();
     }
 
-    @Test
-    void returnsAllFramesWhateverTheSizesOfReads() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void returnsAllFramesWhateverTheSizesOfReads(boolean memoryIsScarce) {
+        List<FrameReader> stalled = memoryIsScarce ? announceWithoutSending() : List.of();
         List<byte[]> sent = new ArrayList<>();
         for (int i = 0; i < 400; i++) {
             sent.add(bytes(size()));
@@ -49,6 +55,7 @@ class FrameReaderTest {
                 reader.trim(allocator);
             }
         }
+        stalled.forEach(FrameReader::release);
 
         assertThat(received).hasSameSizeAs(sent);
         for (int i = 0; i < sent.size(); i++) {
@@ -140,9 +147,35 @@ class FrameReaderTest {
     }
 
     @Test
+    void allocatesLittleForManyFramesThatAreOnlyAnnounced() {
+        List<FrameReader> stalled = announceWithoutSending();
+        long used = allocator.metric().usedDirectMemory();
+        assertThat(memory.used()).isEqualTo(used);
+        stalled.forEach(FrameReader::release);
+
+        assertThat(used).isLessThan(32 << 20);
+    }
+
+    /** Together, these frames have 2.6 GB. */
+    private List<FrameReader> announceWithoutSending() {
+        int[] sizes = {60_000, 100_000, 400_000, 1 << 20, FRAME_BYTES_MAX};
+        List<FrameReader> readers = new ArrayList<>();
+        for (int i = 0; i < 1_300; i++) {
+            FrameReader other = new FrameReader(FRAME_BYTES_MAX, memory);
+            other.received(other.readBuffer(allocator)
+                    .writeInt(sizes[i % sizes.length])
+                    .writeZero(i));
+            assertThat(other.next(other.nextSize(), allocator)).isNull();
+            other.trim(allocator);
+            readers.add(other);
+        }
+        return readers;
+    }
+
+    @Test
     void rejectsInvalidSizes() {
         for (int size : new int[] {-1, FRAME_BYTES_MAX + 1, Integer.MAX_VALUE, Integer.MIN_VALUE}) {
-            FrameReader fresh = new FrameReader(FRAME_BYTES_MAX);
+            FrameReader fresh = new FrameReader(FRAME_BYTES_MAX, memory);
             ByteBuf target = fresh.readBuffer(allocator).writeInt(size);
             fresh.received(target);
 
@@ -173,7 +206,7 @@ class FrameReaderTest {
     @Test
     void trimsBeforeInvalidSizeIsRejected() {
         for (int size : new int[] {Integer.MAX_VALUE, Integer.MAX_VALUE - 3, -1, Integer.MIN_VALUE}) {
-            FrameReader fresh = new FrameReader(FRAME_BYTES_MAX);
+            FrameReader fresh = new FrameReader(FRAME_BYTES_MAX, memory);
             fresh.received(fresh.readBuffer(allocator).writeInt(size));
             fresh.trim(allocator);
 

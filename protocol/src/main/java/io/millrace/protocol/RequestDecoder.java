@@ -19,9 +19,16 @@ public class RequestDecoder {
     private static final int KEY_AND_VERSION = 4;
 
     private final ApiRegistry registry;
+    /** Limit for requests other than Produce. Their fields are copied to the heap, and handlers copy them again. */
+    private final long copiedBytesMax;
 
     public RequestDecoder(ApiRegistry registry) {
+        this(registry, Runtime.getRuntime().maxMemory());
+    }
+
+    RequestDecoder(ApiRegistry registry, long heapBytes) {
         this.registry = registry;
+        this.copiedBytesMax = heapBytes / 16;
     }
 
     /**
@@ -42,6 +49,12 @@ public class RequestDecoder {
         if (!supported && range.key() != ApiKeys.API_VERSIONS) {
             throw new InvalidRequestException("Version " + version + " of " + range.key().name
                     + " is not supported; supported are " + range.oldest() + " to " + range.latest());
+        }
+        if (range.key() != ApiKeys.PRODUCE && frame.remaining() > copiedBytesMax) {
+            throw new InvalidRequestException("The " + range.key().name + " request has " + frame.remaining()
+                    + " bytes; allowed are " + copiedBytesMax
+                    + ", a sixteenth of the heap. Send smaller requests, or raise the heap"
+                    + " with MILLRACE_JAVA_OPTS=-Xmx<size>");
         }
         try {
             return range.key() == ApiKeys.PRODUCE

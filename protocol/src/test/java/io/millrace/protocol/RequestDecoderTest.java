@@ -43,6 +43,26 @@ class RequestDecoderTest {
     }
 
     @Test
+    void limitsRequestsThatAreCopiedToTheHeap() {
+        var smallHeap = new RequestDecoder(
+                new ApiRegistry(List.of(
+                        VersionRange.of(ApiKeys.PRODUCE, (short) 3, (short) 13),
+                        VersionRange.of(ApiKeys.METADATA, (short) 0, (short) 13))),
+                16_000);
+        String clientId = "c".repeat(1_000);
+
+        assertThat(smallHeap
+                        .decode(frame(ApiKeys.PRODUCE, (short) 9, clientId, new ProduceRequestData()))
+                        .header()
+                        .clientId())
+                .isEqualTo(clientId);
+        assertThatThrownBy(
+                        () -> smallHeap.decode(frame(ApiKeys.METADATA, (short) 9, clientId, new MetadataRequestData())))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("allowed are 1000");
+    }
+
+    @Test
     void returnsEmptyClientIdIfMissing() {
         ByteBuffer frame = ByteBuffer.allocate(14);
         frame.putShort(ApiKeys.METADATA.id).putShort((short) 1).putInt(17).putShort((short) -1);

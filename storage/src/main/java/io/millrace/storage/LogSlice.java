@@ -60,6 +60,13 @@ public final class LogSlice implements TransferableRecords {
         return EMPTY;
     }
 
+    /** Returns at most so many bytes, even if that cuts a batch. The result takes the place of this slice, and is released instead. */
+    public LogSlice truncatedTo(int bytesMax) {
+        return size <= bytesMax
+                ? this
+                : new LogSlice(channel, position, bytesMax, upperOffset, this::release, onFailure);
+    }
+
     public boolean isEmpty() {
         return size == 0;
     }

@@ -99,22 +99,19 @@ public final class LeaderLogs {
     }
 
     /**
-     * Reads record batches, starting with the one that contains an offset. The last batch may be incomplete, but not the
-     * first. Empty at the end of the partition.
+     * Reads at most so many bytes of record batches, starting with the one that contains an offset. The last batch may be
+     * incomplete, also if it is the first. Empty at the end of the partition.
      */
     public ByteBuffer read(TopicPartition id, long offset, int maxBytes) throws IOException {
         int leader = leader(id);
         return leader == replicas.brokerId()
-                ? readLocal(id, offset, maxBytes, Integer.MAX_VALUE)
+                ? readLocal(id, offset, maxBytes)
                 : remote.read(leader, id, offset, maxBytes);
     }
 
     /** Time at which the record at an offset was written, to the precision of its batch. Empty if there is none. */
     public OptionalLong writtenAt(TopicPartition id, long offset) throws IOException {
-        int leader = leader(id);
-        ByteBuffer header = leader == replicas.brokerId()
-                ? readLocal(id, offset, RecordBatchFormat.HEADER_SIZE, RecordBatchFormat.HEADER_SIZE)
-                : remote.read(leader, id, offset, RecordBatchFormat.HEADER_SIZE);
+        ByteBuffer header = read(id, offset, RecordBatchFormat.HEADER_SIZE);
         if (header.remaining() < RecordBatchFormat.HEADER_SIZE) {
             return OptionalLong.empty();
         }
@@ -127,7 +124,7 @@ public final class LeaderLogs {
                         : RecordBatchFormat.maxTimestamp(header, at));
     }
 
-    private ByteBuffer readLocal(TopicPartition id, long offset, int maxBytes, int copiedBytesMax) throws IOException {
+    private ByteBuffer readLocal(TopicPartition id, long offset, int maxBytes) throws IOException {
         Partition partition = local(id);
         var _ = Await.response(partition.log());
         LogPosition end = partition.highWatermark();
@@ -137,7 +134,7 @@ public final class LeaderLogs {
         try {
             LogSlice slice = partition.read(offset, maxBytes, end, true);
             try {
-                ByteBuffer copy = ByteBuffer.allocate(Math.min(slice.sizeInBytes(), copiedBytesMax));
+                ByteBuffer copy = ByteBuffer.allocate(Math.min(slice.sizeInBytes(), maxBytes));
                 slice.copyTo(copy, 0);
                 return copy.flip();
             } finally {

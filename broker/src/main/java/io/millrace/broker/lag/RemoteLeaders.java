@@ -3,6 +3,7 @@ package io.millrace.broker.lag;
 import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.protocol.BrokerRequests;
+import io.millrace.protocol.StrictFetchLimitField;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -81,7 +82,7 @@ record RemoteLeaders(BrokerRequests requests) {
                 .setSessionEpoch(-1)
                 .setTopics(List.of(new FetchTopic()
                         .setTopic(id.topic())
-                        .setPartitions(List.of(new FetchPartition()
+                        .setPartitions(List.of(StrictFetchLimitField.addTo(new FetchPartition())
                                 .setPartition(id.partition())
                                 .setFetchOffset(offset)
                                 .setPartitionMaxBytes(maxBytes)))));

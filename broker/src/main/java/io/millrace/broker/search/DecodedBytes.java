@@ -22,6 +22,7 @@ public record DecodedBytes(String format, Object content) {
 
     private static final short SINGLE_OBJECT_MARKER = (short) 0xC301;
     private static final int SCHEMA_ID_MAX = 1 << 24;
+    private static final int UTF8_CHARACTER_BYTES_MAX = 4;
 
     /** Decodes the remaining bytes, without changing the position of the buffer. */
     public static DecodedBytes guess(ByteBuffer buffer) {
@@ -34,6 +35,19 @@ public record DecodedBytes(String format, Object content) {
         return structured
                 .or(() -> as("text", TextContent.read(bytes)))
                 .orElseGet(() -> new DecodedBytes("binary", bytes));
+    }
+
+    /** As {@link #guess}, but of a value that is too large to be structured, only about so many bytes are decoded. */
+    public static DecodedBytes guessFromStart(ByteBuffer buffer, int bytesMax) {
+        int length = Math.max(bytesMax, STRUCTURED_BYTES_MAX) + UTF8_CHARACTER_BYTES_MAX;
+        if (buffer.remaining() <= length) {
+            return guess(buffer);
+        }
+        int end = buffer.position() + length;
+        for (int i = 1; i < UTF8_CHARACTER_BYTES_MAX && (buffer.get(end) & 0xC0) == 0x80; i++) {
+            end--; // a cut within a character would make text look binary
+        }
+        return guess(buffer.duplicate().limit(end));
     }
 
     private static Optional<DecodedBytes> binary(byte[] bytes) {

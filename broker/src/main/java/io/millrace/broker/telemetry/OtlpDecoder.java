@@ -2,7 +2,7 @@ package io.millrace.broker.telemetry;
 
 import io.millrace.broker.telemetry.PushedSample.Kind;
 import io.millrace.broker.telemetry.PushedSample.Series;
-import io.millrace.protocol.DecompressionLimits;
+import io.millrace.protocol.SnappyBlocks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -62,19 +62,35 @@ final class OtlpDecoder {
     }
 
     private static byte[] decompress(ByteBuffer metrics, CompressionType compression, int bytesMax) throws IOException {
-        if (compression == CompressionType.SNAPPY
-                && !DecompressionLimits.hasValidSnappySizes(metrics, metrics.position())) {
-            throw new IOException("A Snappy block has an invalid size");
+        if (compression == CompressionType.SNAPPY) {
+            checkSnappyBlocks(metrics, bytesMax);
         }
         try (InputStream in = Compression.of(compression)
                 .build()
                 .wrapForInput(metrics.duplicate(), RecordBatch.CURRENT_MAGIC_VALUE, BufferSupplier.create())) {
             byte[] bytes = in.readNBytes(bytesMax);
             if (bytes.length == bytesMax && in.read() >= 0) {
-                throw new TelemetryTooLargeException("The metrics of client have more than " + bytesMax + " bytes");
+                throw tooLarge(bytesMax);
             }
             return bytes;
         }
+    }
+
+    /** The decompressor allocates what a block claims. */
+    private static void checkSnappyBlocks(ByteBuffer metrics, int bytesMax) throws IOException {
+        SnappyBlocks blocks = new SnappyBlocks(metrics, metrics.position());
+        while (blocks.next()) {
+            if (blocks.decompressedSize() < 0) {
+                throw new IOException("A Snappy block has an invalid size");
+            }
+            if (blocks.decompressedSize() > bytesMax) {
+                throw tooLarge(bytesMax);
+            }
+        }
+    }
+
+    private static TelemetryTooLargeException tooLarge(int bytesMax) {
+        return new TelemetryTooLargeException("The metrics of client have more than " + bytesMax + " bytes");
     }
 
     private void add(ResourceMetrics resource) {

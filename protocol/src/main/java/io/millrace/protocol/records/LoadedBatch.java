@@ -38,7 +38,8 @@ public final class LoadedBatch implements AutoCloseable {
     }
 
     /** As {@link #load(int, Source)}, for Kafka's streaming iterator, which loads each record and its headers. */
-    public static LoadedBatch withRecords(int sizeInBytes, BatchMemory.RecordUse use, Source source) throws IOException {
+    public static LoadedBatch withRecords(int sizeInBytes, BatchMemory.RecordUse use, Source source)
+            throws IOException {
         return load(sizeInBytes, source, batch -> BatchMemory.toIterate(batch, use));
     }
 

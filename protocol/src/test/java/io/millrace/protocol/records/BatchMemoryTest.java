@@ -30,7 +30,8 @@ class BatchMemoryTest {
         ByteBuffer batch = batch(type, new SimpleRecord(new byte[8 * MB]));
 
         assertThat(BatchMemory.toStream(batch).totalBytes()).isLessThan(3 * MB);
-        assertThat(BatchMemory.toIterate(batch, (bytes, _) -> bytes).heapBytes() / MB).isEqualTo(type == CompressionType.NONE ? 8 : 16);
+        assertThat(BatchMemory.toIterate(batch, (bytes, _) -> bytes).heapBytes() / MB)
+                .isEqualTo(type == CompressionType.NONE ? 8 : 16);
     }
 
     @Test

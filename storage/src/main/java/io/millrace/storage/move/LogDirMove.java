@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,7 +122,7 @@ public final class LogDirMove {
             takeStep();
         } catch (NoSuchFileException e) {
             moves.rest(this); // a segment of the source was deleted meanwhile
-        } catch (CorruptFileException e) {
+        } catch (CorruptFileException | RecordTooLargeException e) {
             LOG.error("Cannot move {} to {}", partition(), target.volume().path(), e);
             cancelled = true;
             moves.put(this::step);
@@ -243,14 +244,17 @@ public final class LogDirMove {
 
     private void copy() throws IOException {
         SegmentedLog open = futureLog.log();
-        ByteBuffer next =
-                open == null ? ByteBuffer.allocate(0) : batches.read(open.end().offset());
+        MoveReader.Batches read = open == null
+                ? MoveReader.Batches.none()
+                : batches.read(open.end().offset());
+        ByteBuffer next = read.bytes();
         if (!next.hasRemaining()) {
             moves.put(this::step);
             return;
         }
         moves.startedCopy(next.remaining());
-        CompletableFuture<AppendOutcome> copied = futureLog.append(next);
+        CompletableFuture<AppendOutcome> copied =
+                futureLog.append(next).whenComplete((_, _) -> read.memory().close());
         var _ = copied.thenAccept(outcome -> moves.put(() -> moves.endedCopy(outcome)));
         await(copied, outcome -> {
             if (outcome instanceof AppendOutcome.Refused refused

@@ -1,6 +1,9 @@
 package io.millrace.storage.move;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.records.BatchMemory;
+import io.millrace.protocol.records.RecordMemory;
+import io.millrace.protocol.records.RecordMemory.Lease;
 import io.millrace.storage.disk.CorruptFileException;
 import io.millrace.storage.disk.Reads;
 import io.millrace.storage.log.LogState;
@@ -60,18 +63,30 @@ final class MoveReader {
         return null;
     }
 
+    /** Complete batches, and their memory, which the caller closes once they are written. */
+    record Batches(ByteBuffer bytes, Lease memory) {
+        static Batches none() {
+            return new Batches(ByteBuffer.allocate(0), reserve(0));
+        }
+    }
+
+    /** Reads of the usual size are bounded by the number of concurrent copies. */
+    private static Lease reserve(int bytes) {
+        return RecordMemory.SHARED.reserve(BatchMemory.ofHeap(bytes > MAX_READ_BYTES ? bytes : 0));
+    }
+
     /**
-     * Reads the next complete batches. Returns an empty buffer at the end of the log.
+     * Reads the next complete batches, none at the end of the log. Waits for the memory of a large batch.
      *
      * @param offset start of a batch, or of a gap before one
      * @throws CorruptFileException if a batch is damaged
      */
-    ByteBuffer read(long offset) throws IOException {
+    Batches read(long offset) throws IOException {
         while (true) {
             SegmentList seen = state.segments();
             try {
                 Range range = find(seen, offset);
-                return range == null ? ByteBuffer.allocate(0) : read(range, offset);
+                return range == null ? Batches.none() : read(range, offset);
             } catch (NoSuchFileException e) {
                 if (seen.equals(state.segments())) {
                     throw e;
@@ -80,13 +95,22 @@ final class MoveReader {
         }
     }
 
-    private static ByteBuffer read(Range range, long offset) throws IOException {
+    private static Batches read(Range range, long offset) throws IOException {
         int to = range.limit;
         if (to - range.from > MAX_READ_BYTES) {
             SliceEnd end = range.segment.sliceEnd(range.from, MAX_READ_BYTES, range.limit, true);
             to = end.position();
         }
-        ByteBuffer bytes = ByteBuffer.allocate(to - range.from);
+        Lease memory = reserve(to - range.from);
+        try {
+            return new Batches(read(range, ByteBuffer.allocate(to - range.from), offset), memory);
+        } catch (IOException | RuntimeException failure) {
+            memory.close();
+            throw failure;
+        }
+    }
+
+    private static ByteBuffer read(Range range, ByteBuffer bytes, long offset) throws IOException {
         boolean complete = range.segment.log().using(channel -> Reads.fully(channel, bytes, range.from));
         if (!complete) {
             throw new CorruptFileException(range.segment.log().path(), "the file is shorter than the log");

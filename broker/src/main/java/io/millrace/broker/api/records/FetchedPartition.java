@@ -1,5 +1,6 @@
 package io.millrace.broker.api.records;
 
+import io.millrace.protocol.StrictFetchLimitField;
 import io.millrace.replication.follower.DurableOffsetField;
 import io.millrace.replication.partition.FollowerPosition;
 import java.util.LinkedHashMap;
@@ -28,6 +29,7 @@ final class FetchedPartition {
     private long fetchOffset;
     private int lastFetchedEpoch;
     private int maxBytes;
+    private boolean strictLimit;
     private long durableOffset;
     private long logStartOffset;
     private long sentHighWatermark = NOT_SENT;
@@ -56,6 +58,7 @@ final class FetchedPartition {
         fetchOffset = requested.fetchOffset();
         lastFetchedEpoch = requested.lastFetchedEpoch();
         maxBytes = requested.partitionMaxBytes();
+        strictLimit = maxBytes > 0 && StrictFetchLimitField.isIn(requested);
         durableOffset = DurableOffsetField.read(requested);
         logStartOffset = requested.logStartOffset();
     }
@@ -87,6 +90,11 @@ final class FetchedPartition {
     /** Leader epoch of the last record that the client has, or -1 if the request has none (KIP-595, version 12). */
     int lastFetchedEpoch() {
         return lastFetchedEpoch;
+    }
+
+    /** Whether even the first batch is cut at the partition's limit of bytes. */
+    boolean hasStrictLimit() {
+        return strictLimit;
     }
 
     /** Position of the follower that sent this request. */

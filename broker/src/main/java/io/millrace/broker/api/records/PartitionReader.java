@@ -223,7 +223,8 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
             }
             return LogSlice.empty();
         }
-        return partition.read(offset, Math.max(0, maxBytes), limit, atLeastOneBatch);
+        LogSlice slice = partition.read(offset, Math.max(0, maxBytes), limit, atLeastOneBatch);
+        return requested.hasStrictLimit() ? slice.truncatedTo(requested.maxBytes()) : slice;
     }
 
     static PartitionData error(FetchedPartition requested, Errors error) {

@@ -8,7 +8,7 @@ import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.metadata.TopicImage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +17,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.internals.Topic;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollec
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,10 @@ public record ProducePage(ConsoleView view) {
 
     private static final int TIMEOUT_MS = 10_000;
     private static final int COPIES_MAX = 100;
+    /** A record is on the heap three times while it is sent, which may itself wait for record memory and so cannot hold any. */
+    private static final long COPY_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+    /** One record is copied at a time. */
+    private static final Object COPYING = new Object();
 
     public JsonObject send(ConsoleRequest request) throws ConsoleException, IOException {
         TopicImage topic = writable(request.text("topic"));
@@ -66,10 +72,10 @@ public record ProducePage(ConsoleView view) {
         try {
             for (String position : positions) {
                 String[] parts = position.split(":", 2);
-                write(
-                        request,
-                        target,
-                        copy(new TopicPartition(source.name(), Integer.parseInt(parts[0])), Long.parseLong(parts[1])));
+                TopicPartition partition = new TopicPartition(source.name(), Integer.parseInt(parts[0]));
+                synchronized (COPYING) {
+                    write(request, target, copy(partition, Long.parseLong(parts[1])));
+                }
                 sent++;
             }
             return new JsonObject().put("sent", sent);
@@ -79,16 +85,40 @@ public record ProducePage(ConsoleView view) {
     }
 
     private SimpleRecord copy(TopicPartition partition, long offset) throws ConsoleException, IOException {
-        List<SimpleRecord> copies = new ArrayList<>();
-        new RecordScan(
-                        view.leaders(),
-                        (_, entry) -> copies.add(new SimpleRecord(
-                                System.currentTimeMillis(), entry.key(), entry.value(), entry.headers())))
+        RecordCopy visitor = new RecordCopy();
+        new RecordScan(view.leaders(), visitor)
                 .run(new HashMap<>(Map.of(partition, new LeaderLogs.Range(offset, offset + 1))));
-        if (copies.isEmpty()) {
+        if (visitor.copy == null) {
             throw new ConsoleException(partition + " has no record at offset " + offset + ". Read the topic again");
         }
-        return copies.getFirst();
+        return visitor.copy;
+    }
+
+    private static final class RecordCopy implements RecordScan.Visitor {
+        private @Nullable SimpleRecord copy;
+
+        @Override
+        public boolean visit(int partition, Record entry) {
+            if (entry.sizeInBytes() > COPY_BYTES_MAX) {
+                throw new RecordTooLargeException("the console copies records of up to " + COPY_BYTES_MAX
+                        + " bytes, a sixteenth of the heap, and this one has " + entry.sizeInBytes()
+                        + ". Use a client");
+            }
+            Header[] headers = Arrays.stream(entry.headers())
+                    .map(header -> new RecordHeader(header.key(), header.value()))
+                    .toArray(Header[]::new);
+            copy = new SimpleRecord(
+                    System.currentTimeMillis(),
+                    Utils.toNullableArray(entry.key()),
+                    Utils.toNullableArray(entry.value()),
+                    headers);
+            return true;
+        }
+
+        @Override
+        public long heapBytes(long recordBytes, long headerBytes) {
+            return Math.min(recordBytes, COPY_BYTES_MAX);
+        }
     }
 
     private TopicImage writable(String name) throws ConsoleException {

@@ -15,6 +15,12 @@ final class RecordMatches implements RecordScan.Visitor {
     private static final int PREVIEW_BYTES = 2_000;
     private static final int FULL_BYTES = 4 << 20;
     private static final long RESPONSE_BYTES_MAX = 4 << 20;
+    /** The JSON objects of one header, however short it is. */
+    private static final int HEADER_OBJECT_BYTES = 512;
+    /** Copies of the bytes that are shown: decoded, as text or hex, and in the response. */
+    private static final int SHOWN_COPIES = 10;
+    /** Copies of a record that a filter makes to decode it. */
+    private static final int FILTERED_COPIES = 5;
 
     private record Found(long timestamp, long offset, JsonObject json) {}
 
@@ -45,12 +51,18 @@ final class RecordMatches implements RecordScan.Visitor {
                 found.size() == limit && entry.timestamp() < found.element().timestamp();
         if (!tooOld && text.matches(entry) && (filter.isEmpty() || filter.get().matches(fields(partition, entry)))) {
             found.add(new Found(entry.timestamp(), entry.offset(), RecordView.json(partition, entry, bytesShown)));
-            bytes += entry.sizeInBytes();
+            bytes += entry.sizeInBytes() + (long) HEADER_OBJECT_BYTES * entry.headers().length;
             if (found.size() > limit) {
                 found.remove();
             }
         }
         return bytes < RESPONSE_BYTES_MAX && (newest || found.size() < limit);
+    }
+
+    @Override
+    public long heapBytes(long recordBytes, long headerBytes) {
+        return SHOWN_COPIES * (Math.min(recordBytes, FULL_BYTES) + headerBytes)
+                + (filter.isPresent() ? FILTERED_COPIES * recordBytes : 0);
     }
 
     private static RecordFields fields(int partition, Record entry) {

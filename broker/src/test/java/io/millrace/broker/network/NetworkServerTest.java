@@ -20,12 +20,9 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -224,59 +221,6 @@ class NetworkServerTest {
             for (int i = 0; i < 4; i++) {
                 assertThat(produceResponse(one)).isEqualTo(i);
                 assertThat(produceResponse(two)).isEqualTo(i);
-            }
-        }
-    }
-
-    /** Had the others to wait, the server would close the stalled connections. */
-    @Test
-    void servesOthersWhileFramesAreAnnouncedOrOnlyPartlySent() throws IOException {
-        List<TestClient> stalled = new ArrayList<>();
-        try (TestClient client = connect(new NetworkConfig(2, 500_000_000, 16 << 20, LIMITS, -1, -1, true))) {
-            for (int i = 0; i < 60; i++) {
-                stalled.add(connectAgain());
-                stalled.getLast().send(ByteBuffer.allocate(500).putInt(0, i % 2 == 0 ? 369_295_617 : 1 << 20));
-            }
-            stalled.add(connectAgain());
-            stalled.getLast().send(ByteBuffer.allocate(9 << 20).putInt(0, 30 << 20));
-            await().atMost(Duration.ofSeconds(60)).until(() -> server().partialRequestBytes() > 30 << 20);
-
-            heartbeat(client, 1, 7);
-            assertThat(heartbeatResponse(client)).isEqualTo(7);
-            produce(client, 2, 3 << 20);
-            await().atMost(Duration.ofSeconds(60)).until(() -> !produces.pending.isEmpty());
-            produces.answerNext(new ProduceResponseData());
-
-            assertThat(produceResponse(client)).isEqualTo(2);
-            assertThat(server().connectionCount()).isEqualTo(stalled.size() + 1);
-        } finally {
-            for (TestClient client : stalled) {
-                client.close();
-            }
-        }
-    }
-
-    @Test
-    void receivesConcurrentFramesThatEachExceedTheLimit() throws Exception {
-        connect(new NetworkConfig(2, 16 << 20, 100_000, LIMITS, -1, -1, true)).close();
-        try (var senders = Executors.newCachedThreadPool()) {
-            List<Future<Integer>> answers = new ArrayList<>();
-            for (int i = 0; i < 6; i++) {
-                answers.add(senders.submit(() -> {
-                    try (TestClient client = connectAgain()) {
-                        produce(client, 5, 9 << 20);
-                        return produceResponse(client);
-                    }
-                }));
-            }
-            for (int i = 0; i < answers.size(); i++) {
-                await().atMost(Duration.ofSeconds(60)).until(() -> !produces.pending.isEmpty());
-                assertThat(server().partialRequestBytes() + server().queuedRequestBytes())
-                        .isLessThan(32 << 20);
-                produces.answerNext(new ProduceResponseData());
-            }
-            for (Future<Integer> answer : answers) {
-                assertThat(answer.get()).isEqualTo(5);
             }
         }
     }

@@ -45,7 +45,7 @@ final class RecordView {
             return null;
         }
         int size = bytes.remaining();
-        DecodedBytes guess = DecodedBytes.guess(bytes);
+        DecodedBytes guess = DecodedBytes.guessFromStart(bytes, bytesMax);
         byte[] shown = Utils.toArray(bytes.duplicate(), Math.min(size, bytesMax));
         JsonObject data =
                 new JsonObject().put("size", size).put("cut", size > bytesMax).put("format", guess.format());

@@ -16,6 +16,7 @@ public final class Main {
 
     public static void main(String[] args) {
         ServiceProviders.preselect(System.getProperties());
+        AddressCache.shorten();
         PrintWriter err = writer(new FileOutputStream(FileDescriptor.err));
         printMessages(UnknownEnvironmentVariables.warnings(System.getenv()), err);
         var out = new StandardOutput(new FileOutputStream(FileDescriptor.out));

@@ -1,6 +1,9 @@
 # The number of brokers. Lower it with 'helm upgrade', which first drains the brokers that go away. 'kubectl scale' does not.
 replicas: 3
 
+# Lets 'helm upgrade' restart the brokers although some are not ready. Set it only for an upgrade that repairs them.
+restartWhileUnready: false
+
 image:
   repository: millrace
   # Default: the version of the chart.
@@ -29,11 +32,30 @@ tls:
   # A secret with admin-password and cluster-key. Default: the chart creates one with random values.
   credentialsSecretName: ''
 
+# A listener for clients outside Kubernetes, with SASL_SSL and a service for each broker. Needs tls.secretName.
+external:
+  # NodePort or LoadBalancer. Default: no such listener.
+  type: ''
+  # The name at which clients reach a broker, with {id} for its id: broker-{id}.example.com. The certificate must have these names.
+  # With NodePort it can be one name that leads to any nodes.
+  host: ''
+  # With NodePort, the port of broker 0. The others have the following ports. A load balancer has port 9094.
+  firstNodePort: 31090
+  # Annotations of each service, in which {id} is replaced too.
+  annotations: {}
+  # With LoadBalancer, the networks that may connect, such as 203.0.113.0/24. Default: all.
+  sourceRanges: []
+
+console:
+  # The https address of the web console behind your Ingress, with its path if it has one. Needs tls.secretName.
+  publicUrl: ''
+
 serviceMonitor:
   # Needs the Prometheus operator.
   enabled: false
   labels: {}
 
+# A broker derives the limits of its heap and direct memory from limits.memory. Without that it derives them from the node's memory.
 resources:
   requests:
     cpu: 250m

@@ -1,6 +1,14 @@
 #!/bin/bash
-# start.sh PROTOCOL DOMAIN: runs the broker of this pod. Its id is the pod's number.
+# Runs the broker of this pod. Its id is the pod's number.
+#
+#   start.sh PROTOCOL DOMAIN [EXTERNAL_HOST [FIRST_NODE_PORT]]
 set -eu
+id=${HOSTNAME##*-}
+advertised=$1://$HOSTNAME.$2:9092
+if [ $# -ge 3 ]; then
+  port=9094
+  [ $# -lt 4 ] || port=$(($4 + id))
+  advertised+=,EXTERNAL://${3//'{id}'/$id}:$port
+fi
 bash "${0%/*}/client-config.sh"
-exec millrace start --container --config "${0%/*}/millrace.properties" \
-  --set "node.id=${HOSTNAME##*-}" --set "advertised.listeners=$1://$HOSTNAME.$2:9092"
+exec millrace start --container --config "${0%/*}/millrace.properties" --set "node.id=$id" --set "advertised.listeners=$advertised"

@@ -12,7 +12,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{ include "millrace.name" . }}-brokers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
-{{/* The addresses of the first three brokers. Adding more brokers does not change them, and so restarts no pod. */}}
+{{/* The addresses of the first three brokers. They depend on replicas, so the pod template of the brokers must not. */}}
 {{- define "millrace.seeds" -}}
 {{- range $index := until (min 3 .Values.replicas | int) -}}
 {{ if $index }},{{ end }}{{ include "millrace.name" $ }}-{{ $index }}.{{ include "millrace.domain" $ }}:9092
@@ -60,12 +60,22 @@ securityContext:
 {{- end }}
 {{- end }}
 
-{{/* The variables with which the millrace command reaches the brokers. */}}
-{{- define "millrace.clientEnv" -}}
-- {name: MILLRACE_BOOTSTRAP, value: {{ include "millrace.seeds" . | quote }}}
+{{/* The variables with which the millrace command logs in. */}}
+{{- define "millrace.loginEnv" -}}
 {{- if .Values.tls.secretName }}
 - {name: MILLRACE_CLIENT_CONFIG, value: /tmp/client.properties}
 - name: MILLRACE_ADMIN_PASSWORD
   valueFrom: {secretKeyRef: {name: {{ include "millrace.credentials" . }}, key: admin-password}}
 {{- end }}
+{{- end }}
+
+{{/* The installed StatefulSet as JSON. Empty at an installation, and for tools that only render the chart. */}}
+{{- define "millrace.installed" -}}
+{{ lookup "apps/v1" "StatefulSet" .Release.Namespace (include "millrace.name" .) | toJson }}
+{{- end }}
+
+{{/* The address of a broker for clients outside Kubernetes. Takes a list of the values of external and the broker's id. */}}
+{{- define "millrace.externalAddress" -}}
+{{- $external := first . -}}
+{{ replace "{id}" (toString (last .)) $external.host }}:{{ if eq $external.type "NodePort" }}{{ add $external.firstNodePort (last .) }}{{ else }}9094{{ end }}
 {{- end }}

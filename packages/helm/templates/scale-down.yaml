@@ -1,4 +1,4 @@
-{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "millrace.name" .) }}
+{{- $running := include "millrace.installed" . | fromJson }}
 {{- if gt (dig "spec" "replicas" 0 $running | int) (int .Values.replicas) }}
 {{- range $step, $hook := dict "drain" "pre-upgrade" "remove" "post-upgrade" }}
 ---
@@ -19,7 +19,9 @@ spec:
         - name: {{ $step }}
           {{- include "millrace.container" $ | nindent 10 }}
           args: [bash, /etc/millrace/config/scale-down.sh, {{ $step }}, {{ quote $.Values.replicas }}]
-          env: {{- include "millrace.clientEnv" $ | nindent 12 }}
+          env:
+            - {name: MILLRACE_BOOTSTRAP, value: {{ include "millrace.seeds" $ | quote }}}
+            {{- include "millrace.loginEnv" $ | nindent 12 }}
           volumeMounts: {{- include "millrace.mounts" $ | nindent 12 }}
 {{- end }}
 {{- end }}

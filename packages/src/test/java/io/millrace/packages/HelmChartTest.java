@@ -1,6 +1,7 @@
 package io.millrace.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
@@ -14,6 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Renders the chart with TLS, and runs its pods from the image. */
 class HelmChartTest {
     private static final String DOMAIN = "millrace-brokers.default.svc.cluster.local";
+    private static final String EXTERNAL =
+            "--set external.type=LoadBalancer --set-literal 'external.host=broker-{id}.example.com' "
+                    + "--set console.publicUrl=https://ops.example.com/millrace ";
 
     private final Path directory;
     private final String release;
@@ -27,7 +31,7 @@ class HelmChartTest {
         release = "millrace '" + BuiltPackages.endingWith("chart.tgz") + "' --set tls.secretName=certificate ";
         ChildProcess.run("sh", "-ec", """
             mkdir "$0"; cd "$0"
-            openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=millrace -addext "subjectAltName=DNS:*.$1" -keyout tls.key -out ca.crt
+            openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=millrace -addext "subjectAltName=DNS:*.$1,DNS:*.example.com" -keyout tls.key -out ca.crt
             cat tls.key ca.crt >tls-combined.pem
             """, directory.resolve("certificate").toString(), DOMAIN);
     }
@@ -51,10 +55,49 @@ class HelmChartTest {
                     "curl -fsS --retry 6 http://127.0.0.1:9464"
                             + probe.path("path").asText());
         }
+        awaitReady(pod, brokers);
         assertThat(pod.start("sh", "-c", ImageTest.FIRST_RECORD).finish()).contains("hello\n");
         assertThat(chart.find("ServiceMonitor", "millrace").at("/spec/selector/matchLabels"))
                 .isEqualTo(chart.find("Service", "millrace-brokers").at("/metadata/labels"));
         broker.terminate();
+    }
+
+    @Test
+    void addedPodServesExternalClientsAndWaitsForTheBrokerBeforeIt() throws Exception {
+        var operator = image.host("operator");
+        String template = "helm template " + release + EXTERNAL
+                + "--set tls.credentialsSecretName=millrace-credentials --set replicas=";
+        String credentials = run(operator, "helm template " + release + "--show-only templates/credentials.yaml");
+        var one = RenderedChart.parse(credentials + run(operator, template + 1));
+        var two = RenderedChart.parse(credentials + run(operator, template + 2));
+        JsonNode set = two.find("StatefulSet", "millrace");
+        var first = pod(one, set, "millrace-0");
+        var second = pod(two, set, "millrace-1");
+        var firstBroker = first.start(RenderedChart.arguments(set));
+        firstBroker.awaitOutput("is ready");
+        second.start(RenderedChart.arguments(set)).awaitOutput("is ready");
+
+        assertThat(second.start("cluster", "status", "--bootstrap", "broker-1.example.com:9094")
+                        .finish())
+                .contains("broker-0.example.com:9094", "broker-1.example.com:9094");
+        assertThat(run(
+                        operator,
+                        "curl -fsS --cacert ~/certificate/ca.crt --connect-to ::" + first.address()
+                                + ":9080 https://ops.example.com/millrace/"))
+                .contains("<html");
+        awaitReady(second, set);
+
+        firstBroker.terminate();
+        awaitReady(second, set);
+        second.start("sh", "-c", "rm /tmp/earlier-*").finish(); // as in a pod that an upgrade has replaced
+        var probe = second.start(RenderedChart.readinessProbe(set));
+        assertThat(probe.exitCode()).isOne();
+        assertThat(probe.output()).contains("millrace-0." + DOMAIN + " is not ready");
+    }
+
+    private static void awaitReady(ImageRunner.Host pod, JsonNode workload) {
+        await().atMost(ChildProcess.TIMEOUT)
+                .until(() -> pod.start(RenderedChart.readinessProbe(workload)).exitCode() == 0);
     }
 
     @Test
@@ -104,11 +147,14 @@ class HelmChartTest {
         var operator = image.host("operator");
         try (var server = operator.beside("exec src/test/sh/run-api-server " + directory)) {
             server.awaitOutput("The API server is ready");
-            run(operator, "helm install " + release);
+            run(operator, "helm install " + release + EXTERNAL);
             String installed = run(operator, "helm get manifest millrace");
+            assertThat(run(operator, "! helm upgrade " + release + EXTERNAL + "--set image.tag=2 2>&1"))
+                    .contains("only 0 of 3 are ready");
             String upgraded = run(
                     operator,
-                    "helm template --dry-run=server --is-upgrade " + release + "--set replicas=2 | tee ~/upgrade.yaml");
+                    "helm template --dry-run=server --is-upgrade " + release + EXTERNAL
+                            + "--set replicas=2 | tee ~/upgrade.yaml");
             run(
                     operator,
                     "kubectl apply --server-side --force-conflicts --dry-run=server --validate=strict --warnings-as-errors -f ~/upgrade.yaml");
@@ -124,7 +170,7 @@ class HelmChartTest {
     }
 
     private ImageRunner.Host pod(RenderedChart chart, JsonNode workload, String name) throws Exception {
-        var pod = image.host(name, name + '.' + DOMAIN);
+        var pod = image.host(name, name + '.' + DOMAIN, name.replace("millrace", "broker") + ".example.com");
         chart.prepare(pod, workload, directory);
         return pod;
     }

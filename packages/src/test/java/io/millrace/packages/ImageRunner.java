@@ -48,7 +48,7 @@ final class ImageRunner implements AutoCloseable {
                 .finish();
         Files.writeString(
                 root.resolve("etc/hosts"), address + ' ' + String.join(" ", names) + '\n', StandardOpenOption.APPEND);
-        var host = new Host(names[0], namespace);
+        var host = new Host(names[0], address, namespace);
         host.volume("/var/lib/millrace");
         return host;
     }
@@ -76,12 +76,22 @@ final class ImageRunner implements AutoCloseable {
     final class Host {
         final Map<String, String> environment = new HashMap<>();
         private final String name;
+        private final String address;
         private final long namespace;
         private final List<String> mounts = new ArrayList<>();
 
-        private Host(String name, long namespace) {
+        private Host(String name, String address, long namespace) {
             this.name = name;
+            this.address = address;
             this.namespace = namespace;
+        }
+
+        String name() {
+            return name;
+        }
+
+        String address() {
+            return address;
         }
 
         /** Adds a volume. As in Docker, it gets the owner and mode of the image's directory. */

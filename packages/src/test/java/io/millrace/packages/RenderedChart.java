@@ -34,18 +34,22 @@ record RenderedChart(List<JsonNode> objects) {
     }
 
     static String[] arguments(JsonNode workload) {
-        return container(workload)
-                .path("args")
-                .valueStream()
-                .map(JsonNode::asText)
-                .toArray(String[]::new);
+        return words(container(workload).path("args"));
+    }
+
+    static String[] readinessProbe(JsonNode workload) {
+        return words(container(workload).at("/readinessProbe/exec/command"));
+    }
+
+    private static String[] words(JsonNode array) {
+        return array.valueStream().map(JsonNode::asText).toArray(String[]::new);
     }
 
     /** @param secrets has a directory for each secret that is not a part of the release */
     void prepare(ImageRunner.Host pod, JsonNode workload, Path secrets) throws Exception {
         container(workload)
                 .path("env")
-                .forEach(variable -> pod.environment.put(variable.path("name").asText(), value(variable)));
+                .forEach(variable -> pod.environment.put(variable.path("name").asText(), value(variable, pod)));
         Map<JsonNode, Path> mounts = new HashMap<>();
         for (JsonNode mount : container(workload).path("volumeMounts")) {
             if (!mount.path("name").asText().equals("data")) {
@@ -73,10 +77,17 @@ record RenderedChart(List<JsonNode> objects) {
         }
     }
 
-    private String value(JsonNode variable) {
+    private String value(JsonNode variable, ImageRunner.Host pod) {
+        if (variable.at("/valueFrom/fieldRef/fieldPath").asText().equals("metadata.name")) {
+            return pod.name();
+        }
         JsonNode reference = variable.at("/valueFrom/secretKeyRef");
         if (reference.isMissingNode()) {
-            return variable.path("value").asText();
+            String value = variable.path("value").asText();
+            for (var earlier : pod.environment.entrySet()) {
+                value = value.replace("$(" + earlier.getKey() + ")", earlier.getValue());
+            }
+            return value;
         }
         String encoded = find("Secret", reference.path("name").asText())
                 .path("data")

@@ -1,5 +1,8 @@
 package io.millrace.broker;
 
+import java.util.List;
+import io.millrace.broker.activity.MemoryRow;
+import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.broker.activity.ActivityRows;
 import io.millrace.broker.activity.ActivityRows.BrokerRow;
 import io.millrace.broker.activity.BrokerActivity;
@@ -39,6 +42,7 @@ final class MonitoringSetup {
     MonitoringSetup(
             BrokerConfig config,
             AdminApis.Components broker,
+            BrokerMemory memory,
             NetworkServer network,
             BrokerRequests requests,
             CompletableFuture<String> failure,
@@ -57,13 +61,19 @@ final class MonitoringSetup {
                 network,
                 groups,
                 config.directories(),
-                this::state));
+                new BrokerActivity.ProcessRows(this::state, () -> memory(memory))));
         local.start();
         this.activity = new ClusterActivity(local, requests, new ConsumerLag(leaders));
     }
 
     ClusterActivity activity() {
         return activity;
+    }
+
+    private List<MemoryRow> memory(BrokerMemory memory) {
+        return memory.usage(network.connectionCount()).stream()
+                .map(budget -> MemoryRow.of(broker.brokerId(), budget))
+                .toList();
     }
 
     private BrokerRow state() {

@@ -24,7 +24,8 @@ public record ActivityQuery(boolean local, Subject subject, String argument) {
         CHANGES,
         LAG,
         BROKERS,
-        TRAFFIC
+        TRAFFIC,
+        MEMORY
     }
 
     public String resourceName() {

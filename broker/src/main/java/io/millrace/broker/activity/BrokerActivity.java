@@ -41,6 +41,9 @@ public final class BrokerActivity implements AutoCloseable {
 
     private record Traffic(long bytesIn, long recordsIn, long bytesOut) {}
 
+    /** Supplies the rows about the broker's process. */
+    public record ProcessRows(Supplier<BrokerRow> state, Supplier<List<MemoryRow>> memory) {}
+
     private record Mark(double seconds, Map<Uuid, Traffic> topics) {}
 
     private final MetadataLog metadata;
@@ -49,7 +52,7 @@ public final class BrokerActivity implements AutoCloseable {
     private final NetworkServer network;
     private final UsageTable usage;
     private final CoordinatedGroups groups;
-    private final Supplier<BrokerRow> state;
+    private final ProcessRows process;
     private final ChangeHistory history;
     private final Map<Path, DiskTrend> trends = new HashMap<>();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -64,14 +67,14 @@ public final class BrokerActivity implements AutoCloseable {
             NetworkServer network,
             CoordinatedGroups groups,
             List<Path> directories,
-            Supplier<BrokerRow> state) {
+            ProcessRows process) {
         this.metadata = metadata;
         this.logs = logs;
         this.replicas = replicas;
         this.network = network;
         this.usage = network.requestStats().clients();
         this.groups = groups;
-        this.state = state;
+        this.process = process;
         this.history = new ChangeHistory(directories.getFirst());
         directories.forEach(directory -> trends.put(directory.toAbsolutePath().normalize(), new DiskTrend()));
     }
@@ -152,6 +155,10 @@ public final class BrokerActivity implements AutoCloseable {
         return metadata.image();
     }
 
+    public List<MemoryRow> memory() {
+        return process.memory().get();
+    }
+
     public ChangeHistory history() {
         return history;
     }
@@ -167,7 +174,8 @@ public final class BrokerActivity implements AutoCloseable {
             case DISKS -> logs.directories().stream().map(this::disk);
             case CHANGES -> history.since(query.sinceMs()).stream();
             case LAG -> LagRows.positions(groups, selected, image());
-            case BROKERS -> Stream.of(state.get());
+            case BROKERS -> Stream.of(process.state().get());
+            case MEMORY -> memory().stream();
             case TRAFFIC -> Stream.of(BrokerTraffic.row(brokerId(), network));
         };
     }

@@ -124,6 +124,7 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
                         LagRow.class,
                         rows -> LagRows.withLag(rows, consumerLag));
             case TRAFFIC -> traffic(access);
+            case MEMORY -> collect(access, Subject.MEMORY, "", MemoryRow.class, List::stream);
             case BROKERS -> collect(access, Subject.BROKERS, "", BrokerRow.class, List::stream);
         };
     }

@@ -92,6 +92,7 @@ public final class BrokerMetrics {
         metrics.counter("millrace_network_sent_bytes_total", "Bytes sent to clients.")
                 .sample(network.traffic().sentBytes());
         others.forEach(source -> source.addTo(metrics));
+        new MemoryMetrics(activity.memory()).addTo(metrics);
         addThrottledClients(metrics);
         new ActivityMetrics(activity, directories).addTo(metrics);
         metrics.histogram("millrace_log_flush_seconds", "Time to make one round of appends durable.");

@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
 /** {@code millrace doctor}. */
 @Command(name = "doctor", header = "Find problems, and say what to do about them.", description = """
         Checks advertised addresses as this machine sees them, brokers, the metadata quorum,
-        replicas, configuration, clocks, certificates, disks and consumer lag. It changes
-        nothing. 'millrace config check' checks a configuration file.\
+        replicas, configuration, clocks, certificates, disks, memory and consumer lag. It
+        changes nothing. 'millrace config check' checks a configuration file.\
         """, footer = """
         Examples:
           millrace doctor
@@ -111,6 +111,7 @@ public final class DoctorCommand extends ResultCommand {
             new ReplicaChecks(diagnosis, admin, cluster, selected).run(unusable);
             var brokers = new BrokerChecks(diagnosis, admin, selected);
             brokers.run();
+            diagnosis.check("memory", () -> MemoryChecks.run(diagnosis, admin, selected));
             if (broker == null) {
                 diagnosis.check("consumers", brokers::consumers);
             }

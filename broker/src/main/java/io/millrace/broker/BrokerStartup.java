@@ -150,7 +150,13 @@ final class BrokerStartup {
         follow(network, metadata, storage, coordinators, services);
         metadata.log().subscribe(shares.elections(metadata.brokerId()));
         MonitoringSetup monitoring = new MonitoringSetup(
-                config, services.components(), metadata.memory(), network.server(), brokers.requests(), failure, opened);
+                config,
+                services.components(),
+                metadata.memory(),
+                network.server(),
+                brokers.requests(),
+                failure,
+                opened);
         ClusterActivity activity = monitoring.activity();
         RequestDispatcher dispatcher = serve(network, metadata, storage, brokers, services, shares, activity);
         HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);

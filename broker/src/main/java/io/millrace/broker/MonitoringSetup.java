@@ -1,17 +1,16 @@
 package io.millrace.broker;
 
-import java.util.List;
-import io.millrace.broker.activity.MemoryRow;
-import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.broker.activity.ActivityRows;
 import io.millrace.broker.activity.ActivityRows.BrokerRow;
 import io.millrace.broker.activity.BrokerActivity;
 import io.millrace.broker.activity.ClusterActivity;
+import io.millrace.broker.activity.MemoryRow;
 import io.millrace.broker.cluster.ClusterNode;
 import io.millrace.broker.lag.ConsumerLag;
 import io.millrace.broker.lag.CoordinatedGroups;
 import io.millrace.broker.lag.GroupPositionReader;
 import io.millrace.broker.lag.LeaderLogs;
+import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.broker.metrics.BrokerHealth;
 import io.millrace.broker.metrics.BrokerMetrics;
 import io.millrace.broker.metrics.export.MetricsServer;
@@ -24,6 +23,7 @@ import io.millrace.metadata.config.KeysWithoutEffect;
 import io.millrace.protocol.BrokerRequests;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

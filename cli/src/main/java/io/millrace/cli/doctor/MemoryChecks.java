@@ -1,9 +1,7 @@
 package io.millrace.cli.doctor;
 
-import io.millrace.broker.activity.ActivityReport;
-import org.apache.kafka.clients.admin.Admin;
-import java.util.function.IntPredicate;
 import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.ActivityRows;
 import io.millrace.broker.activity.MemoryRow;
 import io.millrace.cli.output.Amounts;
@@ -11,6 +9,8 @@ import io.millrace.protocol.state.StateKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
+import org.apache.kafka.clients.admin.Admin;
 
 /** Checks the memory budgets of the brokers. */
 final class MemoryChecks {
@@ -24,8 +24,13 @@ final class MemoryChecks {
 
     static String run(Diagnosis diagnosis, Admin admin, IntPredicate selected) {
         ActivityReport<MemoryRow> report = BrokerChecks.read(admin, Subject.MEMORY, "", MemoryRow.class);
-        List<Integer> missing = report.missingBrokers().stream().filter(selected::test).toList();
-        String fine = budgets(diagnosis, report.rows().stream().filter(row -> selected.test(row.broker())).toList());
+        List<Integer> missing =
+                report.missingBrokers().stream().filter(selected::test).toList();
+        String fine = budgets(
+                diagnosis,
+                report.rows().stream()
+                        .filter(row -> selected.test(row.broker()))
+                        .toList());
         return missing.isEmpty() ? fine : fine + " Brokers that did not report theirs: " + missing + '.';
     }
 

@@ -62,8 +62,7 @@ class FullBudgetsIT {
 
     @Test
     void refusesNewStateServesExistingClientsAndStartsAgain() throws IOException {
-        try (var broker =
-                StartedBroker.start(SMALL_HEAP, "full-budgets", Map.of("metrics.listen", "" + metricsPort))) {
+        try (var broker = StartedBroker.start(SMALL_HEAP, "full-budgets", Map.of("metrics.listen", "" + metricsPort))) {
             var clients = new JavaClients(broker.bootstrap());
             String topic = clients.createTopic("budgets", PARTITIONS, Map.of("durability", "memory"));
             try (var admin = clients.admin();

@@ -2,7 +2,7 @@ package io.millrace.cli.embedded;
 
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.logging.ConsoleLogging;
-import io.millrace.storage.disk.LocalErrorTexts;
+import io.millrace.storage.LocalErrorTexts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

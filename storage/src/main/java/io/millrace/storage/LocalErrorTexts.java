@@ -1,4 +1,4 @@
-package io.millrace.storage.disk;
+package io.millrace.storage;
 
 import com.sun.jna.Library;
 import com.sun.jna.Native;

@@ -37,7 +37,7 @@ final class RequestIntake {
     private record Paused() implements State {}
 
     /**
-     * As {@link Paused}, with a complete request that waits for response memory. It is decoded again when its turn
+     * As {@link Paused}, with a complete request that waits for response memory or for earlier requests. It is decoded again when its turn
      * comes.
      */
     private record Deferred(ByteBuf frame) implements State {}
@@ -196,6 +196,10 @@ final class RequestIntake {
     private boolean handle(ByteBuf frame, RequestService service) {
         long startNanos = connection.throttle().startNanos();
         int size = frame.readableBytes();
+        if (size >= Short.BYTES && waitsForEarlierRequests(frame.getShort(frame.readerIndex()))) {
+            hold(frame);
+            return false;
+        }
         if (size >= Short.BYTES
                 && listener.responseMemory().delaysDecoding(frame.getShort(frame.readerIndex()), size)) {
             defer(frame);
@@ -228,6 +232,14 @@ final class RequestIntake {
         return true;
     }
 
+    /**
+     * A consumer takes the end of a partition from ListOffsets and from Fetch, whichever response is the later one. An end that is read
+     * while a fetch still waits would be lower than the records of that fetch, and Kafka Streams stops at such a negative lag.
+     */
+    private boolean waitsForEarlierRequests(short apiKey) {
+        return apiKey == ApiKeys.LIST_OFFSETS.id && responses.hasUnfinished();
+    }
+
     private ApiRequest decode(ByteBuf frame, int size, RequestService service) {
         try {
             return service.decoder().decode(frame.nioBuffer());
@@ -240,11 +252,15 @@ final class RequestIntake {
 
     /** Keeps a request until there is memory for its response, or until the large response before it has been sent. */
     private void defer(ByteBuf frame) {
-        state = new Deferred(frame);
-        channel.config().setAutoRead(false);
+        hold(frame);
         if (!responses.hasLarge()) {
             responseMemory.begin();
         }
+    }
+
+    private void hold(ByteBuf frame) {
+        state = new Deferred(frame);
+        channel.config().setAutoRead(false);
     }
 
     /** Returns the memory of a request. Safe for any thread. */

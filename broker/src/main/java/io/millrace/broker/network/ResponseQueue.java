@@ -74,6 +74,11 @@ final class ResponseQueue {
         return isSendingLarge() || inFlight.stream().anyMatch(InFlightRequest::hasReservation);
     }
 
+    /** Whether a handler has yet to complete. */
+    boolean hasUnfinished() {
+        return !inFlight.stream().allMatch(InFlightRequest::isCompleted);
+    }
+
     boolean isSendingLarge() {
         return largeResponse != null;
     }

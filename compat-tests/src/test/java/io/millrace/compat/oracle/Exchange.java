@@ -24,8 +24,10 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,7 @@ final class Exchange implements AutoCloseable {
 
     private final Scenario scenario;
     private final short version;
+    private final int port;
     private final RawConnection connection;
     private final ArrayNode transcript = JsonNodeFactory.instance.arrayNode();
     private final Map<String, Uuid> topicIds;
@@ -53,6 +56,7 @@ final class Exchange implements AutoCloseable {
         this.scenario = scenario;
         this.version = version;
         this.topicIds = topicIds;
+        this.port = port;
         this.connection = new RawConnection(port);
     }
 
@@ -103,6 +107,21 @@ final class Exchange implements AutoCloseable {
         var response = connection.send(key, at, request);
         transcript.add(MessageJson.of(response, at));
         return response;
+    }
+
+    /** Sends a request behind a fetch on a connection of their own, runs steps that end the fetch, and records the second response. */
+    void sendBehind(FetchRequestData fetch, ApiMessage request, Scenario.Steps meanwhile) throws IOException {
+        try (var pipeline = new RawConnection(port)) {
+            pipeline.sendOnly(ApiKeys.FETCH, ApiKeys.FETCH.latestVersion(false), fetch);
+            pipeline.sendOnly(scenario.key(), version, request);
+            meanwhile.run(this);
+            pipeline.receive();
+            var body = new ByteBufferAccessor(pipeline.receive());
+            new ResponseHeaderData().read(body, scenario.key().responseHeaderVersion(version));
+            var response = scenario.key().messageType.newResponse();
+            response.read(body, version);
+            transcript.add(MessageJson.of(response, version));
+        }
     }
 
     /** Sends a request that makes the broker close the connection, and records whether it does. */

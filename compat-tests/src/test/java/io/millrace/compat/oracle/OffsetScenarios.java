@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -56,6 +57,21 @@ final class OffsetScenarios {
                     e.append(topic, 0, OracleBatches.compressed("zstd", 10));
                     e.send(offsets(topic, at(0, 4500)));
                     e.send(offsets(topic, at(0, 10_000)));
+                }),
+                // With a lower end than the fetch has, Kafka Streams sees a negative lag and stops the task.
+                Scenario.of(LIST_OFFSETS, "behind a fetch that waits for a record", e -> {
+                    var topic = e.createTopic("t");
+                    var fetched = new FetchRequestData.FetchTopic()
+                            .setTopicId(e.id(topic))
+                            .setPartitions(
+                                    List.of(new FetchRequestData.FetchPartition().setPartitionMaxBytes(1 << 20)));
+                    e.sendBehind(
+                            new FetchRequestData()
+                                    .setMaxWaitMs(60_000)
+                                    .setMinBytes(1)
+                                    .setTopics(List.of(fetched)),
+                            offsets(topic, at(0, -1)),
+                            other -> other.append(topic, 0, OracleBatches.plain(1)));
                 }),
                 Scenario.of(LIST_OFFSETS, "after records were deleted", e -> {
                     var topic = topicWithRecords(e);

@@ -136,24 +136,33 @@ public final class SharePartition {
             while (acquired.isEmpty() && isDeliverable(current, limit)) {
                 long next = current.nextOffset();
                 LogSlice slice = partition.read(next, bytesMax, limit, true);
-                SliceBatches batches = readBatches(slice);
-                if (batches.isEmpty()) {
-                    emptyFrom = next;
-                    emptyBefore = limit.offset();
-                } else {
-                    List<AbortedRecords> aborted = settings.isolation() == IsolationLevel.READ_COMMITTED
-                            ? log.abortedTransactions(next, slice.upperOffset())
-                            : List.of();
-                    List<AcquiredRange> ranges = current.acquire(
-                            memberId, next, batches.deliverable(aborted), recordsMax, isExact, environment.nowMs());
-                    acquired =
-                            ranges.isEmpty() ? AcquiredRecords.NONE : new AcquiredRecords(batches.part(ranges), ranges);
-                }
-                if (acquired.isEmpty()) {
-                    slice.release();
+                try {
+                    SliceBatches batches = SliceBatches.of(slice);
+                    if (batches.isEmpty()) {
+                        emptyFrom = next;
+                        emptyBefore = limit.offset();
+                    } else {
+                        List<AbortedRecords> aborted = settings.isolation() == IsolationLevel.READ_COMMITTED
+                                ? log.abortedTransactions(next, slice.upperOffset())
+                                : List.of();
+                        List<AcquiredRange> ranges = current.acquire(
+                                memberId,
+                                next,
+                                batches.deliverable(next, aborted),
+                                recordsMax,
+                                isExact,
+                                environment.nowMs());
+                        acquired = ranges.isEmpty()
+                                ? AcquiredRecords.NONE
+                                : new AcquiredRecords(batches.part(ranges), ranges);
+                    }
+                } finally {
+                    scheduleExpiry(); // also for records that were locked before a read failed
+                    if (acquired.isEmpty()) {
+                        slice.release();
+                    }
                 }
             }
-            scheduleExpiry();
             wakeOrWatch();
             return acquired;
         }
@@ -169,15 +178,6 @@ public final class SharePartition {
             LogPosition limit =
                     partition.limit(environment.settings(key.groupId()).isolation());
             return new ShareRecordCounts(current.lockedCount(), current.waitingCount(limit.offset()));
-        }
-    }
-
-    private static SliceBatches readBatches(LogSlice slice) {
-        try {
-            return SliceBatches.of(slice);
-        } catch (RuntimeException e) {
-            slice.release();
-            throw e;
         }
     }
 

@@ -3,6 +3,8 @@ package io.millrace.broker.share;
 import io.millrace.coordinator.share.delivery.AcquiredRange;
 import io.millrace.coordinator.share.delivery.ReadBatch;
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.records.LoadedBatch;
+import io.millrace.protocol.records.RecordStream;
 import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.LogSlice;
 import java.io.IOException;
@@ -10,14 +12,28 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The whole record batches of a log slice. Reads their headers only. */
+/** The whole record batches of a log slice. Reads their headers only, unless a batch has offsets without a record. */
 record SliceBatches(LogSlice slice, List<Batch> batches) {
+    private static final Logger LOG = LoggerFactory.getLogger(SliceBatches.class);
     private static final int BUFFER_BYTES = 4096;
+    /** More than a group can lock in a partition. The rest of a batch is split by a later fetch. */
+    private static final int RUNS_MAX = 20_000;
 
     /** @param position of the batch in the slice */
     private record Batch(
-            int position, int size, long firstOffset, long lastOffset, boolean isControl, long transactionalProducer) {}
+            int position,
+            int size,
+            long firstOffset,
+            long lastOffset,
+            int recordCount,
+            boolean isControl,
+            long transactionalProducer) {}
 
     private static final long NO_TRANSACTION = -1;
 
@@ -61,6 +77,7 @@ record SliceBatches(LogSlice slice, List<Batch> batches) {
                 RecordBatchFormat.sizeInBytes(buffer, at),
                 firstOffset,
                 firstOffset + RecordBatchFormat.lastOffsetDelta(buffer, at),
+                RecordBatchFormat.recordCount(buffer, at),
                 RecordBatchFormat.isControl(buffer, at),
                 isTransactional ? RecordBatchFormat.producerId(buffer, at) : NO_TRANSACTION);
     }
@@ -69,12 +86,64 @@ record SliceBatches(LogSlice slice, List<Batch> batches) {
         return batches.isEmpty();
     }
 
-    /** @param aborted records that no member may get */
-    List<ReadBatch> deliverable(List<AbortedRecords> aborted) {
-        return batches.stream()
-                .map(batch -> new ReadBatch(
-                        batch.firstOffset(), batch.lastOffset(), !batch.isControl() && !isAborted(batch, aborted)))
-                .toList();
+    /**
+     * Splits the batches where offsets have no record, so that no member locks such offsets. Compaction and imports leave gaps
+     * of any size within a batch. Reads a batch with gaps only when the iteration reaches it.
+     *
+     * @param firstOffset the first offset of interest
+     * @param aborted records that no member may get
+     */
+    Iterable<ReadBatch> deliverable(long firstOffset, List<AbortedRecords> aborted) {
+        return () -> batches.stream()
+                .flatMap(batch -> parts(batch, firstOffset, aborted).stream())
+                .iterator();
+    }
+
+    private List<ReadBatch> parts(Batch batch, long firstOffset, List<AbortedRecords> aborted) {
+        boolean isDeliverable = batch.recordCount() > 0 && !batch.isControl() && !isAborted(batch, aborted);
+        List<ReadBatch> whole = List.of(new ReadBatch(batch.firstOffset(), batch.lastOffset(), isDeliverable));
+        if (!isDeliverable || batch.recordCount() > batch.lastOffset() - batch.firstOffset()) {
+            return whole;
+        }
+        try (LoadedBatch loaded = LoadedBatch.load(batch.size(), () -> copy(batch));
+                RecordStream records = RecordStream.of(loaded.bytes())) {
+            return runs(records, firstOffset, batch.lastOffset());
+        } catch (RecordTooLargeException | InvalidRecordException | CorruptRecordException e) {
+            LOG.debug(
+                    "Members get the batch at offset {} with its gaps, which they acknowledge", batch.firstOffset(), e);
+            return whole;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private ByteBuffer copy(Batch batch) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(batch.size());
+        slice.copyTo(bytes, batch.position());
+        return bytes.flip();
+    }
+
+    /** Lists the records with consecutive offsets, and the gap at the end of the batch if there is one. */
+    private static List<ReadBatch> runs(RecordStream records, long firstOffset, long lastOffset) throws IOException {
+        List<ReadBatch> runs = new ArrayList<>();
+        long next = firstOffset;
+        while (records.next()) {
+            long offset = records.offset();
+            if (offset >= next && offset <= lastOffset) {
+                if (runs.size() == RUNS_MAX && offset > next) {
+                    runs.add(new ReadBatch(offset, lastOffset, true));
+                    return runs;
+                }
+                long start =
+                        offset == next && !runs.isEmpty() ? runs.removeLast().firstOffset() : offset;
+                runs.add(new ReadBatch(start, offset, true));
+                next = offset + 1;
+            }
+        }
+        if (next <= lastOffset) {
+            runs.add(new ReadBatch(next, lastOffset, false));
+        }
+        return runs;
     }
 
     private static boolean isAborted(Batch batch, List<AbortedRecords> aborted) {

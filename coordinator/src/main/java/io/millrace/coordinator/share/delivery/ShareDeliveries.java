@@ -147,18 +147,23 @@ public final class ShareDeliveries {
      * can then read on from {@link #nextOffset}.
      *
      * @param readOffset result of {@link #nextOffset} from which the batches were read
-     * @param batches whole batches in the order of the log; offsets between them have no records
+     * @param batches in the order of the log; offsets between them have no records
      * @param recordsMax how many records the member wants. Whole batches may exceed it, but not the limit of the group
      * @param isExact whether to lock a part of a batch instead
      */
     public List<AcquiredRange> acquire(
-            String memberId, long readOffset, List<ReadBatch> batches, int recordsMax, boolean isExact, long nowMs) {
+            String memberId,
+            long readOffset,
+            Iterable<ReadBatch> batches,
+            int recordsMax,
+            boolean isExact,
+            long nowMs) {
         List<AcquiredRange> acquired = new ArrayList<>();
         long remaining = recordsMax;
         long next = Math.max(readOffset, startOffset);
         for (ReadBatch batch : batches) {
             long first = Math.max(next, batch.firstOffset());
-            if (remaining <= 0 || (first >= endOffset && unfinished >= limits.recordsMax())) {
+            if (first >= endOffset && unfinished >= limits.recordsMax()) {
                 break;
             }
             archive(next, first - 1);
@@ -170,7 +175,7 @@ public final class ShareDeliveries {
                 last = batch.lastOffset();
                 archive(first, last);
             }
-            if (last < batch.lastOffset()) {
+            if (last < batch.lastOffset() || remaining <= 0) {
                 break;
             }
             next = last + 1;

@@ -1,0 +1,103 @@
+package io.millrace.broker.share;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordinator.share.delivery.AcquiredRange;
+import io.millrace.coordinator.share.delivery.DeliveryLimits;
+import io.millrace.coordinator.share.delivery.ShareDeliveries;
+import io.millrace.storage.LogSlice;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Locks records of batches with gaps, as compaction and imports leave them. */
+class SliceBatchesTest {
+    private static final long BILLION = 1_000_000_000;
+
+    @TempDir
+    private Path folder;
+
+    private final ByteBuffer log = ByteBuffer.allocate(10_000);
+    private final ShareDeliveries deliveries =
+            new ShareDeliveries(0, List.of(), new DeliveryLimits(5, 100, 1_000, false));
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
+    void locksOnlyOffsetsThatHaveARecord(String codec) throws IOException {
+        append(codec, 0, 2 * BILLION, BILLION, BILLION + 1, BILLION + 500);
+        append(codec, 2 * BILLION + 1, 2 * BILLION + 1, 2 * BILLION + 1);
+
+        assertThat(acquire(10))
+                .containsExactly(
+                        new AcquiredRange(BILLION, BILLION + 1, 1),
+                        new AcquiredRange(BILLION + 500, BILLION + 500, 1),
+                        new AcquiredRange(2 * BILLION + 1, 2 * BILLION + 1, 1));
+        assertThat(deliveries.startOffset()).isEqualTo(BILLION);
+    }
+
+    @Test
+    void continuesWithinABatchAndPassesItsLastGap() throws IOException {
+        append("none", 0, BILLION, 5, 6, 900);
+
+        assertThat(acquire(1)).containsExactly(new AcquiredRange(5, 5, 1));
+        assertThat(acquire(2)).containsExactly(new AcquiredRange(6, 6, 1), new AcquiredRange(900, 900, 1));
+        assertThat(acquire(1)).isEmpty();
+        assertThat(deliveries.nextOffset()).isEqualTo(BILLION + 1);
+    }
+
+    @Test
+    void passesEmptyBatches() throws IOException {
+        for (long first = 0; first < 6 * BILLION; first += 2 * BILLION) {
+            DefaultRecordBatch.writeEmptyHeader(
+                    log,
+                    (byte) 2,
+                    -1,
+                    (short) -1,
+                    -1,
+                    first,
+                    first + 2 * BILLION - 1,
+                    0,
+                    TimestampType.CREATE_TIME,
+                    -1,
+                    false,
+                    false);
+        }
+        append("none", 6 * BILLION, 6 * BILLION, 6 * BILLION);
+
+        assertThat(acquire(10)).containsExactly(new AcquiredRange(6 * BILLION, 6 * BILLION, 1));
+    }
+
+    private void append(String codec, long firstOffset, long lastOffset, long... offsets) {
+        try (var builder = MemoryRecords.builder(
+                ByteBuffer.allocate(1_000), Compression.of(codec).build(), TimestampType.CREATE_TIME, firstOffset)) {
+            for (long offset : offsets) {
+                builder.appendWithOffset(offset, new SimpleRecord(1, new byte[1]));
+            }
+            builder.overrideLastOffset(lastOffset);
+            log.put(builder.build().buffer());
+        }
+    }
+
+    private List<AcquiredRange> acquire(int recordsMax) throws IOException {
+        Path file = Files.write(folder.resolve("segment"), Arrays.copyOf(log.array(), log.position()));
+        try (FileChannel channel = FileChannel.open(file)) {
+            LogSlice slice = new LogSlice(channel, 0, log.position(), Long.MAX_VALUE, () -> {}, _ -> {});
+            long next = deliveries.nextOffset();
+            return deliveries.acquire(
+                    "member", next, SliceBatches.of(slice).deliverable(next, List.of()), recordsMax, true, 0);
+        }
+    }
+}

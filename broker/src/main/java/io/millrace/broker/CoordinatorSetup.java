@@ -8,6 +8,7 @@ import io.millrace.broker.settings.CoordinatorSettings;
 import io.millrace.broker.settings.HandlerSettings;
 import io.millrace.broker.settings.MaxMessageBytes;
 import io.millrace.broker.settings.TopicSettingsResolver;
+import io.millrace.broker.share.DeadLetterCounts;
 import io.millrace.broker.share.ShareEnvironment;
 import io.millrace.broker.share.ShareGroupSettings;
 import io.millrace.broker.share.ShareStateClient;
@@ -37,7 +38,7 @@ import org.apache.kafka.common.internals.Topic;
 
 /** Creates the coordinators of groups, transactions and share groups. */
 final class CoordinatorSetup {
-    private static final int DEAD_LETTER_WRITES_MAX = 16;
+    private static final int DEAD_LETTER_WRITES_MAX = 8;
 
     private static final int WORKERS = 4;
 
@@ -100,7 +101,12 @@ final class CoordinatorSetup {
                         environment.timer(),
                         blocking,
                         new BlockingPool("dead-letters", DEAD_LETTER_WRITES_MAX),
-                        topics::createDeadLetterTopic));
+                        topics::createDeadLetterTopic,
+                        topic -> topicSettings
+                                .settings(metadata.image(), topic)
+                                .log()
+                                .maxMessageBytes(),
+                        new DeadLetterCounts()));
     }
 
     /** @param shareStates the delivery state of share groups */

@@ -1,5 +1,6 @@
 package io.millrace.broker.metrics;
 
+import io.millrace.broker.share.DeadLetterCounts;
 import io.millrace.broker.share.SharePartitions;
 import io.millrace.broker.share.SharePartitions.GroupTopic;
 import io.millrace.broker.share.ShareRecordCounts;
@@ -30,6 +31,13 @@ record ShareGroupMetrics(SharePartitions partitions) implements MetricsSource {
                 "millrace_share_group_waiting_records",
                 "Records that wait for a member of a share group, for partitions that this broker leads.");
         add(metrics, largest, ShareRecordCounts::waiting);
+        DeadLetterCounts letters = partitions.deadLetterCounts();
+        metrics.counter(
+                "millrace_share_group_dead_letters_total",
+                "Records for dead-letter topics: written, written without their contents (incomplete), or dropped.");
+        metrics.sample(letters.written().sum(), "result", "written");
+        metrics.sample(letters.incomplete().sum(), "result", "incomplete");
+        metrics.sample(letters.dropped().sum(), "result", "dropped");
     }
 
     private static void add(

@@ -2,143 +2,147 @@ package io.millrace.broker.share;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.broker.share.DeadLetterBatches.Letter;
 import io.millrace.coordinator.share.delivery.DeadLetters;
-import io.millrace.protocol.DecompressionLimits;
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.records.LoadedBatch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogSlice;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
-import org.apache.kafka.common.record.internal.AbstractRecords;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the records of a dead-letter topic with Kafka's headers, which name the topic, partition and offset of the
- * original record, the group, and why it was given up (KIP-1191). Reads from disk.
- *
- * @param copies whether the records get key, value and headers of the original ones
- * @param bytesMax maximum size of a batch. A single record may exceed it
+ * original record, the group, and why it was given up (KIP-1191). A record whose contents cannot be copied gets a letter
+ * without them. Reads from disk, and waits for memory.
  */
-record DeadLetterRecords(String groupId, String topic, Partition partition, boolean copies, int bytesMax) {
-    private static final int READ_BYTES = 1 << 20;
+record DeadLetterRecords(String groupId, String topic, Partition partition, DeadLetters letters) {
+    /** Says why a letter lacks key, value and headers of its record. */
+    private static final String OMITTED_HEADER = "millrace.copy.omitted";
 
-    /**
-     * One batch for the dead-letter topic.
-     *
-     * @param nextOffset of the first record that is not in it
-     */
-    record Batch(MemoryRecords records, long nextOffset) {}
+    private static final String DELETED = "The record has been deleted from its topic.";
+    private static final String TOO_LARGE = "The record does not fit into a batch of the dead-letter topic."
+            + " Raise its max.message.bytes, and the heap to eight times that.";
 
-    /** The original records from an offset on, as far as they fit into memory. Some may be missing after compaction. */
-    private record Originals(Map<Long, Record> byOffset, long lastOffset) {}
-
-    Batch next(DeadLetters letters, long firstOffset) {
-        Originals originals =
-                copies ? read(firstOffset, letters.lastOffset()) : new Originals(Map.of(), letters.lastOffset());
-        List<SimpleRecord> records = new ArrayList<>();
-        int size = 0;
-        long offset = firstOffset;
-        for (; offset <= Math.max(firstOffset, originals.lastOffset()); offset++) {
-            SimpleRecord record = record(letters, offset, originals.byOffset().get(offset));
-            size += AbstractRecords.estimateSizeInBytesUpperBound(
-                    RecordBatch.CURRENT_MAGIC_VALUE,
-                    Compression.NONE.type(),
-                    record.key(),
-                    record.value(),
-                    record.headers());
-            if (size > bytesMax && !records.isEmpty()) {
-                break;
+    /** Adds letters that only name their records, until the batches are full. */
+    void addReferences(DeadLetterBatches batches) throws IOException {
+        while (wantsMore(batches, letters.lastOffset())) {
+            if (!batches.add(new Letter(null, null, context(batches.nextOffset()), false), CompressionType.NONE)) {
+                omit(batches, batches.nextOffset(), TOO_LARGE);
             }
-            records.add(record);
         }
-        return new Batch(MemoryRecords.withRecords(Compression.NONE, records.toArray(SimpleRecord[]::new)), offset);
     }
 
-    private SimpleRecord record(DeadLetters letters, long offset, @Nullable Record original) {
-        Map<String, Header> context = new LinkedHashMap<>();
-        header(context, "topic", topic);
-        header(context, "partition", Integer.toString(partition.id().partition()));
-        header(context, "offset", Long.toString(offset));
-        header(context, "group", groupId);
-        header(context, "delivery.count", Integer.toString(letters.deliveryCount()));
-        header(
-                context,
-                "message",
-                letters.isRejected() ? "Offset rejected by client." : "Offset delivery count exceeded the threshold.");
-        List<Header> headers = new ArrayList<>();
-        if (original != null) {
-            for (Header header : original.headers()) {
-                if (!context.containsKey(header.key())) {
-                    headers.add(header);
+    /** Adds letters that say why they lack their contents, up to an offset or until the batches are full. */
+    void omit(DeadLetterBatches batches, long lastOffset, String reason) throws IOException {
+        while (wantsMore(batches, lastOffset)) {
+            List<Header> headers = context(batches.nextOffset());
+            headers.add(new RecordHeader(OMITTED_HEADER, reason.getBytes(UTF_8)));
+            var _ = batches.add(new Letter(null, null, headers, true), CompressionType.NONE);
+        }
+    }
+
+    private boolean wantsMore(DeadLetterBatches batches, long lastOffset) {
+        return !batches.isFull() && batches.nextOffset() <= Math.min(lastOffset, letters.lastOffset());
+    }
+
+    /** Adds letters with key, value and headers of their records, until the batches are full. */
+    void addCopies(DeadLetterBatches batches) throws IOException {
+        while (wantsMore(batches, letters.lastOffset())) {
+            LogSlice slice;
+            try {
+                slice = partition.read(batches.nextOffset(), 1, partition.limit(IsolationLevel.READ_UNCOMMITTED), true);
+            } catch (OffsetOutOfRangeException deleted) {
+                omit(batches, batches.nextOffset(), DELETED);
+                continue;
+            }
+            try {
+                copyFirstBatch(slice, batches);
+            } finally {
+                slice.release();
+            }
+        }
+    }
+
+    private void copyFirstBatch(LogSlice slice, DeadLetterBatches batches) throws IOException {
+        if (slice.sizeInBytes() < RecordBatchFormat.HEADER_SIZE) {
+            omit(batches, batches.nextOffset(), DELETED);
+            return;
+        }
+        ByteBuffer header = read(slice, RecordBatchFormat.HEADER_SIZE);
+        int size = RecordBatchFormat.sizeInBytes(header, 0);
+        long lastOffset = Math.max(batches.nextOffset(), RecordBatchFormat.lastOffset(header, 0));
+        try (LoadedBatch loaded =
+                LoadedBatch.withRecords(size, (_, headerBytes) -> 3 * headerBytes, () -> read(slice, size))) {
+            copy(MemoryRecords.readableRecords(loaded.bytes()).firstBatch(), batches);
+            omit(batches, lastOffset, DELETED);
+        } catch (RecordTooLargeException | InvalidRecordException | CorruptRecordException e) {
+            omit(batches, lastOffset, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static ByteBuffer read(LogSlice slice, int size) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(size);
+        slice.copyTo(bytes, 0);
+        return bytes.flip();
+    }
+
+    private void copy(RecordBatch batch, DeadLetterBatches batches) throws IOException {
+        try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
+            while (wantsMore(batches, letters.lastOffset()) && records.hasNext()) {
+                Record original = records.next();
+                omit(batches, original.offset() - 1, DELETED);
+                if (wantsMore(batches, original.offset()) && !batches.add(letter(original), batch.compressionType())) {
+                    omit(batches, original.offset(), TOO_LARGE);
                 }
             }
         }
-        headers.addAll(context.values());
-        return new SimpleRecord(
-                System.currentTimeMillis(),
-                original == null ? null : original.key(),
-                original == null ? null : original.value(),
-                headers.toArray(Header[]::new));
     }
 
-    private static void header(Map<String, Header> headers, String name, String value) {
-        String key = "__dlq.errors." + name;
-        headers.put(key, new RecordHeader(key, value.getBytes(UTF_8)));
+    /** The record may be an earlier dead letter, whose context is replaced. */
+    private Letter letter(Record original) {
+        List<Header> context = context(original.offset());
+        Stream<Header> own = Stream.of(original.headers())
+                .filter(header ->
+                        context.stream().noneMatch(added -> added.key().equals(header.key())));
+        return new Letter(
+                original.key(),
+                original.value(),
+                Stream.concat(own, context.stream()).toList(),
+                false);
     }
 
-    private Originals read(long firstOffset, long lastOffset) {
-        Map<Long, Record> found = new HashMap<>();
-        long reached = firstOffset;
-        int size = 0;
-        for (RecordBatch batch : readBatches(firstOffset).batches()) {
-            try (CloseableIterator<Record> records =
-                    batch.streamingIterator(BufferSupplier.NO_CACHING, DecompressionLimits.STORED_RECORD_BYTES_MAX)) {
-                while (records.hasNext() && size <= bytesMax) {
-                    Record record = records.next();
-                    reached = record.offset();
-                    if (reached > lastOffset) {
-                        return new Originals(found, lastOffset);
-                    }
-                    if (reached >= firstOffset) {
-                        found.put(reached, record);
-                        size += record.sizeInBytes();
-                    }
-                }
-            }
-            if (size > bytesMax) {
-                return new Originals(found, reached);
-            }
-            reached = batch.lastOffset();
-        }
-        return new Originals(found, Math.min(lastOffset, reached));
+    private List<Header> context(long offset) {
+        return new ArrayList<>(List.of(
+                header("topic", topic),
+                header("partition", Integer.toString(partition.id().partition())),
+                header("offset", Long.toString(offset)),
+                header("group", groupId),
+                header("delivery.count", Integer.toString(letters.deliveryCount())),
+                header(
+                        "message",
+                        letters.isRejected()
+                                ? "Offset rejected by client."
+                                : "Offset delivery count exceeded the threshold.")));
     }
 
-    private MemoryRecords readBatches(long firstOffset) {
-        LogSlice slice =
-                partition.read(firstOffset, READ_BYTES, partition.limit(IsolationLevel.READ_UNCOMMITTED), true);
-        try {
-            ByteBuffer buffer = ByteBuffer.allocate(slice.sizeInBytes());
-            slice.copyTo(buffer, 0);
-            return MemoryRecords.readableRecords(buffer.flip());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } finally {
-            slice.release();
-        }
+    private static Header header(String name, String value) {
+        return new RecordHeader("__dlq.errors." + name, value.getBytes(UTF_8));
     }
 }

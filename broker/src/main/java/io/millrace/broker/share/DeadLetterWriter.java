@@ -1,13 +1,16 @@
 package io.millrace.broker.share;
 
+import io.millrace.broker.share.DeadLetterBatches.Batch;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.delivery.DeadLetters;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.replication.partition.Partition;
+import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.RetriableException;
@@ -23,26 +26,67 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the records that a share group has given up to its dead-letter topic (KIP-1191). If that fails several times,
- * or the topic cannot be used, logs a warning and drops them, so that the group can go on. Blocks; used on virtual
- * threads.
+ * Writes the records that a share group has given up to its dead-letter topic (KIP-1191). While the topic is unavailable, they
+ * stay unfinished. If the topic cannot be used, or refuses even a letter without contents, they are dropped with a warning and
+ * counted, so that the group can go on. Blocks.
+ *
+ * @param finished receives the records that need no further attempt
  */
-record DeadLetterWriter(ShareEnvironment environment) {
+record DeadLetterWriter(
+        ShareEnvironment environment, SharePartitionKey key, Partition source, Consumer<DeadLetters> finished) {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
-    private static final int ATTEMPTS = 5;
-    private static final long RETRY_MS = 500;
     private static final int TIMEOUT_MS = 30_000;
-    private static final int DEFAULT_BATCH_BYTES = 1_000_000;
+    /** An encoded letter is outside the budget of records while it is sent, because the receiver needs that budget, too. */
+    private static final int BATCH_BYTES_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 8, 1, 1 << 30);
 
-    void write(SharePartitionKey key, Partition source, List<DeadLetters> all) {
+    private static final int LARGE_BATCH_BYTES = 2 << 20;
+    /** Lets one writer of the process at a time copy into topics that allow large batches. */
+    private static final Lock LARGE_BATCHES = new ReentrantLock(true);
+
+    /** Adds the next letters to batches. */
+    private interface Contents {
+        void add(DeadLetterRecords records, DeadLetterBatches batches) throws IOException;
+    }
+
+    /** The ways to write letters. A batch that the topic refuses is written again in the next way. */
+    private enum Attempt {
+        TOGETHER,
+        ALONE,
+        WITHOUT_CONTENTS
+    }
+
+    /** Returns false if some of the records need another attempt later. */
+    boolean write(List<DeadLetters> all) {
         DeadLetterSettings settings = environment.settings(key.groupId()).deadLetters();
         String problem = problem(settings, environment.image().get());
-        for (DeadLetters letters : all) {
-            problem = problem == null ? write(key, source, settings, letters) : problem;
-        }
         if (problem != null) {
-            LOG.warn("{}: dropped records that belong in the dead-letter topic {}: {}", key, settings.topic(), problem);
+            drop(settings.topic(), all, problem);
+            return true;
         }
+        if (!environment.image().get().topics().containsKey(settings.topic())) {
+            environment.createDeadLetterTopic().accept(settings.topic());
+            return false;
+        }
+        Contents contents = settings.copiesRecords() ? DeadLetterRecords::addCopies : DeadLetterRecords::addReferences;
+        try {
+            for (DeadLetters letters : all) {
+                write(settings.topic(), letters, contents, Attempt.TOGETHER);
+            }
+            return true;
+        } catch (RetriableException e) {
+            LOG.warn(
+                    "{}: records wait until the dead-letter topic {} is available: {}",
+                    key,
+                    settings.topic(),
+                    e.getMessage());
+        } catch (IOException | RuntimeException e) {
+            LOG.warn(
+                    "{}: records wait, because they cannot be written to the dead-letter topic {}",
+                    key,
+                    settings.topic(),
+                    e);
+        }
+        return false;
     }
 
     /** Returns what keeps the topic from being used, and the next step; null if nothing does. */
@@ -65,59 +109,89 @@ record DeadLetterWriter(ShareEnvironment environment) {
                 : "Set errors.deadletterqueue.group.enable=true for the topic to allow it.";
     }
 
-    private @Nullable String write(
-            SharePartitionKey key, Partition source, DeadLetterSettings settings, DeadLetters letters) {
-        String topic = environment
+    private void write(String topic, DeadLetters letters, Contents contents, Attempt attempt) throws IOException {
+        String sourceTopic = environment
                 .image()
                 .get()
                 .topicNames()
                 .getOrDefault(key.topicId(), key.topicId().toString());
-        DeadLetterRecords records = new DeadLetterRecords(
-                key.groupId(), topic, source, settings.copiesRecords(), batchBytes(settings.topic()));
+        DeadLetterRecords records = new DeadLetterRecords(key.groupId(), sourceTopic, source, letters);
+        int bytesMax = Math.min(BATCH_BYTES_MAX, environment.maxMessageBytes().applyAsInt(topic));
+        Lock lock = bytesMax > LARGE_BATCH_BYTES ? LARGE_BATCHES : new ReentrantLock();
         for (long offset = letters.firstOffset(); offset <= letters.lastOffset(); ) {
-            DeadLetterRecords.Batch batch = records.next(letters, offset);
-            Errors error = produce(settings.topic(), key.partition(), batch.records());
-            if (error != Errors.NONE) {
-                return error.message();
+            DeadLetterBatches batches = new DeadLetterBatches(offset, bytesMax, attempt == Attempt.TOGETHER);
+            lock.lock();
+            try {
+                contents.add(records, batches);
+                for (Batch batch : batches.finish()) {
+                    DeadLetters part = new DeadLetters(
+                            batch.firstOffset(), batch.lastOffset(), letters.deliveryCount(), letters.isRejected());
+                    send(topic, batch, part, contents, attempt);
+                }
+            } finally {
+                lock.unlock();
             }
-            offset = batch.nextOffset();
+            offset = batches.nextOffset();
         }
-        return null;
     }
 
-    private int batchBytes(String topic) {
-        String own = environment
-                .image()
-                .get()
-                .configs(new ConfigResource(ConfigResource.Type.TOPIC, topic))
-                .get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG);
-        return own == null ? DEFAULT_BATCH_BYTES : Integer.parseInt(own.trim());
-    }
-
-    private Errors produce(String topic, int sourcePartition, MemoryRecords records) {
-        Errors error = Errors.UNKNOWN_TOPIC_OR_PARTITION;
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            if (attempt > 0) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS << attempt));
-            }
-            TopicImage found = environment.image().get().topics().get(topic);
-            if (found == null) {
-                environment.createDeadLetterTopic().accept(topic);
-            } else {
-                error = produceOnce(found, sourcePartition % found.partitions().size(), records);
-            }
-            if (error == Errors.NONE || !isTemporary(error)) {
-                return error;
-            }
+    private void send(String topic, Batch batch, DeadLetters part, Contents contents, Attempt attempt)
+            throws IOException {
+        TopicImage found = environment.image().get().topics().get(topic);
+        Errors error = found == null
+                ? Errors.UNKNOWN_TOPIC_OR_PARTITION
+                : produce(found, key.partition() % found.partitions().size(), batch.records());
+        if (error == Errors.NONE) {
+            written(topic, batch);
+            finished.accept(part);
+        } else if (error.exception() instanceof RetriableException && error != Errors.CORRUPT_MESSAGE) {
+            throw error.exception();
+        } else if (attempt == Attempt.TOGETHER && batch.count() > 1) {
+            write(topic, part, contents, Attempt.ALONE);
+        } else if (attempt != Attempt.WITHOUT_CONTENTS) {
+            String reason = "The dead-letter topic has refused the record: " + error.message();
+            write(
+                    topic,
+                    part,
+                    (records, batches) -> records.omit(batches, part.lastOffset(), reason),
+                    Attempt.WITHOUT_CONTENTS);
+        } else {
+            drop(topic, List.of(part), error.message() + " Check cleanup.policy and max.message.bytes of the topic.");
         }
-        return error;
     }
 
-    private static boolean isTemporary(Errors error) {
-        return error.exception() instanceof RetriableException;
+    private void written(String topic, Batch batch) {
+        environment.deadLetterCounts().written().add(batch.count() - batch.omissions());
+        environment.deadLetterCounts().incomplete().add(batch.omissions());
+        if (batch.omissions() > 0) {
+            LOG.warn(
+                    "{}: {} of the records from offset {} to {} are in the dead-letter topic {} without their contents."
+                            + " Their header millrace.copy.omitted says why.",
+                    key,
+                    batch.omissions(),
+                    batch.firstOffset(),
+                    batch.lastOffset(),
+                    topic);
+        }
     }
 
-    private Errors produceOnce(TopicImage topic, int partition, MemoryRecords records) {
+    private void drop(String topic, List<DeadLetters> all, String problem) {
+        long count = all.stream()
+                .mapToLong(letters -> letters.lastOffset() - letters.firstOffset() + 1)
+                .sum();
+        LOG.warn(
+                "{}: dropped {} records from offset {} to {} that belong in the dead-letter topic {}: {}",
+                key,
+                count,
+                all.getFirst().firstOffset(),
+                all.getLast().lastOffset(),
+                topic,
+                problem);
+        environment.deadLetterCounts().dropped().add(count);
+        all.forEach(finished);
+    }
+
+    private Errors produce(TopicImage topic, int partition, MemoryRecords records) {
         int leader = topic.partitions().get(partition).leader();
         if (leader < 0) {
             return Errors.LEADER_NOT_AVAILABLE;

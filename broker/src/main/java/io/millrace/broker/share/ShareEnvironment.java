@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /**
  * What share-partitions use of this broker.
@@ -15,6 +16,7 @@ import java.util.function.Supplier;
  * @param blocking runs work that may block
  * @param deadLetterWriters runs writes to dead-letter topics, which wait for other brokers
  * @param createDeadLetterTopic creates a topic in the background
+ * @param maxMessageBytes finds the {@code max.message.bytes} of a topic
  */
 public record ShareEnvironment(
         ShareStateStore states,
@@ -24,7 +26,9 @@ public record ShareEnvironment(
         WakeTimer timer,
         Executor blocking,
         Executor deadLetterWriters,
-        Consumer<String> createDeadLetterTopic) {
+        Consumer<String> createDeadLetterTopic,
+        ToIntFunction<String> maxMessageBytes,
+        DeadLetterCounts deadLetterCounts) {
     ShareGroupSettings settings(String groupId) {
         return defaults.of(image.get(), groupId);
     }

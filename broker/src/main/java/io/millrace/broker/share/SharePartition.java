@@ -15,6 +15,7 @@ import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;
 import io.millrace.storage.PartitionLog;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -40,6 +41,8 @@ public final class SharePartition {
     /** Time between two attempts to load the state. */
     private static final long RETRY_MS = 500;
 
+    private static final long DEAD_LETTER_RETRY_MS_MAX = 30_000;
+
     private final SharePartitionKey key;
     private final Partition partition;
     private final int leaderEpoch;
@@ -62,8 +65,10 @@ public final class SharePartition {
     private long emptyBefore;
 
     private boolean expiryScheduled;
-    /** Whether records are being written to the dead-letter topic. */
+    /** Whether records are being written to the dead-letter topic, or wait for another attempt. */
     private boolean writingDeadLetters;
+
+    private long deadLetterRetryMs;
     /** To run after this object is closed, once nobody reads the partition any more. Null while somebody does. */
     private @Nullable Runnable onUnused;
 
@@ -249,22 +254,37 @@ public final class SharePartition {
         }
         writingDeadLetters = true;
         environment.deadLetterWriters().execute(() -> {
-            try {
-                new DeadLetterWriter(environment).write(key, partition, letters);
-            } catch (RuntimeException e) {
-                LOG.warn("{}: cannot write to the dead-letter topic", key, e);
-            }
+            List<DeadLetters> finished = new ArrayList<>();
+            boolean isComplete = new DeadLetterWriter(environment, key, partition, finished::add).write(letters);
             synchronized (lock) {
-                writingDeadLetters = false;
-                if (!closed) {
-                    Objects.requireNonNull(deliveries).deadLettersWritten(letters);
+                if (!closed && !finished.isEmpty()) {
+                    Objects.requireNonNull(deliveries).deadLettersWritten(finished);
                     var _ = writer.write();
                     wakeOrWatch();
-                    writeDeadLetters();
-                    closeIfUnused();
+                }
+                if (isComplete) {
+                    deadLetterRetryMs = 0;
+                    continueDeadLetters();
+                } else {
+                    deadLetterRetryMs = Math.clamp(2 * deadLetterRetryMs, RETRY_MS, DEAD_LETTER_RETRY_MS_MAX);
+                    var _ = environment
+                            .timer()
+                            .schedule(
+                                    deadLetterRetryMs,
+                                    () -> environment.blocking().execute(this::continueDeadLetters));
                 }
             }
         });
+    }
+
+    private void continueDeadLetters() {
+        synchronized (lock) {
+            writingDeadLetters = false;
+            if (!isStale()) {
+                writeDeadLetters();
+            }
+            closeIfUnused();
+        }
     }
 
     private CompletableFuture<Errors> writeState() {

@@ -32,6 +32,10 @@ public final class SharePartitions {
         return environment.settings(groupId);
     }
 
+    public DeadLetterCounts deadLetterCounts() {
+        return environment.deadLetterCounts();
+    }
+
     /** Returns the partition for a fetch. If it is new, its state is loaded in the background. */
     public SharePartition open(SharePartitionKey key, Partition partition) {
         SharePartition known = partitions.get(key);

@@ -133,11 +133,15 @@ public final class ShareDeliveries {
         return next < logEndOffset && (next < endOffset || unfinished < limits.recordsMax());
     }
 
-    /** Finishes all records before the start of the log. */
+    /** Finishes the records before the start of the log, except for those that still need their dead letter. */
     public void logStartsAt(long logStartOffset) {
         if (logStartOffset > startOffset) {
             extend(logStartOffset);
-            set(startOffset, logStartOffset - 1, ARCHIVED);
+            for (Range<Delivery> range : window.between(startOffset, logStartOffset - 1)) {
+                if (!(range.value() instanceof Undeliverable)) {
+                    set(range.first(), range.last(), ARCHIVED);
+                }
+            }
             advanceStart();
         }
     }

@@ -60,6 +60,7 @@ final class PermittedDifferences {
             "audit.log.retention.days",
             "auto.replication.enable",
             "console.listen",
+            "console.public.url",
             "default.replication.factor",
             "durability",
             "log.dir.reserve.bytes",

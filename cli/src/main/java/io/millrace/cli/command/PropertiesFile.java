@@ -37,6 +37,13 @@ public final class PropertiesFile {
                         option + ": " + file + " is not in UTF-8 at the key " + printable(key)
                                 + ". Save the file as UTF-8, or write the character as \\uXXXX.");
             }
+            if (value.contains("-----BEGIN ") && !value.contains("-----END ")) {
+                // Its further lines have become keys, which errors and warnings would show.
+                throw new CliException(
+                        ExitCode.USAGE,
+                        option + ": the PEM text of " + key + " in " + file
+                                + " ends too early. End each of its lines but the last with a backslash.");
+            }
             settings.put(key, value);
         }
         return settings;

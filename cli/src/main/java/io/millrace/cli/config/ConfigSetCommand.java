@@ -1,5 +1,6 @@
 package io.millrace.cli.config;
 
+import io.millrace.metadata.config.StaticConfig;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -30,7 +31,9 @@ final class ConfigSetCommand extends ConfigChange {
         if (target.resource().type() == ConfigResource.Type.TOPIC) {
             warnOfKeysWithoutEffect(values.keySet());
         }
-        values.forEach((key, value) -> printResult(
-                "Set " + key + " to " + value + " for " + target.describe() + '.', "key", key, "value", value));
+        values.forEach((key, value) -> {
+            String shown = StaticConfig.isSecret(key) ? "(hidden)" : value;
+            printResult("Set " + key + " to " + shown + " for " + target.describe() + '.', "key", key, "value", shown);
+        });
     }
 }

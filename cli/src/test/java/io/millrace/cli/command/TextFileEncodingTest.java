@@ -56,6 +56,17 @@ class TextFileEncodingTest {
     }
 
     @Test
+    void rejectsPrivateKeyWithoutLineContinuationsAndDoesNotShowIt() throws IOException {
+        String key = "ssl.keystore.key=-----BEGIN PRIVATE KEY-----\nMIGHAgEAMBMGByqG\n-----END PRIVATE KEY-----";
+
+        assertThatThrownBy(() -> PropertiesFile.read("--config", file(key, StandardCharsets.UTF_8)))
+                .hasMessageContaining("the PEM text of ssl.keystore.key")
+                .hasMessageNotContaining("MIGH");
+        assertThat(PropertiesFile.read("--config", file(key.replace("\n", " \\\n"), StandardCharsets.UTF_8)))
+                .containsOnlyKeys("ssl.keystore.key");
+    }
+
+    @Test
     void reportsMissingFileWithItsOption() {
         assertThatThrownBy(() -> PropertiesFile.read("--client-config", directory.resolve("none")))
                 .isInstanceOfSatisfying(

@@ -3,6 +3,7 @@ package io.millrace.broker.metrics.export;
 import io.micrometer.registry.otlp.OtlpMeterRegistry;
 import io.micrometer.registry.otlp.OtlpMetricsSender.Request;
 import io.millrace.broker.metrics.MetricFamily;
+import io.millrace.metadata.config.UrlSecrets;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
@@ -60,18 +61,23 @@ public final class OtlpExporter implements AutoCloseable {
         try {
             post(histograms.addTo(request.getMetricsData(), latest, System.currentTimeMillis()));
             if (!lastProblem.isEmpty()) {
-                LOG.info("Metrics reach {} again", settings.endpoint());
+                LOG.info("Metrics reach {} again", shownEndpoint());
             }
             lastProblem = "";
         } catch (IOException | RuntimeException e) {
             if (!lastProblem.equals(e.toString()) && running) {
                 LOG.warn(
                         "Cannot export metrics to {}: {}. Check metrics.otlp.endpoint and metrics.otlp.headers. The collector must accept OTLP over HTTP, usually on port 4318",
-                        settings.endpoint(),
-                        e.toString());
+                        shownEndpoint(),
+                        UrlSecrets.hide(e.toString()));
             }
             lastProblem = e.toString();
         }
+    }
+
+    /** Some collectors take an API key in the query. */
+    private String shownEndpoint() {
+        return UrlSecrets.hide(settings.endpoint().toString());
     }
 
     /** Unlike the sender of Micrometer, follows no redirect: that would take the headers with the login to another host. */

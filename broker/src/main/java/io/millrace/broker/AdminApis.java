@@ -1,6 +1,7 @@
 package io.millrace.broker;
 
 import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.OfflineReplicas;
 import io.millrace.broker.api.acls.CreateAclsHandler;
 import io.millrace.broker.api.acls.DeleteAclsHandler;
@@ -124,7 +125,8 @@ public final class AdminApis {
         return leader != components.brokerId() || coordinator.leads(partition);
     }
 
-    public static List<ApiHandler<?>> topicsAndConfigs(Components components, HandlerSettings settings) {
+    public static List<ApiHandler<?>> topicsAndConfigs(
+            Components components, HandlerSettings settings, ChangeSubmitter changes) {
         MetadataLog metadata = components.metadata();
         ConfigChangePlanner planner = new ConfigChangePlanner(components.effective());
         return List.of(
@@ -132,8 +134,8 @@ public final class AdminApis {
                 new DeleteTopicsHandler(metadata, settings.deleteTopics()),
                 new CreatePartitionsHandler(metadata, settings.topicDefaults()),
                 new DescribeConfigsHandler(components.brokerId(), metadata, components.effective()),
-                new AlterConfigsHandler(metadata, planner),
-                new IncrementalAlterConfigsHandler(metadata, planner),
+                new AlterConfigsHandler(metadata, planner, changes),
+                new IncrementalAlterConfigsHandler(metadata, planner, changes),
                 new ListConfigResourcesHandler(metadata));
     }
 
@@ -161,9 +163,9 @@ public final class AdminApis {
                 new UnregisterBrokerHandler(metadata));
     }
 
-    public static List<ApiHandler<?>> users(MetadataLog metadata) {
+    public static List<ApiHandler<?>> users(MetadataLog metadata, ChangeSubmitter changes) {
         return List.of(
-                new DescribeUserScramCredentialsHandler(metadata), new AlterUserScramCredentialsHandler(metadata));
+                new DescribeUserScramCredentialsHandler(metadata), new AlterUserScramCredentialsHandler(changes));
     }
 
     public static List<ApiHandler<?>> acls(MetadataLog metadata, Authorizer authorizer) {

@@ -1,19 +1,31 @@
 package io.millrace.broker;
 
+import io.millrace.broker.access.Administrators;
+import io.millrace.broker.access.ListenerLogins;
+import io.millrace.broker.access.LockoutGuard;
+import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.console.ConsoleSecurity;
 import io.millrace.broker.network.NetworkServer;
 import io.millrace.broker.network.SaslListener;
 import io.millrace.broker.network.TlsListener;
 import io.millrace.broker.network.peer.PlainPeerSockets;
+import io.millrace.broker.settings.AclSettings;
+import io.millrace.broker.settings.KeyStoreUpdates;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.config.ListenerKeys;
+import io.millrace.metadata.config.keys.BrokerSaslKeys;
+import io.millrace.metadata.config.keys.BrokerTlsKeys;
+import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import io.millrace.security.BrokerKey;
 import io.millrace.security.ClusterSecrets;
+import io.millrace.security.sasl.ConfiguredUsers;
 import io.millrace.security.tls.BrokerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +88,43 @@ final class BrokerListeners implements AutoCloseable {
                         listener.name(), network.listen(listener.name(), listener.address(), encrypted, authenticated));
             }
         }
+    }
+
+    /**
+     * Creates the way for clients' changes of configurations and users, and follows the dynamic key stores from now on.
+     *
+     * @throws IOException if the certificate in the configuration file cannot be used
+     */
+    ChangeSubmitter changes(MetadataLog metadata, int brokerId, Executor blocking) throws IOException {
+        ChangeSubmitter changes = ChangeSubmitter.to(metadata);
+        List<ListenerLogins> ways = new ArrayList<>();
+        for (ListenerConfig listener : config.listeners()) {
+            ways.add(waysToLogIn(listener));
+            if (tls != null && listener.isTls()) {
+                KeyStoreUpdates stores = new KeyStoreUpdates(
+                        tls.clients(listener),
+                        dynamic -> tls.settings(listener, dynamic),
+                        metadata,
+                        brokerId,
+                        blocking,
+                        changes);
+                metadata.subscribe(stores);
+                changes = stores;
+            }
+        }
+        return new LockoutGuard(
+                metadata, new Administrators(AclSettings.of(config.values()).superUsers(), ways), changes);
+    }
+
+    private ListenerLogins waysToLogIn(ListenerConfig listener) {
+        ConfigValues values = ListenerKeys.values(config.properties(), listener.name());
+        return new ListenerLogins(
+                listener.isSasl() ? values.list(BrokerSaslKeys.MECHANISMS) : List.of(),
+                listener.isSasl()
+                        ? ListenerConfigParser.configuredUsers(
+                                listener.name(), config.properties().values())
+                        : ConfiguredUsers.NONE,
+                listener.isTls() ? values.string(BrokerTlsKeys.CLIENT_AUTH) : "none");
     }
 
     ConsoleSecurity firstSecurity() {

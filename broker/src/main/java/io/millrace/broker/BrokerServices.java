@@ -1,6 +1,7 @@
 package io.millrace.broker;
 
 import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.records.FetchSessions;
 import io.millrace.broker.api.records.RecordApis;
 import io.millrace.broker.api.transactions.ProducerIds;
@@ -27,13 +28,18 @@ public record BrokerServices(
         TransactionCoordinator transactions,
         ProducerIds producerIds,
         TransactionVerifier verifier) {
-    /** All handlers except those for ApiVersions and for the metadata quorum, which simulated brokers do not have. */
+    /** For a broker without listeners and key stores, which checks changes by the metadata alone. */
     public List<ApiHandler<?>> handlers(HandlerSettings settings, StateBudget fetchSessions) {
+        return handlers(settings, fetchSessions, ChangeSubmitter.to(components.metadata()));
+    }
+
+    /** All handlers except those for ApiVersions and for the metadata quorum, which simulated brokers do not have. */
+    public List<ApiHandler<?>> handlers(HandlerSettings settings, StateBudget fetchSessions, ChangeSubmitter changes) {
         List<ApiHandler<?>> handlers = new ArrayList<>();
         handlers.addAll(AdminApis.cluster(components, settings, transactions));
-        handlers.addAll(AdminApis.topicsAndConfigs(components, settings));
+        handlers.addAll(AdminApis.topicsAndConfigs(components, settings, changes));
         handlers.addAll(AdminApis.controller(components));
-        handlers.addAll(AdminApis.users(components.metadata()));
+        handlers.addAll(AdminApis.users(components.metadata(), changes));
         handlers.addAll(AdminApis.authentication());
         handlers.addAll(AdminApis.groups(components));
         handlers.addAll(AdminApis.streams(components, settings));

@@ -385,8 +385,10 @@ final class BrokerStartup {
             ClusterActivity activity)
             throws IOException {
         HandlerSettings settings = HandlerSettings.of(values);
-        List<ApiHandler<?>> handlers =
-                new ArrayList<>(services.handlers(settings, metadata.memory().budget(StateKind.FETCH_SESSIONS)));
+        List<ApiHandler<?>> handlers = new ArrayList<>(services.handlers(
+                settings,
+                metadata.memory().budget(StateKind.FETCH_SESSIONS),
+                network.listeners().changes(metadata.log(), metadata.brokerId(), blocking)));
         handlers.addAll(AdminApis.acls(metadata.log(), network.server().authorizer()));
         handlers.addAll(DelegationTokenSetup.requests(values, metadata.log()).handlers());
         handlers.addAll(shares.handlers(services.components().groups()));

@@ -3,6 +3,7 @@ package io.millrace.broker;
 import io.millrace.broker.network.TlsListener;
 import io.millrace.broker.network.peer.TlsPeerSockets;
 import io.millrace.metadata.config.ListenerKeys;
+import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
@@ -26,6 +27,9 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 final class TlsSetup {
     private final BrokerConfig config;
     private final BrokerTls brokers;
+    /** By the name of the listener. Guarded by this object, as the field below. */
+    private final Map<String, ListenerTls> clients = new HashMap<>();
+
     private ClusterSecrets secrets;
 
     /** @throws IOException if this broker needs the cluster key and does not have it */
@@ -38,7 +42,7 @@ final class TlsSetup {
         this.brokers = new BrokerTls(secrets.key());
     }
 
-    ClusterKey clusterKey() {
+    synchronized ClusterKey clusterKey() {
         return secrets.key();
     }
 
@@ -53,16 +57,33 @@ final class TlsSetup {
 
     /** @throws IOException if the listener's certificate cannot be used */
     TlsListener listener(ListenerConfig listener) throws IOException {
-        return new TlsListener(new ListenerTls(listener.name(), settings(listener)), brokers);
+        return new TlsListener(clients(listener), brokers);
+    }
+
+    /** The TLS of a listener, which need not be open yet. It starts with the stores of the configuration file. */
+    synchronized ListenerTls clients(ListenerConfig listener) throws IOException {
+        ListenerTls tls = clients.get(listener.name());
+        if (tls == null) {
+            tls = new ListenerTls(listener.name(), settings(listener, Map.of()));
+            clients.put(listener.name(), tls);
+        }
+        return tls;
     }
 
     /** The certificate that clients of a listener have to trust, in PEM format. */
     String issuer(ListenerConfig listener) throws IOException {
-        return new ListenerTls(listener.name(), settings(listener)).issuer();
+        return clients(listener).issuer();
     }
 
-    private Map<String, Object> settings(ListenerConfig listener) throws IOException {
+    /** @param dynamic the dynamic configuration of this broker, whose stores replace those of the file */
+    synchronized Map<String, Object> settings(ListenerConfig listener, Map<String, String> dynamic) throws IOException {
         Map<String, Object> settings = configured(config, listener.name());
+        for (String key : BrokerTlsKeys.STORES) {
+            String text = dynamic.get(ListenerKeys.name(listener.name(), key));
+            if (text != null) {
+                settings.put(key, BrokerConfigs.catalogue().parse(key, text));
+            }
+        }
         // SASL clients authenticate with a password. They need a certificate only if that is set for this very
         // listener.
         String clientAuth = ListenerKeys.name(listener.name(), BrokerTlsKeys.CLIENT_AUTH);
@@ -74,6 +95,9 @@ final class TlsSetup {
             settings.put(
                     BrokerTlsKeys.KEYSTORE, clusterIssuedCertificate(listener).toString());
             settings.put(BrokerTlsKeys.KEYSTORE_TYPE, "PEM");
+            // The operator's own certificate has other names.
+            settings.put(BrokerTlsKeys.ALLOW_DN_CHANGES, true);
+            settings.put(BrokerTlsKeys.ALLOW_SAN_CHANGES, true);
         }
         return settings;
     }

@@ -206,6 +206,9 @@ final class BrokerKeyEffects {
                 "uri",
                 config -> TlsSetup.configured(config, "TLS").getOrDefault("ssl.principal.alternative.name", ""),
                 "uri");
+        for (String key : List.of("ssl.allow.dn.changes", "ssl.allow.san.changes")) {
+            add(key, "true", config -> TlsSetup.configured(config, "TLS").getOrDefault(key, ""), true);
+        }
         add(
                 "ssl.client.auth",
                 "requested",

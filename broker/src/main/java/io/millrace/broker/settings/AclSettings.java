@@ -3,9 +3,7 @@ package io.millrace.broker.settings;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.security.acl.Principals;
-import java.util.Arrays;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
@@ -17,15 +15,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 public record AclSettings(Set<KafkaPrincipal> superUsers, boolean allowIfNoAclFound) {
     public static AclSettings of(ConfigValues values) {
         return new AclSettings(
-                principals(values.string(BrokerAclKeys.SUPER_USERS)), values.bool(BrokerAclKeys.ALLOW_IF_NO_ACL_FOUND));
-    }
-
-    /** @param text principals separated by semicolons */
-    static Set<KafkaPrincipal> principals(String text) {
-        return Arrays.stream(text.split(";", -1))
-                .map(String::strip)
-                .filter(principal -> !principal.isEmpty())
-                .map(Principals::parse)
-                .collect(Collectors.toUnmodifiableSet());
+                Principals.parseList(values.string(BrokerAclKeys.SUPER_USERS)),
+                values.bool(BrokerAclKeys.ALLOW_IF_NO_ACL_FOUND));
     }
 }

@@ -7,6 +7,7 @@ import io.millrace.metadata.access.AccessImage;
 import io.millrace.metadata.command.AgreedBrokerKey;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
 import io.millrace.security.acl.Authorizer;
+import io.millrace.security.acl.Principals;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -79,7 +80,7 @@ public final class AuthorizerUpdates implements MetadataLog.ImageListener {
         for (String broker : List.of("", Integer.toString(brokerId))) {
             String added = image.configs(new ConfigResource(ConfigResource.Type.BROKER, broker))
                     .getOrDefault(BrokerAclKeys.SUPER_USERS, "");
-            superUsers.addAll(AclSettings.principals(added));
+            superUsers.addAll(Principals.parseList(added));
         }
         return superUsers;
     }

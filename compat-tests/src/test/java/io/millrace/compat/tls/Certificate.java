@@ -21,7 +21,7 @@ import java.util.List;
  * @param key file with the private key only, for clients that need it in a separate file
  */
 record Certificate(Path pem, Path certificate, Path key) {
-    private static final String PASSWORD = "only-for-this-test";
+    static final String PASSWORD = "only-for-this-test";
     private static final Base64.Encoder BASE64 = Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
 
     /**

@@ -3,6 +3,7 @@ package io.millrace.metadata.config;
 import io.millrace.metadata.config.keys.BrokerConfigConflicts;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerReplicationKeys;
+import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigKey.Scope;
 import io.millrace.metadata.config.keys.ConfigValues;
@@ -32,7 +33,10 @@ final class DynamicBrokerConfigRules {
     static void check(String broker, ConfigValues current, Map<String, String> set, List<String> remove) {
         List<String> readOnly = withScope(Scope.READ_ONLY, set, remove);
         if (!readOnly.isEmpty()) {
-            throw new InvalidRequestException("Cannot update these configs dynamically: " + readOnly);
+            throw new InvalidRequestException("Cannot update these configs dynamically: " + readOnly
+                    + (readOnly.stream().anyMatch(BrokerTlsKeys.STORES::contains)
+                            ? ". Change key and trust stores for one listener of one broker, as listener.name.NAME.KEY"
+                            : ""));
         }
         List<String> perBroker = withScope(Scope.PER_BROKER, set, remove);
         if (broker.isEmpty() && !perBroker.isEmpty()) {

@@ -3,6 +3,7 @@ package io.millrace.metadata.config;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerQuotaKeys;
 import io.millrace.metadata.config.keys.BrokerSaslKeys;
+import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
 import java.util.List;
@@ -70,7 +71,7 @@ public final class ListenerKeys {
                 .map(prefix -> name.indexOf(prefix, PREFIX.length()))
                 .filter(index -> index > 0)
                 .flatMap(index -> BrokerConfigs.catalogue().find(name.substring(index + 1)).stream())
-                .map(key -> key.withName(name))
+                .map(key -> (BrokerTlsKeys.STORES.contains(key.name()) ? key.perBroker() : key).withName(name))
                 .findFirst();
     }
 }

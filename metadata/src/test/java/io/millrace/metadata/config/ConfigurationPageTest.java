@@ -62,7 +62,7 @@ class ConfigurationPageTest {
             |---|---|
             | Broker keys | In the file of `--config`, with `--set KEY=VALUE`, or in the environment: `%s` sets `num.partitions` |
             | Broker keys with the update mode `per-broker` or `cluster-wide` | Also while the broker runs, with Kafka's tools; `cluster-wide` ones also as the default of all brokers |
-            | `ssl.*`, `sasl.*`, `max.connections` and `max.connection.creation.rate` of one listener | As `listener.name.NAME.KEY`, with the name of the listener in lower case |
+            | `ssl.*`, `sasl.*`, `max.connections` and `max.connection.creation.rate` of one listener | As `listener.name.NAME.KEY`, with the name of the listener in lower case. Its [key and trust store](security.md#server-certificates) can also be changed while the broker runs |
             | Topic keys and group keys | For each topic or group. The broker key in the same line holds the default |
 
             ## Use a configuration file of Apache Kafka

@@ -1,10 +1,22 @@
 package io.millrace.security.acl;
 
+import java.util.Arrays;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** Reads principals in Kafka's notation, such as {@code User:ann}. */
 public final class Principals {
     private Principals() {}
+
+    /** @param text principals separated by semicolons, as in {@code super.users} */
+    public static Set<KafkaPrincipal> parseList(String text) {
+        return Arrays.stream(text.split(";", -1))
+                .map(String::strip)
+                .filter(principal -> !principal.isEmpty())
+                .map(Principals::parse)
+                .collect(Collectors.toUnmodifiableSet());
+    }
 
     /** @throws IllegalArgumentException if the text is not a type, a colon and a name */
     public static KafkaPrincipal parse(String text) {

@@ -67,7 +67,7 @@ public final class ConfiguredUsers {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    boolean contains(String name) {
+    public boolean contains(String name) {
         return passwords.containsKey(name);
     }
 

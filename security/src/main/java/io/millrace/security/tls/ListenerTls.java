@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -27,6 +29,7 @@ import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,11 +48,13 @@ public final class ListenerTls {
     }
 
     private final String listener;
-    private final Map<String, Object> settings;
     private final SslPrincipalMapper principalMapper;
     private final Optional<AlternativeName> principalName;
     private volatile DefaultSslEngineFactory engines;
-    private volatile String lastProblem = "";
+    /** The stores that should be in use. Guarded by this object, as the field below. */
+    private Map<String, Object> settings;
+
+    private String lastProblem = "";
 
     /**
      * @param settings values of Kafka's ssl.* keys, as far as they are configured
@@ -63,10 +68,19 @@ public final class ListenerTls {
                     settings.getOrDefault(BrokerSecurityConfigs.SSL_PRINCIPAL_MAPPING_RULES_CONFIG, "DEFAULT")));
             principalName =
                     AlternativeName.of(String.valueOf(settings.getOrDefault(BrokerTlsKeys.PRINCIPAL_NAMES, "none")));
-            engines = load();
+            engines = load(this.settings);
         } catch (KafkaException | IllegalArgumentException e) {
-            throw new IOException("Invalid TLS configuration (ssl.*) of listener " + listener + ": " + message(e), e);
+            throw invalid(message(e), e);
         }
+    }
+
+    private IOException invalid(String problem, @Nullable Exception cause) {
+        return new IOException("Invalid TLS configuration (ssl.*) of listener " + listener + ": " + problem, cause);
+    }
+
+    /** The name of the listener. */
+    public String listener() {
+        return listener;
     }
 
     /** Adds defaults, and the store type of PEM files, which need no configured type. */
@@ -93,7 +107,7 @@ public final class ListenerTls {
         }
     }
 
-    private DefaultSslEngineFactory load() {
+    private static DefaultSslEngineFactory load(Map<String, Object> settings) {
         DefaultSslEngineFactory factory = new DefaultSslEngineFactory();
         factory.configure(settings);
         if (factory.keystore() == null) {
@@ -106,16 +120,80 @@ public final class ListenerTls {
     }
 
     /**
+     * Checks that other stores can be loaded, and that clients can verify the new certificate with the names that they use. Blocks on the disk.
+     *
+     * @throws IOException as the constructor
+     */
+    public synchronized void check(Map<String, Object> changed) throws IOException {
+        try {
+            DefaultSslEngineFactory candidate = load(withDefaults(changed));
+            if (engines.truststore() == null && candidate.truststore() != null) {
+                throw invalid(
+                        "it has started without a trust store. Add one to the configuration file, and restart", null);
+            }
+            CertificateNames now = CertificateNames.of(Objects.requireNonNull(engines.keystore()));
+            CertificateNames next = CertificateNames.of(Objects.requireNonNull(candidate.keystore()));
+            if (next.subjects().isEmpty()) {
+                throw invalid("the key store has no private key with a certificate", null);
+            }
+            if (!next.subjects().equals(now.subjects()) && !allows(BrokerTlsKeys.ALLOW_DN_CHANGES, changed)) {
+                throw otherNames("subject", next.subjects(), now.subjects(), BrokerTlsKeys.ALLOW_DN_CHANGES);
+            }
+            if (!next.alternatives().containsAll(now.alternatives())
+                    && !allows(BrokerTlsKeys.ALLOW_SAN_CHANGES, changed)) {
+                throw otherNames(
+                        "alternative names", next.alternatives(), now.alternatives(), BrokerTlsKeys.ALLOW_SAN_CHANGES);
+            }
+        } catch (KafkaException | IllegalArgumentException | GeneralSecurityException e) {
+            throw invalid(message(e), e);
+        }
+    }
+
+    private boolean allows(String key, Map<String, Object> changed) {
+        return Boolean.TRUE.equals(settings.get(key)) || Boolean.TRUE.equals(changed.get(key));
+    }
+
+    private IOException otherNames(String kind, Set<?> next, Set<?> now, String key) {
+        return invalid(
+                "the new certificate has the " + kind + ' ' + next + " instead of " + now
+                        + ". Keep the names, or start the broker with " + key + "=true",
+                null);
+    }
+
+    /** Whether other settings name another trust store. */
+    public synchronized boolean changesTrustStore(Map<String, Object> changed) {
+        return Stream.of(BrokerTlsKeys.TRUSTSTORE, BrokerTlsKeys.TRUSTED)
+                .anyMatch(key -> !Objects.equals(settings.get(key), changed.get(key)));
+    }
+
+    /**
+     * Loads the stores of other or the same settings, for new connections. Blocks on the disk.
+     *
+     * @throws IOException as the constructor. The old stores stay in use until {@link #refresh} can load the new ones
+     */
+    public synchronized void reconfigure(Map<String, Object> changed) throws IOException {
+        settings = withDefaults(changed);
+        try {
+            engines = load(settings);
+            lastProblem = "";
+            LOG.info("Listener {}: loaded the key store and trust store of the dynamic configuration", listener);
+        } catch (KafkaException | IllegalArgumentException e) {
+            lastProblem = message(e);
+            throw invalid(lastProblem, e);
+        }
+    }
+
+    /**
      * Loads changed key and trust stores, for new connections. Keeps the old ones if that fails. Blocks on the disk.
      */
-    public void refresh() {
+    public synchronized void refresh() {
         try {
             if (engines.shouldBeRebuilt(settings)) {
-                engines = load();
+                engines = load(settings);
                 LOG.info("Listener {}: loaded the changed key store or trust store", listener);
             }
             lastProblem = "";
-        } catch (KafkaException e) {
+        } catch (KafkaException | IllegalArgumentException e) {
             String problem = message(e);
             if (!problem.equals(lastProblem)) {
                 LOG.warn(

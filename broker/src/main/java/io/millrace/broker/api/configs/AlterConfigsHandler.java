@@ -1,6 +1,7 @@
 package io.millrace.broker.api.configs;
 
 import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.api.configs.ConfigChanges.ResourceChange;
@@ -25,10 +26,12 @@ import org.jspecify.annotations.Nullable;
 public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequestData> {
     private final MetadataLog metadata;
     private final ConfigChangePlanner planner;
+    private final ChangeSubmitter submitter;
 
-    public AlterConfigsHandler(MetadataLog metadata, ConfigChangePlanner planner) {
+    public AlterConfigsHandler(MetadataLog metadata, ConfigChangePlanner planner, ChangeSubmitter submitter) {
         this.metadata = metadata;
         this.planner = planner;
+        this.submitter = submitter;
     }
 
     @Override
@@ -45,7 +48,7 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
     public CompletionStage<AlterConfigsResponseData> handle(RequestContext context, AlterConfigsRequestData request) {
         List<ResourceChange> changes =
                 request.resources().stream().map(this::change).toList();
-        return new ConfigChanges(metadata, request.validateOnly())
+        return new ConfigChanges(metadata, submitter, context, request.validateOnly())
                 .apply(changes)
                 .thenApply(results -> new AlterConfigsResponseData()
                         .setResponses(results.stream()

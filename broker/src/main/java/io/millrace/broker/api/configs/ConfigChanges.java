@@ -1,7 +1,9 @@
 package io.millrace.broker.api.configs;
 
+import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.Futures;
+import io.millrace.broker.api.RequestContext;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
@@ -26,13 +28,14 @@ import org.slf4j.LoggerFactory;
 public final class ConfigChanges {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigChanges.class);
 
-    /** These requests have no timeout of their own. */
-    private static final long TIMEOUT_MS = 30_000;
-
     private final MetadataLog metadata;
+    private final ChangeSubmitter submitter;
+    private final RequestContext context;
     private final boolean validateOnly;
 
-    ConfigChanges(MetadataLog metadata, boolean validateOnly) {
+    ConfigChanges(MetadataLog metadata, ChangeSubmitter submitter, RequestContext context, boolean validateOnly) {
+        this.submitter = submitter;
+        this.context = context;
         this.metadata = metadata;
         this.validateOnly = validateOnly;
     }
@@ -108,12 +111,13 @@ public final class ConfigChanges {
     }
 
     private CompletableFuture<ApiError> submit(ConfigChange change) {
-        boolean isEmpty = change.set().isEmpty() && change.remove().isEmpty();
-        if (validateOnly || isEmpty) {
+        if (change.set().isEmpty() && change.remove().isEmpty()) {
             return CompletableFuture.completedFuture(ApiError.NONE);
         }
-        warnOfKeysWithoutEffect(change.resource(), change.set().keySet());
-        return CommandResults.submit(metadata, new ChangeConfigs(List.of(change)), TIMEOUT_MS);
+        if (!validateOnly) {
+            warnOfKeysWithoutEffect(change.resource(), change.set().keySet());
+        }
+        return submitter.submit(context, new ChangeConfigs(List.of(change)), validateOnly);
     }
 
     /** @param keys that a client sets */

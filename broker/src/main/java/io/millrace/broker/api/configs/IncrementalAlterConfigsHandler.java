@@ -1,6 +1,7 @@
 package io.millrace.broker.api.configs;
 
 import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.api.configs.ConfigChanges.ResourceChange;
@@ -27,10 +28,13 @@ import org.apache.kafka.common.protocol.ApiKeys;
 public final class IncrementalAlterConfigsHandler implements ApiHandler<IncrementalAlterConfigsRequestData> {
     private final MetadataLog metadata;
     private final ConfigChangePlanner planner;
+    private final ChangeSubmitter submitter;
 
-    public IncrementalAlterConfigsHandler(MetadataLog metadata, ConfigChangePlanner planner) {
+    public IncrementalAlterConfigsHandler(
+            MetadataLog metadata, ConfigChangePlanner planner, ChangeSubmitter submitter) {
         this.metadata = metadata;
         this.planner = planner;
+        this.submitter = submitter;
     }
 
     @Override
@@ -48,7 +52,7 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<Incremen
             RequestContext context, IncrementalAlterConfigsRequestData request) {
         List<ResourceChange> changes =
                 request.resources().stream().map(this::change).toList();
-        return new ConfigChanges(metadata, request.validateOnly())
+        return new ConfigChanges(metadata, submitter, context, request.validateOnly())
                 .apply(changes)
                 .thenApply(results -> new IncrementalAlterConfigsResponseData()
                         .setResponses(results.stream()

@@ -1,13 +1,13 @@
 package io.millrace.broker.api.users;
 
 import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.Futures;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.DeleteScramCredential;
 import io.millrace.metadata.MetadataCommand.SetScramCredential;
-import io.millrace.metadata.MetadataLog;
 import io.millrace.security.sasl.Passwords;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,15 +33,13 @@ import org.apache.kafka.common.requests.ApiError;
  * request names a user twice, that user is not changed. Clients send salted hashes, never the password itself.
  */
 public final class AlterUserScramCredentialsHandler implements ApiHandler<AlterUserScramCredentialsRequestData> {
-    private static final int TIMEOUT_MS = 30_000;
-
     /** Limits the length of user names and salts. Kafka has no such limit. */
     private static final int LENGTH_MAX = 1024;
 
-    private final MetadataLog metadata;
+    private final ChangeSubmitter submitter;
 
-    public AlterUserScramCredentialsHandler(MetadataLog metadata) {
-        this.metadata = metadata;
+    public AlterUserScramCredentialsHandler(ChangeSubmitter submitter) {
+        this.submitter = submitter;
     }
 
     @Override
@@ -61,7 +59,7 @@ public final class AlterUserScramCredentialsHandler implements ApiHandler<AlterU
         request.deletions().forEach(credential -> add(changes, credential.name(), () -> deletion(credential)));
         request.upsertions().forEach(credential -> add(changes, credential.name(), () -> upsertion(credential)));
         List<CompletableFuture<AlterUserScramCredentialsResult>> results = changes.entrySet().stream()
-                .map(change -> submit(change.getValue()).thenApply(error -> result(change.getKey(), error)))
+                .map(change -> submit(context, change.getValue()).thenApply(error -> result(change.getKey(), error)))
                 .toList();
         return Futures.collect(results).thenApply(new AlterUserScramCredentialsResponseData()::setResults);
     }
@@ -74,9 +72,9 @@ public final class AlterUserScramCredentialsHandler implements ApiHandler<AlterU
         });
     }
 
-    private CompletableFuture<ApiError> submit(Supplier<MetadataCommand> change) {
+    private CompletableFuture<ApiError> submit(RequestContext context, Supplier<MetadataCommand> change) {
         try {
-            return CommandResults.submit(metadata, change.get(), TIMEOUT_MS);
+            return submitter.submit(context, change.get(), false);
         } catch (ApiException e) {
             return CompletableFuture.completedFuture(ApiError.fromThrowable(e));
         }

@@ -2,6 +2,7 @@ package io.millrace.broker.api.configs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.TestCluster;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.ConfigChangePlanner;
@@ -237,7 +238,8 @@ class ConfigHandlersTest {
     }
 
     private Errors incremental(IncrementalAlterConfigsRequestData request) throws Exception {
-        var handler = new IncrementalAlterConfigsHandler(cluster.metadata, new ConfigChangePlanner(effective));
+        var handler = new IncrementalAlterConfigsHandler(
+                cluster.metadata, new ConfigChangePlanner(effective), ChangeSubmitter.to(cluster.metadata));
         return Errors.forCode(TestCluster.send(handler, 1, request, IncrementalAlterConfigsResponseData.class)
                 .responses()
                 .getFirst()
@@ -259,7 +261,8 @@ class ConfigHandlersTest {
         for (var resource : resources) {
             request.resources().add(resource);
         }
-        var handler = new AlterConfigsHandler(cluster.metadata, new ConfigChangePlanner(effective));
+        var handler = new AlterConfigsHandler(
+                cluster.metadata, new ConfigChangePlanner(effective), ChangeSubmitter.to(cluster.metadata));
         return TestCluster.send(handler, 2, request, AlterConfigsResponseData.class).responses().stream()
                 .map(response -> Errors.forCode(response.errorCode()))
                 .toList();

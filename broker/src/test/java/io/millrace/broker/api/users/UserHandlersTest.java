@@ -2,6 +2,7 @@ package io.millrace.broker.api.users;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.TestCluster;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
@@ -32,7 +33,7 @@ class UserHandlersTest {
     private Errors set(ScramCredentialUpsertion password) throws Exception {
         var request = new AlterUserScramCredentialsRequestData().setUpsertions(List.of(password));
         var response = TestCluster.send(
-                new AlterUserScramCredentialsHandler(cluster.metadata),
+                new AlterUserScramCredentialsHandler(ChangeSubmitter.to(cluster.metadata)),
                 0,
                 request,
                 AlterUserScramCredentialsResponseData.class);

@@ -1,6 +1,7 @@
 package io.millrace.metadata.config.keys;
 
 import static io.millrace.metadata.config.keys.ConfigKey.broker;
+import static org.apache.kafka.common.config.ConfigDef.Type.BOOLEAN;
 import static org.apache.kafka.common.config.ConfigDef.Type.LIST;
 import static org.apache.kafka.common.config.ConfigDef.Type.PASSWORD;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
@@ -21,11 +22,18 @@ public final class BrokerTlsKeys {
     public static final String TRUSTSTORE = "ssl.truststore.location";
     public static final String TRUSTSTORE_TYPE = "ssl.truststore.type";
     public static final String TRUSTED = "ssl.truststore.certificates";
+    public static final String ALLOW_DN_CHANGES = "ssl.allow.dn.changes";
+    public static final String ALLOW_SAN_CHANGES = "ssl.allow.san.changes";
+
+    /** The keys that can be changed for one listener of one broker while it runs. */
+    public static final List<String> STORES = Stream.concat(keystore().stream(), truststore().stream())
+            .map(ConfigKey::name)
+            .toList();
 
     private BrokerTlsKeys() {}
 
     static List<ConfigKey> tls() {
-        return Stream.of(keystore(), truststore(), protocols())
+        return Stream.of(keystore(), truststore(), storeChanges(), protocols())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -70,6 +78,16 @@ public final class BrokerTlsKeys {
                 secret(TRUSTED)
                         .doc("Certificates of the authorities that sign client certificates, in PEM format. Set it"
                                 + " instead of ssl.truststore.location to use them without a file."));
+    }
+
+    private static List<ConfigKey> storeChanges() {
+        return List.of(
+                broker(ALLOW_DN_CHANGES, BOOLEAN, "false", ValidValues.any())
+                        .doc("Lets a key store that a client sets while the broker runs have a certificate with another"
+                                + " subject. Enable it if your authority changes the subject at a renewal."),
+                broker(ALLOW_SAN_CHANGES, BOOLEAN, "false", ValidValues.any())
+                        .doc("Lets a key store that a client sets while the broker runs lack alternative names of the"
+                                + " present certificate. Enable it to drop a host name that no client uses."));
     }
 
     private static List<ConfigKey> protocols() {

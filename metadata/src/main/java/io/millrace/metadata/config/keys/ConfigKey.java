@@ -79,6 +79,10 @@ public record ConfigKey(
         return new ConfigKey(name, type, defaultValue, validValues, newScope, brokerKeys, hasEffect, doc);
     }
 
+    public ConfigKey perBroker() {
+        return scope(Scope.PER_BROKER);
+    }
+
     ConfigKey clusterWide() {
         return scope(Scope.CLUSTER_WIDE);
     }

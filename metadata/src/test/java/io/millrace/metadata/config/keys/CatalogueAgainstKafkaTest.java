@@ -85,7 +85,7 @@ class CatalogueAgainstKafkaTest {
             "socket.receive.buffer.bytes",
             "socket.send.buffer.bytes");
 
-    /** Keys that Kafka can change per broker and Millrace cannot. A changed certificate file is read again without a change of keys. */
+    /** Keys that Kafka can change per broker and Millrace cannot. Key and trust stores change with the prefix of a listener only. */
     private static boolean isLessDynamic(String name) {
         return name.equals("listeners")
                 || name.equals("listener.security.protocol.map")

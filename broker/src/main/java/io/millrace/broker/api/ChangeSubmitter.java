@@ -1,0 +1,25 @@
+package io.millrace.broker.api;
+
+import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.MetadataLog;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.requests.ApiError;
+
+/**
+ * Submits a client's change of configurations or users. Implementations add the checks that depend on this broker's listeners and
+ * files, which a metadata command must not.
+ */
+public interface ChangeSubmitter {
+    /** These requests have no timeout of their own. */
+    long TIMEOUT_MS = 30_000;
+
+    /** @param validateOnly whether the change is only checked */
+    CompletableFuture<ApiError> submit(RequestContext context, MetadataCommand change, boolean validateOnly);
+
+    /** Submits each change without further checks. */
+    static ChangeSubmitter to(MetadataLog metadata) {
+        return (_, change, validateOnly) -> validateOnly
+                ? CompletableFuture.completedFuture(ApiError.NONE)
+                : CommandResults.submit(metadata, change, TIMEOUT_MS);
+    }
+}

@@ -3,6 +3,8 @@ package io.millrace.compat.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.millrace.compat.Checkout;
+import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.FreePort;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.Prerequisite;
@@ -18,6 +20,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -147,6 +150,57 @@ class ConsoleIT {
         } finally {
             delete(topic);
         }
+    }
+
+    @Test
+    void downloadsRecordsThatTheProduceCommandSendsUnchanged(@TempDir Path folder) throws Exception {
+        JavaClients clients = new JavaClients(broker.bootstrap());
+        String topic = clients.createTopic("downloaded", 1);
+        String copy = clients.createTopic("uploaded", 1);
+        try {
+            try (var producer = clients.producer()) {
+                for (String value :
+                        Arrays.asList("{ \"n\": 1.50 }", "\0binary", null, "longer than a preview, ü".repeat(200))) {
+                    var record = new ProducerRecord<>(topic, "key", value);
+                    record.headers().add("bytes", new byte[] {-1, 0}).add("null", null);
+                    producer.send(record).get();
+                }
+            }
+            browser.open(address + "#/messages/" + topic);
+            browser.awaitText("Send 4 again");
+            browser.downloadTo(folder);
+            browser.press("Download");
+            Path file = folder.resolve(topic + ".jsonl");
+            await().atMost(JavaClients.LIMIT)
+                    .untilAsserted(() -> assertThat(file).content().hasLineCount(4));
+
+            ForkedCommand.of(
+                            Checkout.root().resolve("millrace").toString(),
+                            "produce",
+                            copy,
+                            "--format",
+                            "json",
+                            "--file",
+                            file.toString(),
+                            "--timeout",
+                            "60",
+                            "--bootstrap",
+                            broker.bootstrap())
+                    .timeout(JavaClients.LIMIT)
+                    .run()
+                    .assertSucceeded();
+
+            assertThat(contents(clients, copy)).hasSize(4).isEqualTo(contents(clients, topic));
+        } finally {
+            delete(topic);
+            delete(copy);
+        }
+    }
+
+    private static List<List<?>> contents(JavaClients clients, String topic) {
+        return clients.readAll(topic, 1).stream()
+                .<List<?>>map(each -> Arrays.asList(each.timestamp(), each.key(), each.value(), each.headers()))
+                .toList();
     }
 
     @Test

@@ -61,7 +61,9 @@ class LargeRecordCommandsTest {
                 System.getProperty("java.class.path"),
                 Main.class.getName()));
         command.addAll(List.of(arguments));
-        command.addAll(List.of("--timeout", "60", "--bootstrap", cluster.bootstrap()));
+        if (!arguments[0].equals("log")) {
+            command.addAll(List.of("--timeout", "60", "--bootstrap", cluster.bootstrap()));
+        }
         Path errors = directory.resolve("stderr");
         Process process = new ProcessBuilder(command)
                 .redirectOutput(output.toFile())
@@ -81,6 +83,15 @@ class LargeRecordCommandsTest {
         Path output = directory.resolve("stdout");
         String backup = directory.resolve("large.backup").toString();
 
+        run(
+                ExitCode.DONE,
+                output,
+                "log",
+                "dump",
+                directory.resolve("broker/topics/large-0").toString(),
+                "--records",
+                "--json");
+        assertThat(Files.size(output)).isGreaterThan(RECORD_BYTES);
         run(ExitCode.DONE, output, "backup", backup, "--topic", "large");
         cluster.run("topic delete large");
         run(ExitCode.DONE, output, "restore", backup, "--verify");

@@ -3,10 +3,10 @@ package io.millrace.cli.log;
 import io.millrace.cli.output.JsonText;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.inspect.LogItem;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
@@ -46,8 +46,14 @@ final class BatchContents {
         return id < COMPRESSION_TYPES.size() ? COMPRESSION_TYPES.get(id) : "unknown " + id;
     }
 
+    /** Writes a record. */
+    @FunctionalInterface
+    interface RecordAction {
+        void accept(Record record) throws IOException;
+    }
+
     /** Passes on each record; none if only the header of the batch was read. */
-    static void forEachRecord(LogItem.Batch batch, Consumer<Record> action) {
+    static void forEachRecord(LogItem.Batch batch, RecordAction action) throws IOException {
         ByteBuffer whole = batch.bytes();
         if (whole == null) {
             return;
@@ -55,7 +61,9 @@ final class BatchContents {
         MutableRecordBatch records =
                 MemoryRecords.readableRecords(whole).batches().iterator().next();
         try (var iterator = records.streamingIterator(BufferSupplier.NO_CACHING)) {
-            iterator.forEachRemaining(action);
+            while (iterator.hasNext()) {
+                action.accept(iterator.next());
+            }
         }
     }
 

@@ -55,7 +55,12 @@ final class LogDumpCommand extends LogFileCommand {
             RecordDecoder decoder = item instanceof LogItem.Batch batch
                     ? decodeMode.decoder(directory, batch.header())
                     : RecordDecoder.NONE;
-            out().println(json ? LogItemJson.of(item, decoder) : LogItemText.of(item, decoder));
+            if (json) {
+                LogItemJson.write(item, decoder, out());
+            } else {
+                LogItemText.write(item, decoder, out());
+            }
+            out().println();
         });
         out().flush();
         return ExitCode.DONE;

@@ -5,6 +5,7 @@ import io.millrace.cli.decode.RecordDecoder;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.record.ByteText;
 import io.millrace.storage.inspect.LogItem;
+import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +19,12 @@ final class LogItemJson {
     private LogItemJson() {}
 
     static String of(LogItem item) {
-        return of(item, RecordDecoder.NONE);
+        return JsonText.of(toJson(item, RecordDecoder.NONE));
     }
 
-    static String of(LogItem item, RecordDecoder decoder) {
-        return JsonText.of(toJson(item, decoder));
+    /** Writes one record at a time, because the text of a batch takes several times its size. */
+    static void write(LogItem item, RecordDecoder decoder, Writer out) {
+        JsonText.write(out, json -> JsonText.writeValue(json, toJson(item, decoder)));
     }
 
     private static Map<String, @Nullable Object> toJson(LogItem item, RecordDecoder decoder) {
@@ -79,8 +81,12 @@ final class LogItemJson {
         fields.putAll(BatchContents.headerFields(batch));
         if (batch.bytes() != null) {
             fields.put("recordCount", fields.remove("records"));
-            List<Map<String, @Nullable Object>> records = new ArrayList<>();
-            BatchContents.forEachRecord(batch, record -> records.add(record(record, decoder.decode(record))));
+            JsonText.Content records = json -> {
+                json.writeStartArray();
+                BatchContents.forEachRecord(
+                        batch, record -> JsonText.writeValue(json, record(record, decoder.decode(record))));
+                json.writeEndArray();
+            };
             fields.put("records", records);
         }
         return fields;
@@ -109,9 +115,11 @@ final class LogItemJson {
     private static void putBytes(Map<String, @Nullable Object> fields, String name, @Nullable Object value) {
         if (value instanceof ByteBuffer buffer) {
             byte[] bytes = BatchContents.bytes(buffer);
-            ByteText.utf8(bytes)
-                    .ifPresentOrElse(
-                            text -> fields.put(name, text), () -> fields.put(name + "Base64", ByteText.base64(bytes)));
+            if (ByteText.isUtf8(bytes)) {
+                fields.put(name, ByteText.reader(bytes));
+            } else {
+                fields.put(name + "Base64", bytes);
+            }
         } else {
             fields.put(name, value);
         }

@@ -5,6 +5,9 @@ import io.millrace.cli.decode.RecordDecoder;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.record.ByteText;
 import io.millrace.storage.inspect.LogItem;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.Record;
@@ -14,14 +17,23 @@ import org.jspecify.annotations.Nullable;
 final class LogItemText {
     private LogItemText() {}
 
-    static String of(LogItem item) {
-        return of(item, RecordDecoder.NONE);
+    /** Writes one record at a time, because the text of a batch takes several times its size. */
+    static void write(LogItem item, RecordDecoder decoder, Writer out) {
+        try {
+            out.write(of(item));
+            if (item instanceof LogItem.Batch batch) {
+                BatchContents.forEachRecord(batch, record -> writeRecord(record, decoder.decode(record), out));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
-    static String of(LogItem item, RecordDecoder decoder) {
+    /** Without the records of a batch. */
+    static String of(LogItem item) {
         return switch (item) {
             case LogItem.File file -> file.path() + " (" + file.sizeInBytes() + " bytes)";
-            case LogItem.Batch batch -> batch(batch, decoder);
+            case LogItem.Batch batch -> header(batch);
             case LogItem.OffsetEntry entry -> "  offset: " + entry.offset() + " position: " + entry.position();
             case LogItem.TimeEntry entry -> "  timestamp: " + entry.timestampMs() + " offset: " + entry.offset();
             case LogItem.AbortedTransaction aborted ->
@@ -45,37 +57,33 @@ final class LogItemText {
         };
     }
 
-    private static String batch(LogItem.Batch batch, RecordDecoder decoder) {
+    private static String header(LogItem.Batch batch) {
         StringBuilder text = new StringBuilder(" ");
         BatchContents.headerFields(batch)
                 .forEach((name, value) ->
                         text.append(' ').append(name).append(": ").append(value));
-        BatchContents.forEachRecord(
-                batch, record -> appendRecord(text.append("\n   "), record, decoder.decode(record)));
         return text.toString();
     }
 
-    private static void appendRecord(StringBuilder text, Record record, Decoded decoded) {
-        text.append(" offset: ").append(record.offset()).append(" timestamp: ").append(record.timestamp());
-        text.append(" key: ").append(format(decoded.key())).append(" value: ").append(format(decoded.value()));
+    private static void writeRecord(Record record, Decoded decoded, Writer out) throws IOException {
+        out.write("\n    offset: " + record.offset() + " timestamp: " + record.timestamp() + " key: ");
+        writeValue(decoded.key(), out);
+        out.write(" value: ");
+        writeValue(decoded.value(), out);
         for (Header header : record.headers()) {
-            byte[] value = header.value();
-            text.append(" header: ").append(header.key()).append('=');
-            text.append(format(value == null ? null : ByteBuffer.wrap(value)));
+            out.write(" header: " + header.key() + '=');
+            ByteText.write(header.value(), out);
         }
         if (decoded.note() != null) {
-            text.append(" (not decoded: ").append(decoded.note()).append(')');
+            out.write(" (not decoded: " + decoded.note() + ')');
         }
     }
 
-    private static String format(@Nullable Object value) {
-        return switch (value) {
-            case null -> "null";
-            case ByteBuffer buffer -> {
-                byte[] bytes = BatchContents.bytes(buffer);
-                yield ByteText.utf8(bytes).orElseGet(() -> "base64:" + ByteText.base64(bytes));
-            }
-            default -> JsonText.of(value);
-        };
+    private static void writeValue(@Nullable Object value, Writer out) throws IOException {
+        if (value instanceof ByteBuffer buffer) {
+            ByteText.write(BatchContents.bytes(buffer), out);
+        } else {
+            out.write(JsonText.of(value));
+        }
     }
 }

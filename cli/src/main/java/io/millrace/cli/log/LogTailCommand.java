@@ -67,6 +67,11 @@ final class LogTailCommand extends LogFileCommand {
         RecordDecoder decoder = item instanceof LogItem.Batch batch
                 ? DecodeMode.AUTO.decoder(directory, batch.header())
                 : RecordDecoder.NONE;
-        out().println(json ? LogItemJson.of(item, decoder) : LogItemText.of(item, decoder));
+        if (json) {
+            LogItemJson.write(item, decoder, out());
+        } else {
+            LogItemText.write(item, decoder, out());
+        }
+        out().println();
     }
 }

@@ -2,16 +2,23 @@ package io.millrace.cli.output;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.StreamWriteFeature;
 import java.io.IOException;
+import java.io.Reader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Writes JSON in one line. */
 public final class JsonText {
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+            .disable(StreamWriteFeature.AUTO_CLOSE_CONTENT)
+            .disable(StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
+            .build();
 
     private JsonText() {}
 
@@ -24,7 +31,7 @@ public final class JsonText {
         return object;
     }
 
-    /** Maps become objects, lists arrays and bytes base64. */
+    /** Maps become objects, lists arrays, readers strings and bytes base64. A {@link Content} writes itself. */
     public static String of(@Nullable Object value) {
         return write(json -> writeValue(json, value));
     }
@@ -32,15 +39,20 @@ public final class JsonText {
     /** For output that is too frequent to build maps for it. */
     public static String write(Content content) {
         var text = new StringWriter();
-        try (JsonGenerator json = FACTORY.createGenerator(text)) {
-            content.write(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing JSON to memory", e);
-        }
+        write(text, content);
         return text.toString();
     }
 
-    private static void writeValue(JsonGenerator json, @Nullable Object value) throws IOException {
+    /** For output that is too large to hold in memory. */
+    public static void write(Writer out, Content content) {
+        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+            content.write(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException("writing JSON", e);
+        }
+    }
+
+    public static void writeValue(JsonGenerator json, @Nullable Object value) throws IOException {
         switch (value) {
             case null -> json.writeNull();
             case Map<?, ?> map -> {
@@ -59,6 +71,8 @@ public final class JsonText {
                 json.writeEndArray();
             }
             case byte[] bytes -> json.writeBinary(bytes);
+            case Reader text -> json.writeString(text, -1);
+            case Content content -> content.write(json);
             default -> json.writePOJO(value);
         }
     }

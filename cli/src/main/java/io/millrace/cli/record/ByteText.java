@@ -7,13 +7,11 @@ import java.io.Reader;
 import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Converts bytes to text: UTF-8 where they are valid UTF-8, otherwise base64. */
@@ -23,19 +21,7 @@ public final class ByteText {
 
     private ByteText() {}
 
-    /** Empty if the bytes are not valid UTF-8. */
-    public static Optional<String> utf8(byte[] bytes) {
-        try {
-            return Optional.of(StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString());
-        } catch (CharacterCodingException e) {
-            return Optional.empty();
-        }
-    }
-
-    static boolean isUtf8(byte[] bytes) {
+    public static boolean isUtf8(byte[] bytes) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         ByteBuffer in = ByteBuffer.wrap(bytes);
         CharBuffer piece = CharBuffer.allocate(Math.min(bytes.length, PIECE_BYTES));
@@ -47,14 +33,14 @@ public final class ByteText {
     }
 
     /** Decodes UTF-8 with little memory. */
-    static Reader reader(byte[] utf8) {
+    public static Reader reader(byte[] utf8) {
         return utf8.length <= PIECE_BYTES
                 ? Reader.of(new String(utf8, StandardCharsets.UTF_8))
                 : new InputStreamReader(new ByteArrayInputStream(utf8), StandardCharsets.UTF_8);
     }
 
     /** Writes the text, {@code base64:...} or {@code null}. */
-    static void write(byte @Nullable [] bytes, Writer out) throws IOException {
+    public static void write(byte @Nullable [] bytes, Writer out) throws IOException {
         if (bytes == null) {
             out.write("null");
         } else if (!isUtf8(bytes)) {
@@ -69,7 +55,7 @@ public final class ByteText {
         }
     }
 
-    public static String base64(byte[] bytes) {
+    private static String base64(byte[] bytes) {
         return Base64.getEncoder().encodeToString(bytes);
     }
 }

@@ -1,8 +1,7 @@
 package io.millrace.cli.record;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.StreamWriteFeature;
+import io.millrace.cli.output.JsonText;
 import java.io.IOException;
 import java.io.Writer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -11,14 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats records as JSON, one object per line. {@link JsonRecordParser} reads the same format. */
 public final class JsonFormatter implements RecordFormatter {
-    private static final JsonFactory FACTORY = JsonFactory.builder()
-            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
-            .disable(StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
-            .build();
-
     @Override
-    public void write(ConsumerRecord<byte[], byte[]> consumed, Writer out) throws IOException {
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+    public void write(ConsumerRecord<byte[], byte[]> consumed, Writer out) {
+        JsonText.write(out, json -> {
             json.writeStartObject();
             json.writeStringField("topic", consumed.topic());
             json.writeNumberField("partition", consumed.partition());
@@ -28,7 +22,7 @@ public final class JsonFormatter implements RecordFormatter {
             writeBytes(json, "value", consumed.value());
             writeHeaders(json, consumed.headers());
             json.writeEndObject();
-        }
+        });
     }
 
     private static void writeHeaders(JsonGenerator json, Iterable<Header> headers) throws IOException {

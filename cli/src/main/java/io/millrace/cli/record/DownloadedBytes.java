@@ -22,10 +22,7 @@ import java.util.Set;
 final class DownloadedBytes {
     static final String COPY_INSTEAD = "Copy this record with 'millrace replay' or 'millrace consume --json'";
 
-    private static final Set<Set<String>> SHAPES = Set.of(
-            Set.of("size", "cut", "format", "text"),
-            Set.of("size", "cut", "format", "hex"),
-            Set.of("size", "cut", "format", "hex", "decoded"));
+    private static final Set<String> REQUIRED_FIELDS = Set.of("size", "cut", "format");
 
     private DownloadedBytes() {}
 
@@ -43,10 +40,12 @@ final class DownloadedBytes {
                 if (!hasType(field, json.nextToken())) {
                     return object;
                 }
-                fields.put(field, json.getText());
+                if (json.currentToken() != JsonToken.VALUE_NULL) {
+                    fields.put(field, json.getText());
+                }
             }
         }
-        if (!SHAPES.contains(fields.keySet())) {
+        if (!fields.keySet().containsAll(REQUIRED_FIELDS)) {
             return object;
         }
         String size = Objects.requireNonNull(fields.get("size"));
@@ -55,6 +54,9 @@ final class DownloadedBytes {
                     "the download has only the start of " + name + ", which has " + size + " bytes. " + COPY_INSTEAD);
         }
         String text = fields.get("text");
+        if ((text == null) != fields.containsKey("hex")) {
+            throw new RecordFormatException(name + " must have either 'text' or 'hex', as in a download of the console");
+        }
         byte[] bytes = text == null
                 ? hex(Objects.requireNonNull(fields.get("hex")), name)
                 : text.getBytes(StandardCharsets.UTF_8);
@@ -69,7 +71,7 @@ final class DownloadedBytes {
         return switch (field) {
             case "size" -> token == JsonToken.VALUE_NUMBER_INT;
             case "cut" -> token.isBoolean();
-            case "format", "text", "hex", "decoded" -> token == JsonToken.VALUE_STRING;
+            case "format", "text", "hex", "decoded" -> token == JsonToken.VALUE_STRING || token == JsonToken.VALUE_NULL;
             default -> false;
         };
     }

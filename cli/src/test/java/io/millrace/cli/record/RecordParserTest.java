@@ -141,6 +141,7 @@ class RecordParserTest {
                 "{\"headers\":1}",
                 "{\"headers\":[1]}",
                 "{\"headers\":[{\"value\":\"1\"}]}",
+                "{\"offset\":0,\"value\":{\"size\":1,\"cut\":false,\"format\":\"text\",\"text\":null}}",
                 "{\"partition\":-1}",
                 "{\"timestamp\":-2}",
                 "{\"partition\":99999999999}"

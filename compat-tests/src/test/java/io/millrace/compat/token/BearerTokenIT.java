@@ -7,6 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.io.TempDir;
+import io.millrace.compat.ForkedCommand;
+import io.millrace.compat.Checkout;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.io.IOException;
 import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.JavaClients;
 import java.time.Instant;
@@ -79,6 +85,24 @@ final class BearerTokenIT {
                 var _ = producer.send(new ProducerRecord<>("sessions", "x")).get();
             }
         }
+    }
+
+    /** Runs the program itself, whose libraries and system properties are not those of this test. */
+    @Test
+    void commandLogsInWithOnlyItsSettingsFile(@TempDir Path folder) throws IOException {
+        Path token = Files.writeString(folder.resolve("token"), PROVIDER.token("ann"));
+        Path settings = Files.writeString(folder.resolve("client.properties"), """
+            security.protocol=SASL_PLAINTEXT
+            sasl.mechanism=OAUTHBEARER
+            sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;
+            sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler
+            sasl.oauthbearer.token.endpoint.url=\
+            """ + token.toUri());
+
+        ForkedCommand.of(Checkout.root().resolve("millrace").toString(), "topic", "list", "--client-config", settings.toString(), "--timeout", "60", "--bootstrap", BROKER.bootstrap())
+                .timeout(JavaClients.LIMIT)
+                .run()
+                .assertSucceeded();
     }
 
     /** More logins than may send large tokens at the same time. */

@@ -3,7 +3,7 @@ package io.millrace.cli.backup;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.transfer.ClusterSnapshot;
-import io.millrace.cli.transfer.records.BatchMemory;
+import io.millrace.cli.transfer.records.LargeBatchPermits;
 import io.millrace.cli.transfer.records.BatchSource;
 import io.millrace.cli.transfer.records.PartitionRange;
 import io.millrace.cli.transfer.records.RawBatches;
@@ -100,7 +100,7 @@ final class BackupReader implements BatchSource {
             return List.of();
         }
         BackupCatalogueV1.Chunk chunk = next.getValue();
-        BatchMemory.reserve(chunk.size());
+        LargeBatchPermits.reserve(chunk.size());
         return RawBatches.split(
                 readChecked(chunk.position(), chunk.size(), chunk.crc(), "records of " + range.partition()), range);
     }

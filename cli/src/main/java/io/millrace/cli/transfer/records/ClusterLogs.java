@@ -111,7 +111,7 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
                 return RequestRetries.call(
                         () -> atLeader(range.partition(), leader -> read(leader, wanted, emptyFetches)));
             } catch (ResponseBuffers.Refused e) {
-                BatchMemory.reserve(e.bytes);
+                LargeBatchPermits.reserve(e.bytes);
             } catch (OffsetOutOfRangeException e) {
                 rest = wanted.from(startOffset(range.partition())); // retention has deleted records meanwhile
                 if (rest.equals(wanted)) {
@@ -170,12 +170,12 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
                 Uuid.ZERO_UUID,
                 range.start(),
                 FetchRequest.INVALID_LOG_START_OFFSET,
-                BatchMemory.READ_BYTES,
+                LargeBatchPermits.READ_BYTES,
                 Optional.empty());
         var response = (FetchResponse) clients.send(
                 leader,
                 FetchRequest.Builder.forConsumer(VERSION, waitMs, 1, Map.of(range.partition(), wanted))
-                        .setMaxBytes(BatchMemory.READ_BYTES));
+                        .setMaxBytes(LargeBatchPermits.READ_BYTES));
         requireNone(response.error(), range.partition(), null);
         var data = response.responseData(Map.of(), VERSION).get(range.partition());
         if (data == null) {

@@ -108,7 +108,7 @@ final class LatestRecords {
                 transactions.addMarker(batch);
             } else if (RecordBatchFormat.recordCount(batch, 0) > 0) {
                 int transaction = transactions.numberOf(batch);
-                try (var records = new RecordStream(batch)) {
+                try (var records = new BatchRecordReader(batch)) {
                     for (var next = records.nextDigest(); next != null; next = records.nextDigest()) {
                         UUID key = next.key();
                         if (key != null && next.offset() >= unread.start() && next.offset() < unread.end()) {

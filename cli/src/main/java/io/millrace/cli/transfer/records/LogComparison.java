@@ -113,10 +113,10 @@ public final class LogComparison {
 
     private int compareRecords(TopicPartition partition, ByteBuffer original, ByteBuffer copy) {
         int equal = 0;
-        try (var originals = new RecordStream(original);
-                var copies = new RecordStream(copy)) {
-            RecordStream.Digest expected = originals.nextDigest();
-            RecordStream.Digest found = copies.nextDigest();
+        try (var originals = new BatchRecordReader(original);
+                var copies = new BatchRecordReader(copy)) {
+            BatchRecordReader.Digest expected = originals.nextDigest();
+            BatchRecordReader.Digest found = copies.nextDigest();
             while (expected != null && found != null) {
                 int order = Long.compare(expected.offset(), found.offset());
                 if (order == 0 && !expected.equals(found)) {

@@ -48,7 +48,7 @@ public final class PartitionWorkers {
         try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
             var results = new ExecutorCompletionService<PartitionRange>(threads);
             for (PartitionRange range : ranges) {
-                var _ = results.submit(() -> BatchMemory.run(() -> task.accept(range, progress)), range);
+                var _ = results.submit(() -> LargeBatchPermits.run(() -> task.accept(range, progress)), range);
             }
             try {
                 awaitAll(results, ranges.size(), nanos -> activity + ": " + done.progress(total, nanos));

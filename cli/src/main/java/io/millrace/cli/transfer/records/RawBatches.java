@@ -90,14 +90,14 @@ public final class RawBatches {
                 + RECORD_GROWTH_BYTES_MAX * Math.min(RecordBatchFormat.recordCount(batch, 0), batch.remaining());
         var bytes = new ByteBufferOutputStream(batch.remaining() + growth);
         bytes.write(batch.slice(0, RecordBatchFormat.HEADER_SIZE));
-        try (var records = new RecordStream(batch);
+        try (var records = new BatchRecordReader(batch);
                 var out = new DataOutputStream(
-                        RecordStream.compression(batch).wrapForOutput(bytes, RecordBatchFormat.MAGIC_V2))) {
+                        BatchRecordReader.compression(batch).wrapForOutput(bytes, RecordBatchFormat.MAGIC_V2))) {
             while (records.next()) {
                 records.writeTo(out, gap);
             }
         } catch (IOException | IllegalArgumentException e) {
-            throw RecordStream.malformed(batch, e);
+            throw BatchRecordReader.malformed(batch, e);
         }
         ByteBuffer moved = bytes.buffer().flip();
         int sequence = RecordBatchFormat.baseSequence(batch, 0);

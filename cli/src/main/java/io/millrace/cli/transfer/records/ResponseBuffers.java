@@ -6,7 +6,7 @@ import org.apache.kafka.common.memory.MemoryPool;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Allocates the responses of one network client within {@link BatchMemory}. It refuses a response instead of waiting,
+ * Allocates the responses of one network client within {@link LargeBatchPermits}. It refuses a response instead of waiting,
  * because client and broker would both time out. Kafka's selector then closes the connection.
  */
 final class ResponseBuffers implements MemoryPool {
@@ -27,7 +27,7 @@ final class ResponseBuffers implements MemoryPool {
 
     @Override
     public ByteBuffer tryAllocate(int bytes) {
-        if (!BatchMemory.tryReserve(bytes)) {
+        if (!LargeBatchPermits.tryReserve(bytes)) {
             refused = new Refused(bytes);
             throw refused;
         }

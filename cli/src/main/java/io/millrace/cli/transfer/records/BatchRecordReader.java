@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   contents  key size: varint  key  value size: varint  value  headers
  * </pre>
  */
-final class RecordStream implements AutoCloseable {
+final class BatchRecordReader implements AutoCloseable {
     private final ByteBuffer batch;
     private final InputStream in;
     private final byte[] piece = new byte[2048];
@@ -48,7 +48,7 @@ final class RecordStream implements AutoCloseable {
      */
     record Digest(long offset, long timestamp, @Nullable UUID key, boolean tombstone, UUID rest) {}
 
-    RecordStream(ByteBuffer batch) {
+    BatchRecordReader(ByteBuffer batch) {
         this.batch = batch;
         this.recordsLeft = RecordBatchFormat.recordCount(batch, 0);
         try {

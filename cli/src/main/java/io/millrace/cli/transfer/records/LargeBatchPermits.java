@@ -7,7 +7,7 @@ import org.apache.kafka.common.errors.InterruptException;
  * Limits how many tasks hold large batches at a time. A task takes a permit before its first large read and keeps it until
  * it ends. It never needs a second one, so tasks cannot deadlock. The permits are static because the heap is shared.
  */
-public final class BatchMemory {
+public final class LargeBatchPermits {
     /** The size of a usual read. Only a single larger batch exceeds it. */
     static final int READ_BYTES = 4 << 20;
 
@@ -18,15 +18,15 @@ public final class BatchMemory {
 
     private static final Semaphore PERMITS =
             new Semaphore(Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_PERMIT, 1, 64), true);
-    private static final ScopedValue<BatchMemory> TASK = ScopedValue.newInstance();
+    private static final ScopedValue<LargeBatchPermits> TASK = ScopedValue.newInstance();
 
     private boolean hasPermit;
 
-    private BatchMemory() {}
+    private LargeBatchPermits() {}
 
     /** Runs a task on this thread. Reads outside of a task are not limited. */
     static void run(Runnable task) {
-        var memory = new BatchMemory();
+        var memory = new LargeBatchPermits();
         try {
             ScopedValue.where(TASK, memory).run(task);
         } finally {

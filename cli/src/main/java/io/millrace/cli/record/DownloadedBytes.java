@@ -55,7 +55,8 @@ final class DownloadedBytes {
         }
         String text = fields.get("text");
         if ((text == null) != fields.containsKey("hex")) {
-            throw new RecordFormatException(name + " must have either 'text' or 'hex', as in a download of the console");
+            throw new RecordFormatException(
+                    name + " must have either 'text' or 'hex', as in a download of the console");
         }
         byte[] bytes = text == null
                 ? hex(Objects.requireNonNull(fields.get("hex")), name)

@@ -176,7 +176,8 @@ public final class JsonRecordParser implements RecordParser {
 
     private static int partition(JsonParser json) throws IOException {
         if (json.currentToken() != JsonToken.VALUE_NUMBER_INT || json.getIntValue() < 0) {
-            throw new RecordFormatException("'partition' must be an integer from 0 on, without quotes. It is " + json.getText());
+            throw new RecordFormatException(
+                    "'partition' must be an integer from 0 on, without quotes. It is " + json.getText());
         }
         return json.getIntValue();
     }

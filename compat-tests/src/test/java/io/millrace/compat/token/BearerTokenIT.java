@@ -7,14 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import org.junit.jupiter.api.io.TempDir;
-import io.millrace.compat.ForkedCommand;
-import io.millrace.compat.Checkout;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
 import io.millrace.compat.BrokerUnderTest;
+import io.millrace.compat.Checkout;
+import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Java clients with JSON Web Tokens of an identity provider (OAUTHBEARER). */
 final class BearerTokenIT {
@@ -99,7 +99,16 @@ final class BearerTokenIT {
             sasl.oauthbearer.token.endpoint.url=\
             """ + token.toUri());
 
-        ForkedCommand.of(Checkout.root().resolve("millrace").toString(), "topic", "list", "--client-config", settings.toString(), "--timeout", "60", "--bootstrap", BROKER.bootstrap())
+        ForkedCommand.of(
+                        Checkout.root().resolve("millrace").toString(),
+                        "topic",
+                        "list",
+                        "--client-config",
+                        settings.toString(),
+                        "--timeout",
+                        "60",
+                        "--bootstrap",
+                        BROKER.bootstrap())
                 .timeout(JavaClients.LIMIT)
                 .run()
                 .assertSucceeded();

@@ -22,12 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that every client library must pass. A subclass provides the driver of a library. Each has its own broker. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class LanguageSuite {
-    static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(20);
 
     /** Allows short sessions, so that the group soon removes a dead member. */
@@ -55,8 +54,12 @@ abstract class LanguageSuite {
 
     // --- records
 
+    List<String> codecs() {
+        return List.of("none", "gzip", "snappy", "lz4", "zstd");
+    }
+
     @ParameterizedTest
-    @FieldSource("CODECS")
+    @MethodSource("codecs")
     void producesAndConsumesWithEveryCodecAndAcksValue(String codec) {
         var records = records(60);
         var acks = List.of(0, 1, -1);

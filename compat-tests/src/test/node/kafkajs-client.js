@@ -38,12 +38,24 @@ export function errorCode (failure) {
   return inner.code ?? (inner.cause && errorCode(inner.cause))
 }
 
+// Ignores commits that fail after a rebalance, which kafkajs also starts when a leader or the coordinator moves. The next owner of the
+// partition reads the records again.
+function ignoreAfterRebalance (failure) {
+  const late = ['ILLEGAL_GENERATION', 'REBALANCE_IN_PROGRESS', 'UNKNOWN_MEMBER_ID', 'NOT_COORDINATOR_FOR_GROUP']
+  if (!late.includes(failure.cause?.type)) throw failure
+  console.error(failure)
+}
+
 const text = data => (data === null || data === undefined ? null : data.toString())
 const textOfEach = headers => Object.fromEntries(Object.entries(headers ?? {}).map(([k, v]) => [k, text(v)]))
 
 export class Client {
-  constructor (bootstrap) {
+  constructor (bootstrap, login) {
     const base = { brokers: bootstrap.split(','), logLevel: logLevel.NOTHING, connectionTimeout: 30000 }
+    if (login) {
+      const { username, password, ca } = login
+      Object.assign(base, { ssl: { ca }, sasl: { mechanism: 'scram-sha-512', username, password } })
+    }
     this.kafka = new Kafka({ ...base, retry: { initialRetryTime: 50, maxRetryTime: 500, retries: 60 } })
     this.failFast = new Kafka({ ...base, retry: { initialRetryTime: 50, retries: 2 } })
   }
@@ -59,6 +71,16 @@ export class Client {
   }
 
   // --- records
+
+  // Returns a function that produces records, and waits for their acknowledgements.
+  async sender (topic) {
+    const producer = this.kafka.producer({ retry: { retries: 1000 } })
+    await producer.connect()
+    // When kafkajs repeats a send(), it skips the brokers that have answered, even if one of them has become the leader of a failed
+    // partition, and reports success. So each send() has the records of only one partition.
+    return records => Promise.all([...new Set(records.map(r => r.partition))].map(partition =>
+      producer.send({ topic, compression: CompressionTypes.GZIP, messages: records.filter(r => r.partition === partition) })))
+  }
 
   async produce ({ topic, records, partition = 0, compression = 'none', acks = -1 }) {
     const producer = this.kafka.producer()
@@ -125,14 +147,20 @@ export class Client {
     })
     consumer.on(consumer.events.GROUP_JOIN, ({ payload }) =>
       emit({ assigned: [...(payload.memberAssignment[topic] ?? [])].sort() }))
+    consumer.on(consumer.events.CRASH, ({ payload }) => {
+      console.error(payload.error)
+      if (!payload.restart) process.exit(1)
+    })
     await consumer.connect()
     await consumer.subscribe({ topic, fromBeginning: true })
     await consumer.run({
       autoCommit: false,
       eachBatch: async ({ batch: { partition, messages } }) => {
         const offset = String(Number(messages.at(-1).offset) + 1)
-        await consumer.commitOffsets([{ topic, partition, offset }])
-        emit({ committed: messages.map(m => text(m.value)) })
+        const values = messages.map(m => text(m.value))
+        emit({ received: values })
+        await consumer.commitOffsets([{ topic, partition, offset }]).catch(ignoreAfterRebalance)
+        emit({ committed: values })
       }
     })
     await stop

@@ -1,4 +1,5 @@
 """confluent-kafka, a Python client based on librdkafka."""
+import functools
 import time
 
 import confluent_kafka
@@ -22,15 +23,43 @@ def results_of(futures):
 
 
 class Client:
-    def __init__(self, bootstrap):
-        self.bootstrap = bootstrap
-        self.admin = AdminClient({"bootstrap.servers": bootstrap})
+    def __init__(self, bootstrap, login):
+        self.connection = {"bootstrap.servers": bootstrap}
+        if login:
+            self.connection |= {
+                "security.protocol": "SASL_SSL",
+                "ssl.ca.location": login["ca_file"],
+                "sasl.mechanism": "SCRAM-SHA-512",
+                "sasl.username": login["user"],
+                "sasl.password": login["password"],
+            }
+
+    @functools.cached_property
+    def admin(self):
+        return AdminClient(self.connection)
 
     # --- records
 
+    def sender(self, topic):
+        """Returns a function that produces pairs of partition and value, and waits for their acknowledgements."""
+        producer = confluent_kafka.Producer(
+            {**self.connection, "enable.idempotence": True, "compression.type": "lz4", "reconnect.backoff.max.ms": 1000}
+        )
+
+        def check(error, _):
+            if error is not None:
+                raise confluent_kafka.KafkaException(error)
+
+        def send(records):
+            for partition, value in records:
+                producer.produce(topic, value=value, partition=partition, on_delivery=check)
+            producer.flush()
+
+        return send
+
     def produce(self, topic, records, partition=0, compression="none", acks=-1):
         producer = confluent_kafka.Producer(
-            {"bootstrap.servers": self.bootstrap, "compression.type": compression, "acks": acks, "linger.ms": 5}
+            {**self.connection, "compression.type": compression, "acks": acks, "linger.ms": 5}
         )
         outcomes = []
         for r in records:
@@ -51,7 +80,7 @@ class Client:
         return {"offsets": [offset for _, offset in outcomes]}
 
     def consume(self, topic, start, partition=0):
-        consumer = confluent_kafka.Consumer({"bootstrap.servers": self.bootstrap, "group.id": "unused"})
+        consumer = confluent_kafka.Consumer({**self.connection, "group.id": "unused"})
         position = TopicPartition(topic, partition)
         low, end = consumer.get_watermark_offsets(position, LIMIT)
         if start == "earliest":
@@ -89,7 +118,7 @@ class Client:
     def member(self, stopping, emit, group, topic, session):
         consumer = confluent_kafka.Consumer(
             {
-                "bootstrap.servers": self.bootstrap,
+                **self.connection,
                 "group.id": group,
                 "auto.offset.reset": "earliest",
                 "enable.auto.commit": False,
@@ -104,8 +133,10 @@ class Client:
         while not stopping.is_set():
             messages = [m for m in consumer.consume(500, 0.1) if self.is_record(m)]
             if messages:
+                values = [text(m.value()) for m in messages]
+                emit({"received": values})
                 self.commit(consumer, stopping)
-                emit({"committed": [text(m.value()) for m in messages]})
+                emit({"committed": values})
         consumer.close()
 
     @staticmethod
@@ -149,7 +180,7 @@ class Client:
                     raise
 
     def committed(self, group, topic, partitions):
-        consumer = confluent_kafka.Consumer({"bootstrap.servers": self.bootstrap, "group.id": group})
+        consumer = confluent_kafka.Consumer({**self.connection, "group.id": group})
         found = consumer.committed([TopicPartition(topic, p) for p in range(partitions)], LIMIT)
         return {"offsets": [p.offset for p in found]}
 
@@ -158,8 +189,8 @@ class Client:
 
     def transaction(self, id, topic, values, group, offset, commit):
         """Produces the values to partition 0, and commits the offset for the group."""
-        producer = confluent_kafka.Producer({"bootstrap.servers": self.bootstrap, "transactional.id": id})
-        consumer = confluent_kafka.Consumer({"bootstrap.servers": self.bootstrap, "group.id": group})
+        producer = confluent_kafka.Producer({**self.connection, "transactional.id": id})
+        consumer = confluent_kafka.Consumer({**self.connection, "group.id": group})
         producer.init_transactions(LIMIT)
         producer.begin_transaction()
         for value in values:

@@ -20,10 +20,28 @@ def encoded(string):
 
 
 class Client:
-    def __init__(self, bootstrap):
+    def __init__(self, bootstrap, login):
         self.connection = {"bootstrap_servers": bootstrap, "api_version_auto_timeout_ms": LIMIT_MS}
+        if login:
+            self.connection |= {
+                "security_protocol": "SASL_SSL",
+                "ssl_cafile": login["ca_file"],
+                "sasl_mechanism": "SCRAM-SHA-256",
+                "sasl_plain_username": login["user"],
+                "sasl_plain_password": login["password"],
+            }
 
     # --- records
+
+    def sender(self, topic):
+        """Returns a function that produces pairs of partition and value, and waits for their acknowledgements."""
+        producer = kafka.KafkaProducer(**self.connection, acks="all", retries=1000, compression_type="gzip")
+
+        def send(records):
+            for sent in [producer.send(topic, value.encode(), partition=partition) for partition, value in records]:
+                sent.get()
+
+        return send
 
     def produce(self, topic, records, partition=0, compression="none", acks=-1):
         producer = kafka.KafkaProducer(
@@ -101,6 +119,7 @@ class Client:
             batches = consumer.poll(timeout_ms=100)
             values = [text(message.value) for batch in batches.values() for message in batch]
             if values:
+                emit({"received": values})
                 self.commit(consumer)
                 emit({"committed": values})
         consumer.close()

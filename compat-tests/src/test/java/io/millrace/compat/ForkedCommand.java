@@ -87,6 +87,10 @@ public final class ForkedCommand {
             return read(files.get(0));
         }
 
+        public String errSoFar() {
+            return read(files.get(1));
+        }
+
         /** Waits until the command exits, kills it after the timeout, and returns its output. */
         public Result result(Duration timeout) {
             boolean timedOut = !endedWithin(timeout);

@@ -30,16 +30,22 @@ import org.awaitility.Awaitility;
 /**
  * Creates Java clients of the current Kafka version for one cluster. They have their default configuration, except that
  * consumers start at the earliest offset and do not commit automatically.
+ *
+ * @param security the TLS and SASL settings of all clients
  */
-public record JavaClients(String bootstrap) {
+public record JavaClients(String bootstrap, Map<String, String> security) {
     public static final Duration LIMIT = Duration.ofSeconds(60);
+
+    public JavaClients(String bootstrap) {
+        this(bootstrap, Map.of());
+    }
 
     public KafkaProducer<String, String> producer() {
         return producer(Map.of());
     }
 
     public KafkaProducer<String, String> producer(Map<String, Object> config) {
-        var all = new HashMap<String, Object>();
+        var all = new HashMap<String, Object>(security);
         all.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
         all.putAll(config);
         return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
@@ -50,7 +56,7 @@ public record JavaClients(String bootstrap) {
     }
 
     public KafkaConsumer<String, String> consumer(Map<String, Object> config) {
-        var all = new HashMap<String, Object>();
+        var all = new HashMap<String, Object>(security);
         all.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
         all.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
         all.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
@@ -59,7 +65,9 @@ public record JavaClients(String bootstrap) {
     }
 
     public Admin admin() {
-        return Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap));
+        var all = new HashMap<String, Object>(security);
+        all.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
+        return Admin.create(all);
     }
 
     /** Creates a topic with a unique name, waits until all partitions have leaders, and returns the name. */

@@ -1,213 +1,241 @@
 package io.millrace.compat.languages;
 
+import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.compat.BrokerUnderTest;
-import io.millrace.compat.ForkedCommand;
-import io.millrace.compat.Prerequisite;
-import io.millrace.compat.StartedBroker;
+import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
-import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
-import org.opentest4j.TestAbortedException;
 
 /**
- * Consumers of every client library, each in its own group, while the three brokers of a cluster are killed or restarted in turn. Each
- * broker leads some of the partitions and coordinates some of the groups.
+ * A producer and a group member of every client library, over TLS with logins, while leaders move, the three brokers of a cluster restart
+ * in turn and one is killed. Each client has the address of only one broker. A client fails the test if it reports an error instead of
+ * retrying, makes no progress after a fault, or misses an acknowledged record.
  *
- * <p>@platformatic/kafka is not included, because its stream may end when a broker stops, also with Apache Kafka (docs/reliability.md).
+ * <p>docs/clients.md lists what is left out because a client cannot do it with Apache Kafka either.
  */
-@Timeout(value = 12, unit = TimeUnit.MINUTES)
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 @ResourceLock(StartedCluster.UNDER_LOAD)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class ClientFailoverIT {
-    private static final int PARTITIONS = 3;
+final class ClientFailoverIT {
+    private static final int BOOTSTRAP_BROKER = 0;
+    private static final String OFFSETS = "__consumer_offsets";
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration TIMEOUT = Duration.ofSeconds(200);
+    private static final Duration STUCK_AFTER = Duration.ofMinutes(3);
+    private static final Pattern EXCEPTION = Pattern.compile("^[\\w.$]+Exception\\b");
 
-    private StartedCluster cluster;
-    private final List<RunningConsumer> consumers = new ArrayList<>();
-    private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
+    /** The names of the clients, which are also those of their topics and groups. */
+    private static final List<String> IDEMPOTENT =
+            List.of("java-2.1", "java-3.9", "java-classic", "java-consumer", "librdkafka");
+
+    private static final List<String> AT_LEAST_ONCE = List.of("kafka-python", "kafkajs", "sarama", "rsyslog");
+
+    @TempDir
+    Path folder = Path.of("");
+
+    private final Map<String, Load> loads = new LinkedHashMap<>();
 
     @BeforeAll
-    void startCluster() {
-        cluster = StartedCluster.start("clients", 3, Map.of());
-    }
-
-    @AfterAll
-    void stopCluster() {
-        cluster.close();
-    }
-
-    /** Also starts the broker that a failed test has left stopped, so that the next test finds the whole cluster. */
-    @AfterEach
-    void stopConsumers() {
-        consumers.forEach(consumer -> consumer.stop().run());
-        consumers.clear();
-        failures.clear();
-        cluster.brokers().stream().filter(broker -> !broker.isAlive()).forEach(StartedBroker::startAgain);
-    }
-
-    /** A client that consumes the topic, what it has read so far, and how to stop it. */
-    private record RunningConsumer(String name, Supplier<List<String>> read, Runnable stop) {}
-
-    @Test
-    void allClientsContinueAfterKillOfEachBroker() {
-        String topic = cluster.createTopic("kills", PARTITIONS, Map.of("min.insync.replicas", "2"));
-        startConsumers(topic);
-        try (KafkaProducer<String, String> producer = cluster.clients().producer()) {
-            produce(producer, topic, "all-running");
-            awaitRead("all-running");
-            for (StartedBroker broker : cluster.brokers()) {
-                broker.kill();
-                String stem = "without-" + broker.port();
-                produce(producer, topic, stem);
-                awaitRead(stem);
-                broker.startAgain();
-                cluster.awaitInSync(topic);
-                cluster.awaitInSync("__consumer_offsets");
-            }
-        }
-        assertThat(failures).isEmpty();
+    static void requireClients() {
+        Python.requireModules("python3-kafka", "kafka");
+        Python.requireModules("python3-confluent-kafka", "confluent_kafka");
+        Node.requirePackages(20, 0);
+        Go.requireSarama();
+        RsyslogLoad.requirePrograms();
     }
 
     @Test
-    void rollingRestartCausesNoClientErrors() {
-        String topic = cluster.createTopic("restarts", PARTITIONS, Map.of("min.insync.replicas", "2"));
-        startConsumers(topic);
-        try (ContinuousProducer load = new ContinuousProducer(
-                        cluster.clients(), cluster.createTopic("load", PARTITIONS, Map.of()), failures);
-                KafkaProducer<String, String> producer = cluster.clients().producer()) {
-            produce(producer, topic, "all-running");
-            awaitRead("all-running"); // KafkaJS does not retry if it loses its connection while it subscribes
-            for (StartedBroker broker : cluster.brokers()) {
-                broker.stop();
-                String stem = "stopped-" + broker.port();
-                produce(producer, topic, stem);
-                awaitRead(stem);
-                broker.startAgain();
-                cluster.awaitInSync(topic);
-                cluster.awaitInSync("__consumer_offsets");
-            }
-            Awaitility.await().untilAsserted(() -> assertThat(load.completed()).isGreaterThan(1000));
-        }
-        assertThat(failures).isEmpty();
-    }
-
-    private void startConsumers(String topic) {
-        startJava(topic);
-        startDriver("kafka_python", topic, () -> Python.requireModules("python3-kafka", "kafka"), Python::driver);
-        startDriver(
-                "confluent",
-                topic,
-                () -> Python.requireModules("python3-confluent-kafka", "confluent_kafka"),
-                Python::driver);
-        startDriver("kafkajs", topic, () -> Node.requirePackages(20, 0), Node::driver);
-        startKcat(topic);
-    }
-
-    private void startDriver(
-            String client, String topic, Runnable prerequisite, BiFunction<String, String, Driver> driver) {
-        if (isInstalled(prerequisite)) {
-            Driver.Member member = driver.apply(client, cluster.bootstrap())
-                    .member(BrokerUnderTest.unique(client), topic, SESSION_TIMEOUT);
-            consumers.add(new RunningConsumer(client, () -> readByRunning(member), member::close));
-        }
-    }
-
-    private static List<String> readByRunning(Driver.Member member) {
-        member.assertRunning();
-        return member.read();
-    }
-
-    private static boolean isInstalled(Runnable prerequisite) {
-        try {
-            prerequisite.run();
-            return true;
-        } catch (TestAbortedException e) {
-            return false;
-        }
-    }
-
-    /** kcat ends when all of its connections are down, even for a moment. So the script starts it again. */
-    private void startKcat(String topic) {
-        if (isInstalled(() -> Prerequisite.command("kcat"))) {
-            var running = ForkedCommand.of(
-                            "sh",
-                            "-c",
-                            "until \"$@\"; do sleep 0.2; done",
-                            "sh",
-                            "kcat",
-                            "-b",
-                            cluster.bootstrap(),
-                            "-G",
-                            BrokerUnderTest.unique("kcat"),
-                            "-q",
-                            "-u",
-                            "-X",
-                            "auto.offset.reset=earliest",
-                            topic)
-                    .start();
-            consumers.add(
-                    new RunningConsumer("kcat", () -> running.outSoFar().lines().toList(), () -> {
-                        var children = running.process().descendants().toList();
-                        running.process().destroy();
-                        children.forEach(ProcessHandle::destroy);
-                        running.result(Duration.ofSeconds(10));
-                    }));
-        }
-    }
-
-    private void startJava(String topic) {
-        JavaGroupMember member = new JavaGroupMember(cluster.clients(), topic, failures);
-        consumers.add(new RunningConsumer("java", member::read, member::close));
-    }
-
-    private void produce(KafkaProducer<String, String> producer, String topic, String stem) {
-        for (int i = 0; i < 10 * PARTITIONS; i++) {
-            var _ = producer.send(new ProducerRecord<>(topic, i % PARTITIONS, null, stem + i), (metadata, failure) -> {
-                if (failure != null) {
-                    failures.add(failure);
-                }
-            });
-        }
-        producer.flush();
-    }
-
-    private void awaitRead(String stem) {
-        List<String> values =
-                IntStream.range(0, 10 * PARTITIONS).mapToObj(i -> stem + i).toList();
-        for (RunningConsumer consumer : consumers) {
+    void clientsLoseNoRecordAndContinueAfterLeaderMovesRestartsAndKill() throws IOException, GeneralSecurityException {
+        var settings = Map.of(
+                "durability", "disk",
+                "offsets.topic.num.partitions", "3",
+                "group.initial.rebalance.delay.ms", "0");
+        try (var cluster = SecuredCluster.start("clients", settings)) {
             try {
-                Awaitility.await(consumer.name() + " reads " + stem)
-                        .atMost(TIMEOUT)
-                        .pollInterval(Duration.ofMillis(50))
-                        .until(() -> {
-                            assertThat(failures).isEmpty();
-                            return consumer.read().get().containsAll(values);
-                        });
-            } catch (ConditionTimeoutException e) {
-                throw new AssertionError(e.getMessage() + "\n" + cluster.recentLogs(), e);
+                startLoads(cluster);
+                awaitProgress(cluster, "the start");
+                moveLeaders(cluster);
+                restartBrokersInTurn(cluster);
+                killBootstrapBroker(cluster);
+                loads.forEach((name, load) -> assertStoredAndCommitted(cluster, name, load));
+            } finally {
+                loads.values().forEach(Load::close);
+            }
+            // Closing the cluster finds stack traces, but Kafka's exceptions are printed without one.
+            for (var broker : cluster.brokers().brokers()) {
+                assertThat(broker.log().lines().filter(EXCEPTION.asPredicate()))
+                        .as("exceptions in the log of %s", broker.home())
+                        .isEmpty();
             }
         }
+    }
+
+    private void startLoads(SecuredCluster cluster) throws IOException, GeneralSecurityException {
+        var login = cluster.createUser("application", "its-password");
+        var topics = new ArrayList<NewTopic>();
+        for (var names : List.of(IDEMPOTENT, AT_LEAST_ONCE)) {
+            names.forEach(name -> topics.add(new NewTopic(name, Load.PARTITIONS, (short) SecuredCluster.SIZE)
+                    .configs(Map.of("min.insync.replicas", "2"))));
+        }
+        done(cluster.admin().createTopics(topics).all());
+        cluster.electPreferredLeaders();
+
+        var bootstrap = cluster.brokers().broker(BOOTSTRAP_BROKER).bootstrap();
+        var java = new JavaLoad(folder, bootstrap, login);
+        loads.put("java-2.1", java.version21("java-2.1"));
+        loads.put("java-3.9", java.version39("java-3.9"));
+        loads.put("java-classic", java.currentVersion("java-classic", "classic"));
+        loads.put("java-consumer", java.currentVersion("java-consumer", "consumer"));
+        // On a busy machine, the other loads would slow down the start of the JVMs.
+        awaitProgress(cluster, "the start of the Java clients");
+        start("librdkafka", Python.driver("confluent", bootstrap), login);
+        start("kafka-python", Python.driver("kafka_python", bootstrap), login);
+        start("kafkajs", Node.driver("kafkajs", bootstrap), login);
+        start("sarama", Go.driver(bootstrap), login);
+        loads.put("rsyslog", new RsyslogLoad(folder, bootstrap, "rsyslog", login));
+    }
+
+    private void start(String name, Driver driver, Login login) {
+        loads.put(name, new Load.OfDriver(driver.load(name, Load.PARTITIONS, SESSION_TIMEOUT, login)));
+    }
+
+    /** The clients keep their connections to the former leaders and coordinators, and learn of the change from an error code. */
+    private void moveLeaders(SecuredCluster cluster) {
+        cluster.reassign(loads.keySet(), (_, replicas) -> replicas.subList(1, replicas.size()));
+        awaitProgress(cluster, "the removal of the leaders' replicas");
+
+        cluster.reassign(loads.keySet(), (_, replicas) -> replicasLedBy(replicas.getLast()));
+        cluster.reassign(Set.of(OFFSETS), (_, replicas) -> replicasLedBy(replicas.getLast()));
+        awaitProgress(cluster, "the election of other leaders and coordinators");
+
+        cluster.reassign(loads.keySet(), (partition, _) -> replicasLedBy(partition));
+    }
+
+    private static List<Integer> replicasLedBy(int leader) {
+        return IntStream.range(leader, leader + SecuredCluster.SIZE)
+                .mapToObj(id -> id % SecuredCluster.SIZE)
+                .toList();
+    }
+
+    private void restartBrokersInTurn(SecuredCluster cluster) {
+        for (int id = 0; id < SecuredCluster.SIZE; id++) {
+            cluster.brokers().broker(id).stop();
+            awaitProgress(cluster, "the stop of broker " + id);
+            cluster.brokers().broker(id).startAgain();
+            cluster.electPreferredLeaders();
+        }
+    }
+
+    /** The broker also coordinates all groups, and leads one partition of each topic. */
+    private void killBootstrapBroker(SecuredCluster cluster) {
+        cluster.reassign(Set.of(OFFSETS), (_, _) -> replicasLedBy(BOOTSTRAP_BROKER));
+        awaitProgress(cluster, "the rolling restart");
+        var broker = cluster.brokers().broker(BOOTSTRAP_BROKER);
+        broker.kill();
+        awaitProgress(cluster, "the kill");
+        broker.startAgain();
+        cluster.electPreferredLeaders();
+        awaitProgress(cluster, "the return of the killed broker");
+    }
+
+    /** Waits until each client has produced a round that began after this call, and has received all records up to its end. */
+    private void awaitProgress(SecuredCluster cluster, String fault) {
+        var waiting = new LinkedHashMap<String, Integer>();
+        loads.forEach((name, load) -> waiting.put(name, load.acknowledged().size() + 2 * Load.ROUND));
+        if (!cluster.brokers().broker(BOOTSTRAP_BROKER).isAlive()) {
+            waiting.remove("kafkajs"); // if its consumer restarts itself, it forgets the other brokers
+        }
+        try {
+            Awaitility.await("progress after " + fault)
+                    .atMost(STUCK_AFTER)
+                    .pollInterval(Duration.ofMillis(300))
+                    .until(() -> {
+                        loads.values().forEach(load -> load.processes().forEach(Driver.Member::assertRunning));
+                        waiting.entrySet().removeIf(each -> hasDelivered(each.getKey(), each.getValue()));
+                        return waiting.isEmpty();
+                    });
+        } catch (ConditionTimeoutException e) {
+            var clients = new StringBuilder();
+            waiting.forEach((name, count) -> clients.append(describe(name, count)));
+            throw new AssertionError(
+                    "Clients are stuck or miss records after " + fault + ":\n" + clients
+                            + cluster.brokers().recentLogs(),
+                    e);
+        }
+    }
+
+    private boolean hasDelivered(String name, int count) {
+        var load = JavaClients.at(loads, name);
+        var acknowledged = load.acknowledged();
+        return acknowledged.size() >= count
+                && without(acknowledged.subList(0, count), load.received()).isEmpty();
+    }
+
+    private String describe(String name, int count) {
+        var load = JavaClients.at(loads, name);
+        var missing = without(load.acknowledged(), load.received());
+        return "%s: %d records are acknowledged, at least %d were expected. The consumer lacks %d, beginning with %s.\n%s\n"
+                .formatted(
+                        name,
+                        load.acknowledged().size(),
+                        count,
+                        missing.size(),
+                        missing.stream().limit(10).toList(),
+                        load.processes().stream()
+                                .map(Driver.Member::recentErrors)
+                                .collect(Collectors.joining("\n")));
+    }
+
+    private static List<String> without(List<String> values, List<String> others) {
+        var known = new HashSet<>(others);
+        return values.stream().filter(value -> !known.contains(value)).toList();
+    }
+
+    private static void assertStoredAndCommitted(SecuredCluster cluster, String name, Load load) {
+        var acknowledged = load.acknowledged();
+        Awaitility.await(name + " receives all acknowledged records")
+                .atMost(STUCK_AFTER)
+                .untilAsserted(
+                        () -> assertThat(without(acknowledged, load.received())).isEmpty());
+        var stored = cluster.clients().readAll(name, Load.PARTITIONS).stream()
+                .map(ConsumerRecord::value)
+                .toList();
+        assertThat(without(acknowledged, stored))
+                .as("acknowledged records of %s that are not in the log", name)
+                .isEmpty();
+        if (IDEMPOTENT.contains(name)) {
+            assertThat(stored).as("records of %s", name).doesNotHaveDuplicates();
+        }
+        Awaitility.await(name + " commits its offsets")
+                .atMost(STUCK_AFTER)
+                .untilAsserted(() -> assertThat(committedRecords(cluster, name)).isGreaterThanOrEqualTo(stored.size()));
+    }
+
+    private static long committedRecords(SecuredCluster cluster, String group) {
+        return done(cluster.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()).values().stream()
+                .mapToLong(OffsetAndMetadata::offset)
+                .sum();
     }
 }

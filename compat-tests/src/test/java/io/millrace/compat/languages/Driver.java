@@ -60,6 +60,12 @@ record Driver(List<String> command, Path directory, String bootstrap) {
         return new Member(fork(List.of(operation)).start());
     }
 
+    /** Starts a producer and a group member in one process. The group has the name of the topic. */
+    Member load(String topic, int partitions, Duration session, Login login) {
+        var operation = op("load", "topic", topic, "partitions", partitions, "session", session.toMillis());
+        return new Member(login.passTo(fork(List.of(operation))).start());
+    }
+
     private ForkedCommand fork(List<Operation> operations) {
         var all = new ArrayList<>(command);
         all.add(bootstrap);
@@ -103,11 +109,16 @@ record Driver(List<String> command, Path directory, String bootstrap) {
             return partitions;
         }
 
-        /** The values read, in the order of reading. */
+        /** The values read and committed, in the order of reading. */
         List<String> read() {
+            return values("committed");
+        }
+
+        /** The values of all events with this name. */
+        List<String> values(String name) {
             var values = new ArrayList<String>();
             for (var event : events()) {
-                event.path("committed").forEach(value -> values.add(value.asText()));
+                event.path(name).forEach(value -> values.add(value.asText()));
             }
             return values;
         }
@@ -135,6 +146,12 @@ record Driver(List<String> command, Path directory, String bootstrap) {
                 var result = running.result(Duration.ofSeconds(1));
                 throw new AssertionError("the member ended: " + result.describe());
             }
+        }
+
+        /** The last lines of the error output. */
+        String recentErrors() {
+            var lines = running.errSoFar().lines().toList();
+            return String.join("\n", lines.subList(Math.max(0, lines.size() - 15), lines.size()));
         }
 
         /** Stops the member with SIGTERM, so that it leaves the group. */

@@ -4,6 +4,7 @@ import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.TransactionVerificationState;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -21,9 +22,11 @@ public abstract class PartitionAppend implements Consumer<AppendOutcome> {
     /** Completes when the records are committed: durable at all in-sync replicas. */
     public static final short ACKS_ALL = -1;
 
-    private final ByteBuffer batches;
     private final Origin origin;
     private final short acks;
+    /** Null once they are written: a converted batch must not stay on the heap until it is acknowledged. */
+    private @Nullable ByteBuffer batches;
+
     private @Nullable DelayedRequests requests;
     private int leaderEpoch;
     private long baseOffset = -1;
@@ -83,7 +86,7 @@ public abstract class PartitionAppend implements Consumer<AppendOutcome> {
     }
 
     final ByteBuffer batches() {
-        return batches;
+        return Objects.requireNonNull(batches, "the batches have been written");
     }
 
     final Origin origin() {
@@ -126,6 +129,7 @@ public abstract class PartitionAppend implements Consumer<AppendOutcome> {
     /** Takes the log's result, on the thread that wrote the batches. */
     @Override
     public final void accept(AppendOutcome outcome) {
+        batches = null;
         bufferFree();
         switch (outcome) {
             case AppendOutcome.Appended appended ->

@@ -16,6 +16,7 @@ import io.millrace.storage.recovery.RecoveredLog;
 import io.millrace.storage.segment.SegmentWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * The appends that go into a log with one write. Each gets its offsets, leader epoch and append time when it is added. If the
@@ -188,7 +189,7 @@ final class AppendGroup {
         int written = count;
         clear();
         for (int i = 0; i < written; i++) {
-            tasks[i].written();
+            take(i).written();
         }
     }
 
@@ -197,8 +198,16 @@ final class AppendGroup {
         int refused = count;
         clear();
         for (int i = 0; i < refused; i++) {
-            tasks[i].refuse(why);
+            take(i).refuse(why);
         }
+    }
+
+    /** Empties a slot. Otherwise every idle log would keep its last batches on the heap. */
+    private AppendTask take(int index) {
+        AppendTask task = tasks[index];
+        Arrays.fill(tasks, index, index + 1, null);
+        Arrays.fill(buffers, index, index + 1, null);
+        return task;
     }
 
     private void clear() {

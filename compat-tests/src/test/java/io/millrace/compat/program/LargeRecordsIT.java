@@ -67,12 +67,7 @@ class LargeRecordsIT {
     void startAndProduce() throws Exception {
         for (int port : consolePorts) {
             var settings = new HashMap<>(Map.of(
-                    "console.listen",
-                    Integer.toString(port),
-                    "log.cleaner.backoff.ms",
-                    "100",
-                    "log.dirs",
-                    "a,b"));
+                    "console.listen", Integer.toString(port), "log.cleaner.backoff.ms", "100", "log.dirs", "a,b"));
             if (!brokers.isEmpty()) {
                 settings.put("join", brokers.getFirst().bootstrap());
             }

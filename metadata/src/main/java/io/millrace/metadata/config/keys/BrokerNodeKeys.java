@@ -86,9 +86,9 @@ final class BrokerNodeKeys {
                         .doc("Receive buffer of a connection in bytes (SO_RCVBUF); -1 means the default of the"
                                 + " operating system. Linux then grows it for large batches, which saves CPU."),
                 broker(BrokerConfigs.QUEUED_MAX_REQUEST_BYTES, LONG, "-1", ValidValues.positiveOrUnlimited())
-                        .doc("Memory in bytes for requests in progress, and as much for large responses; -1 means"
-                                + " 64 MiB. Further requests wait. Raise it, with the heap, for many clients with"
-                                + " large requests."),
+                        .doc("Memory in bytes for requests in progress, and as much each for partial requests and large"
+                                + " responses; -1 means an eighth of the heap, from 64 to 512 MiB. Further requests"
+                                + " wait. Raise it, with the heap, for many clients with large requests."),
                 broker(BrokerConfigs.MAX_CONNECTIONS, INT, "2147483647", ValidValues.atLeast(0))
                         .doc("Maximum number of connections; further ones wait. Lower it to bound the load of clients."
                                 + " listener.name.NAME.max.connections is the limit of a single listener.")

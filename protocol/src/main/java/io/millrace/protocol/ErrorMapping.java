@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -49,7 +50,7 @@ public final class ErrorMapping {
      * @throws InvalidRequestException if kafka-clients rejects the request itself. Apache Kafka closes the connection then
      */
     public static @Nullable ApiMessage response(ApiKeys key, short version, ApiMessage request, Throwable failure) {
-        AbstractResponse response = parsed(key, version, withoutRecords(request))
+        AbstractResponse response = parsed(key, version, forErrorResponse(request))
                 .getErrorResponse(0, error(failure).exception(cause(failure).getMessage()));
         return response == null ? null : response.data();
     }
@@ -67,8 +68,11 @@ public final class ErrorMapping {
         }
     }
 
-    /** Removes the records, since their frame may have been released. */
-    private static ApiMessage withoutRecords(ApiMessage request) {
+    /** Removes the records, since their frame may have been released, and a null that kafka-clients does not expect. */
+    private static ApiMessage forErrorResponse(ApiMessage request) {
+        if (request instanceof DescribeUserScramCredentialsRequestData describe && describe.users() == null) {
+            return new DescribeUserScramCredentialsRequestData();
+        }
         if (request instanceof ProduceBatches batches) {
             ProduceRequestData produce = batches.toGenerated();
             produce.topicData()

@@ -7,11 +7,13 @@ import io.millrace.protocol.ProduceBatches.PartitionBatch;
 import io.millrace.protocol.ProduceBatches.TopicBatches;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -21,9 +23,12 @@ import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class ErrorMappingTest {
     @Test
@@ -103,26 +108,44 @@ class ErrorMappingTest {
                 .hasMessageContaining("tag 2 comes after tag 48");
     }
 
-    @Test
-    void buildsErrorResponseForEveryKeyAndVersion() {
-        Random random = new Random(7);
-        RandomRequests requests = new RandomRequests(random);
-        for (ApiKeys key : ApiKeys.brokerApis()) {
-            if (key == ApiKeys.API_VERSIONS) {
-                continue;
-            }
-            for (short version : key.allVersions()) {
-                RequestDecoder decoder = new RequestDecoder(
-                        new ApiRegistry(List.of(ApiRegistry.VersionRange.of(key, version, version))));
-                ApiRequest request = decoder.decode(requests.frame(key, version));
-                ApiMessage response =
-                        ErrorMapping.response(key, version, request.body(), new IllegalStateException("bug"));
-                if (response != null) {
-                    assertThat(new ResponseFrame(request.header(), response).totalSize())
-                            .as("%s %s", key, version)
-                            .isGreaterThan(4);
+    @ParameterizedTest
+    @MethodSource("brokerApis")
+    void encodesErrorResponseOfEveryVersion(ApiKeys key) {
+        RandomRequests requests = new RandomRequests(new Random(7), true);
+        for (short version : key.allVersions()) {
+            RequestDecoder decoder =
+                    new RequestDecoder(new ApiRegistry(List.of(ApiRegistry.VersionRange.of(key, version, version))));
+            int encoded = 0;
+            for (Errors error : Errors.values()) {
+                if (error != Errors.NONE && encodesErrorResponse(decoder.decode(requests.frame(key, version)), error)) {
+                    encoded++;
                 }
             }
+            assertThat(encoded).as("responses of version %s", version).isPositive();
         }
+    }
+
+    static Stream<ApiKeys> brokerApis() {
+        return ApiKeys.brokerApis().stream();
+    }
+
+    /** Returns false if the request has no response, or is so invalid that Apache Kafka closes the connection. */
+    private static boolean encodesErrorResponse(ApiRequest request, Errors error) {
+        RequestHeader header = request.header();
+        ApiMessage response;
+        try {
+            response =
+                    ErrorMapping.response(header.key(), header.apiVersion(), request.body(), error.exception("cause"));
+        } catch (InvalidRequestException invalid) {
+            return false;
+        }
+        if (response == null) {
+            return false;
+        }
+        ResponseFrame frame = new ResponseFrame(header, response);
+        ByteBuffer bytes = ByteBuffer.allocate(frame.totalSize());
+        frame.writeTo(new ByteBufferAccessor(bytes));
+        assertThat(bytes.remaining()).isZero();
+        return true;
     }
 }

@@ -26,7 +26,15 @@ final class RandomRequests {
 
     private final Random random;
 
+    private final boolean withNulls;
+
     RandomRequests(Random random) {
+        this(random, false);
+    }
+
+    /** @param withNulls whether half of the fields that may be null are null */
+    RandomRequests(Random random, boolean withNulls) {
+        this.withNulls = withNulls;
         this.random = random;
     }
 
@@ -57,7 +65,8 @@ final class RandomRequests {
     private Struct struct(Schema schema) {
         Struct struct = new Struct(schema);
         for (BoundField field : schema.fields()) {
-            struct.set(field, value(field.def.type));
+            boolean isNull = withNulls && field.def.type.isNullable() && random.nextBoolean();
+            struct.set(field, isNull ? null : value(field.def.type));
         }
         return struct;
     }

@@ -36,6 +36,7 @@ import org.apache.kafka.common.requests.OffsetCommitRequest;
  * on the broker adds it, before that the client does.
  */
 public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitRequestData> {
+    private static final short FIRST_VERSION_WITH_LOAD_IN_PROGRESS = 2;
     private static final short FIRST_VERSION_WITH_TOPIC_IDS = 6;
 
     private final MetadataLog metadata;
@@ -69,7 +70,8 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
                 metadata.image(), offsets, context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS);
         return commit.isEmpty()
                 ? CompletableFuture.completedFuture(toResponse(commit.response()))
-                : commit(context, request, offsets).thenApply(committed -> toResponse(commit.merge(committed)));
+                : commit(context, request, offsets)
+                        .thenApply(committed -> toResponse(commit.merge(forVersion(committed, context.apiVersion()))));
     }
 
     private CompletableFuture<OffsetCommitResponseData> commit(
@@ -87,6 +89,17 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
         OffsetWrite write = new OffsetWrite(context, request, offsets, partition);
         verifier.verify(write);
         return write.committed;
+    }
+
+    /** Replaces an error code that clients of the oldest versions take for a fatal one. */
+    private static OffsetCommitResponseData forVersion(OffsetCommitResponseData response, short version) {
+        if (version < FIRST_VERSION_WITH_LOAD_IN_PROGRESS) {
+            response.topics().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .filter(partition -> partition.errorCode() == Errors.COORDINATOR_LOAD_IN_PROGRESS.code())
+                    .forEach(partition -> partition.setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code()));
+        }
+        return response;
     }
 
     private static OffsetCommitRequestData toOffsetCommit(TxnOffsetCommitRequestData request) {

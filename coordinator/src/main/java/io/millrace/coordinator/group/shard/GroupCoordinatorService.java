@@ -290,8 +290,14 @@ public final class GroupCoordinatorService implements GroupCoordinator {
     public CompletableFuture<SyncGroupResponseData> syncGroup(GroupClient client, SyncGroupRequestData request) {
         return submit(
                 request.groupId(),
-                ClassicGroupResponses::syncError,
+                GroupCoordinatorService::syncError,
                 replyHandle -> new GroupShardCommand.Sync(request, replyHandle));
+    }
+
+    /** Makes the member join again while the shard is loaded. Java consumers stop at COORDINATOR_LOAD_IN_PROGRESS here. */
+    private static SyncGroupResponseData syncError(Errors error) {
+        return ClassicGroupResponses.syncError(
+                error == Errors.COORDINATOR_LOAD_IN_PROGRESS ? Errors.REBALANCE_IN_PROGRESS : error);
     }
 
     @Override

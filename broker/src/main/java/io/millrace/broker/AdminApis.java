@@ -13,6 +13,7 @@ import io.millrace.broker.api.cluster.DescribeLogDirsHandler;
 import io.millrace.broker.api.cluster.DescribeQuorumHandler;
 import io.millrace.broker.api.cluster.RemoveRaftVoterHandler;
 import io.millrace.broker.api.cluster.UnregisterBrokerHandler;
+import io.millrace.broker.api.cluster.UnregisterControllerHandler;
 import io.millrace.broker.api.cluster.UpdateFeaturesHandler;
 import io.millrace.broker.api.configs.AlterConfigsHandler;
 import io.millrace.broker.api.configs.DescribeConfigsHandler;
@@ -160,7 +161,8 @@ public final class AdminApis {
                 new AlterPartitionReassignmentsHandler(metadata),
                 new ListPartitionReassignmentsHandler(metadata),
                 new UpdateFeaturesHandler(metadata),
-                new UnregisterBrokerHandler(metadata));
+                new UnregisterBrokerHandler(metadata),
+                new UnregisterControllerHandler(metadata));
     }
 
     public static List<ApiHandler<?>> users(MetadataLog metadata, ChangeSubmitter changes) {

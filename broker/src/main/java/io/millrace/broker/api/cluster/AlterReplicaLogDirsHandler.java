@@ -5,6 +5,7 @@ import io.millrace.broker.api.Futures;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.protocol.ErrorMapping;
 import io.millrace.replication.Replicas;
+import io.millrace.replication.TopicReplicas;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.AlterLogDirs;
 import java.nio.file.InvalidPathException;
@@ -31,7 +32,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * AlterReplicaLogDirs, versions 1 and 2 (KIP-113): moves logs between log directories of this broker. The response
  * confirms that a move has started; it continues after a crash. For a partition without a replica here the response is
- * REPLICA_NOT_AVAILABLE, and the directory is used if this broker gets the replica later.
+ * REPLICA_NOT_AVAILABLE or UNKNOWN_TOPIC_OR_PARTITION, and the directory is used if this broker gets the replica later.
  */
 public final class AlterReplicaLogDirsHandler implements ApiHandler<AlterReplicaLogDirsRequestData> {
     private final AlterLogDirs moves;
@@ -97,12 +98,17 @@ public final class AlterReplicaLogDirsHandler implements ApiHandler<AlterReplica
             Partition partition = replicas.partition(id.topic(), id.partition());
             if (partition == null) {
                 moves.prefer(id, path);
-                throw Errors.REPLICA_NOT_AVAILABLE.exception();
+                throw (exists(id) ? Errors.REPLICA_NOT_AVAILABLE : Errors.UNKNOWN_TOPIC_OR_PARTITION).exception();
             }
             return moves.move(partition.id(), partition.settings().log(), path);
         } catch (ApiException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    private boolean exists(TopicPartition id) {
+        TopicReplicas topic = replicas.topic(id.topic());
+        return topic != null && topic.missing(id.partition()) != Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
     private static Path path(String directory) {

@@ -72,9 +72,11 @@ public record ShareRequests(
             ClientAccess access, String memberId, SharePartitionKey key, List<Acknowledgement> acknowledgements) {
         Errors error = led(access, key).error();
         SharePartition partition = partitions.find(key);
-        if (error != Errors.NONE || partition == null) {
-            return CompletableFuture.completedFuture(error == Errors.NONE ? Errors.INVALID_RECORD_STATE : error);
+        if (error != Errors.NONE || acknowledgements.isEmpty()) {
+            return CompletableFuture.completedFuture(error);
         }
-        return partition.acknowledge(memberId, acknowledgements);
+        return partition == null
+                ? CompletableFuture.completedFuture(Errors.INVALID_RECORD_STATE)
+                : partition.acknowledge(memberId, acknowledgements);
     }
 }

@@ -101,7 +101,7 @@ class AlterReplicaLogDirsHandlerTest {
     void createsLaterReplicaInRequestedLogDirectory() throws Exception {
         String path = root.resolve("b").toString();
         for (int partition = 0; partition < 4; partition++) {
-            assertThat(alter(2, "later", partition, path)).isEqualTo(Errors.REPLICA_NOT_AVAILABLE);
+            assertThat(alter(2, "later", partition, path)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
         cluster.create("later", 4);
         for (int partition = 0; partition < 4; partition++) {

@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import io.millrace.broker.BrokerConfig;
 import io.millrace.broker.BrokerServer;
+import io.millrace.broker.network.BufferLeaks;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.PropertiesFile;
@@ -45,21 +46,27 @@ final class StartCommand {
             out.print(StartOptions.HELP);
             return ExitCode.DONE;
         }
-        var stopped = new CompletableFuture<Optional<String>>();
-        try (var signal = new StopSignal(STOP_TIMEOUT);
-                var broker = startBroker(options)) {
-            signal.onSignal(() -> stopped.complete(Optional.empty()));
-            var _ = broker.broken().thenAccept(reason -> stopped.complete(Optional.of(reason)));
-            notifySupervisor(options);
-            stopped.get().ifPresent(reason -> {
-                throw new CliException(ExitCode.FAILED, "The broker has stopped: " + reason + '.');
-            });
+        try (var signal = new StopSignal(STOP_TIMEOUT)) {
+            runBroker(options, signal);
+            BufferLeaks.report();
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         return ExitCode.DONE;
+    }
+
+    private void runBroker(StartOptions options, StopSignal signal) throws ExecutionException, InterruptedException {
+        var stopped = new CompletableFuture<Optional<String>>();
+        try (var broker = startBroker(options)) {
+            signal.onSignal(() -> stopped.complete(Optional.empty()));
+            var _ = broker.broken().thenAccept(reason -> stopped.complete(Optional.of(reason)));
+            notifySupervisor(options);
+            stopped.get().ifPresent(reason -> {
+                throw new CliException(ExitCode.FAILED, "The broker has stopped: " + reason + '.');
+            });
+        }
     }
 
     private void notifySupervisor(StartOptions options) throws InterruptedException {

@@ -19,11 +19,26 @@ import java.util.regex.Pattern;
  */
 final class ApacheKafkaProgram implements BrokerProgram {
     private static final String CLUSTER_ID = "bWlsbHJhY2UtY29tcGF0MQ";
+    private static final String NODE_ID = "node.id";
+
+    /** Returns the settings that make a node a further broker in the cluster of the node with this folder. */
+    static Map<String, String> joining(Path firstHome, int nodeId) {
+        return Map.of(
+                NODE_ID,
+                Integer.toString(nodeId),
+                "process.roles",
+                "broker",
+                "controller.quorum.voters",
+                "0@127.0.0.1:" + controllerPort(firstHome));
+    }
 
     @Override
     public void prepare(Path home, int port, Map<String, String> settings) throws IOException {
         var properties = new TreeMap<>(defaultSettings(home, port));
         properties.putAll(settings);
+        if (settings.containsKey(NODE_ID)) {
+            properties.put("listeners", properties.get("advertised.listeners"));
+        }
         properties.put(BrokerProgram.LOG_DIRS, BrokerProgram.logDirs(home, settings));
         var file = home.resolve("server.properties");
         Files.write(
@@ -35,7 +50,7 @@ final class ApacheKafkaProgram implements BrokerProgram {
         var firstLogDir =
                 Path.of(String.valueOf(properties.get(BrokerProgram.LOG_DIRS)).split(",", -1)[0]);
         if (!Files.exists(firstLogDir.resolve("meta.properties"))) {
-            if (settings.containsKey(BrokerProgram.LOG_DIRS)) {
+            if (settings.containsKey(BrokerProgram.LOG_DIRS) || settings.containsKey(NODE_ID)) {
                 format(file);
             } else {
                 formatFromTemplate(home, file);
@@ -49,7 +64,7 @@ final class ApacheKafkaProgram implements BrokerProgram {
         var controller = "CONTROLLER://127.0.0.1:" + controllerPort;
         var defaults = new LinkedHashMap<String, String>();
         defaults.put("process.roles", "broker,controller");
-        defaults.put("node.id", "0");
+        defaults.put(NODE_ID, "0");
         defaults.put("controller.quorum.voters", "0@127.0.0.1:" + controllerPort);
         defaults.put("listeners", broker + "," + controller);
         defaults.put("advertised.listeners", broker);

@@ -19,6 +19,13 @@ final class MillraceProgram implements BrokerProgram {
 
     private static final String SECRETS_FILE = "secrets.properties";
 
+    /** Makes the broker log an error when it stops with a buffer that it has not released. */
+    private static final String COUNT_BUFFERS =
+            "-Dio.netty.customResourceLeakDetector=io.netty.util.LeakPresenceDetector";
+
+    /** Keeps the options that the environment or the host's command has set. */
+    private static final String ADD_JAVA_OPTIONS = "MILLRACE_JAVA_OPTS=\"$0 $MILLRACE_JAVA_OPTS\" exec \"$@\"";
+
     @Override
     public void prepare(Path home, int port, Map<String, String> settings) throws IOException {
         var secrets = new Properties();
@@ -38,11 +45,11 @@ final class MillraceProgram implements BrokerProgram {
 
     @Override
     public List<String> command(Path home, Address address, Map<String, String> settings) {
-        var command = new ArrayList<String>();
+        var options = COUNT_BUFFERS;
         if (settings.containsKey(BrokerProgram.FEATURE_LEVEL)) {
-            var level = "-D" + BrokerProgram.FEATURE_LEVEL + "=" + settings.get(BrokerProgram.FEATURE_LEVEL);
-            command.addAll(List.of("env", "MILLRACE_JAVA_OPTS=" + level));
+            options += " -D" + BrokerProgram.FEATURE_LEVEL + "=" + settings.get(BrokerProgram.FEATURE_LEVEL);
         }
+        var command = new ArrayList<>(List.of("sh", "-c", ADD_JAVA_OPTIONS, options));
         command.addAll(List.of(
                 Checkout.root().resolve("millrace").toString(),
                 "start",
@@ -76,6 +83,7 @@ final class MillraceProgram implements BrokerProgram {
         return List.of(
                 Pattern.compile("^\\s+at [\\w.$/]+\\("),
                 Pattern.compile("\\bException\\b.*:|\\w+Error: "),
+                Pattern.compile("(NullPointer|ClassCast|OutOfBounds|ConcurrentModification|ReferenceCount)Exception"),
                 Pattern.compile("\\bERROR\\b"));
     }
 }

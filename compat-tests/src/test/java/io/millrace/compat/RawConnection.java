@@ -7,6 +7,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -18,7 +25,7 @@ import org.apache.kafka.common.requests.RequestUtils;
 public final class RawConnection implements AutoCloseable {
     private static final int TIMEOUT_MS = 60_000;
 
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final DataInputStream in;
     private int correlationId;
 
@@ -27,6 +34,31 @@ public final class RawConnection implements AutoCloseable {
     }
 
     RawConnection(InetSocketAddress address) throws IOException {
+        this(new Socket(), address);
+    }
+
+    /** Connects to a listener with TLS. */
+    public RawConnection(int port, SSLContext tls) throws IOException {
+        this(tls.getSocketFactory().createSocket(), new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    }
+
+    /** Returns a context that trusts the certificate in a PEM file. */
+    public static SSLContext trusting(Path certificate) throws IOException, GeneralSecurityException {
+        var store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        try (var pem = Files.newInputStream(certificate)) {
+            store.setCertificateEntry(
+                    "trusted", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+        }
+        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(store);
+        var context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context;
+    }
+
+    private RawConnection(Socket socket, InetSocketAddress address) throws IOException {
+        this.socket = socket;
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MS);
         socket.connect(address, TIMEOUT_MS);
@@ -94,6 +126,11 @@ public final class RawConnection implements AutoCloseable {
         var bytes = new byte[size];
         in.readFully(bytes);
         return ByteBuffer.wrap(bytes);
+    }
+
+    /** Reads the start of a response only. */
+    public void skip(int bytes) throws IOException {
+        in.skipNBytes(bytes);
     }
 
     public void timeoutMs(int timeoutMs) throws IOException {

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -27,12 +28,17 @@ public final class StartedBroker implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
     private static final int RECENT_LINES = 25;
+    /** Matches before each line that does not belong to the stack trace of the line above. */
+    private static final Pattern LOG_ENTRY_START =
+            Pattern.compile("\\n(?!\\s|Caused by: |[a-z]\\w*(\\.[\\w$]+)+(Exception|Error)\\b)");
 
     private final BrokerProgram program;
     private final Host host;
     private final Path home;
     private final int port;
     private final Map<String, String> settings;
+    private final List<Pattern> expectedFailures = new ArrayList<>();
+    private boolean closed;
     private @Nullable Process process;
     /** The length of the log file when the current process started. */
     private long logStart;
@@ -87,6 +93,13 @@ public final class StartedBroker implements AutoCloseable {
         return start(new ApacheKafkaProgram(), Host.LOCAL, name, all);
     }
 
+    /** Starts one more broker in the cluster of this Apache Kafka node, with the same settings. */
+    public StartedBroker startOracleBeside(String name, int nodeId) {
+        var all = new HashMap<>(settings);
+        all.putAll(ApacheKafkaProgram.joining(home, nodeId));
+        return startOracle(name, all);
+    }
+
     private static StartedBroker start(BrokerProgram program, Host host, String name, Map<String, String> settings) {
         var broker = prepared(program, host, name, settings);
         try {
@@ -101,7 +114,9 @@ public final class StartedBroker implements AutoCloseable {
     private static StartedBroker prepared(BrokerProgram program, Host host, String name, Map<String, String> settings) {
         try {
             var brokers = Files.createDirectories(Checkout.moduleTarget().resolve("brokers"));
-            return new StartedBroker(program, host, Files.createTempDirectory(brokers, name + "-"), settings);
+            var broker = new StartedBroker(program, host, Files.createTempDirectory(brokers, name + "-"), settings);
+            BrokerLogCheck.started(broker);
+            return broker;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -277,15 +292,25 @@ public final class StartedBroker implements AutoCloseable {
         return home.resolve("broker.log");
     }
 
-    /** Fails if the log contains a stack trace or another line that no client request may cause. */
+    /** Permits errors in the log whose message or stack trace matches, because the test causes them. */
+    public void expectFailures(String regex) {
+        expectedFailures.add(Pattern.compile(regex));
+    }
+
+    /** Fails if the log contains a stack trace, a leaked buffer or another error that the test does not expect. */
     public void assertNoUnexpectedFailure() {
-        var lines = log().lines()
-                .filter(line -> program.forbiddenLines().stream()
-                        .map(p -> p.matcher(line))
-                        .anyMatch(m -> m.find()))
-                .limit(40)
+        var forbidden = program.forbiddenLines();
+        var entries = LOG_ENTRY_START
+                .splitAsStream(log())
+                .filter(entry -> entry.lines().anyMatch(line -> matchesAny(forbidden, line)))
+                .filter(entry -> !matchesAny(expectedFailures, entry))
+                .limit(5)
                 .toList();
-        assertThat(lines).as("unexpected lines in %s", logFile()).isEmpty();
+        assertThat(entries).as("unexpected entries in %s", logFile()).isEmpty();
+    }
+
+    private static boolean matchesAny(List<Pattern> patterns, String text) {
+        return patterns.stream().anyMatch(pattern -> pattern.matcher(text).find());
     }
 
     /** Returns the current size of the broker's process. */
@@ -317,16 +342,16 @@ public final class StartedBroker implements AutoCloseable {
         if (isAlive()) {
             stop();
         }
+        closed = true;
         assertNoUnexpectedFailure();
-        deleteFiles();
-    }
-
-    /** Deletes the data and the log of a broker that has exited. */
-    public void deleteFiles() {
         deleteTree(home);
     }
 
-    /** Kills the process if it runs, without checks. Use it when the test has failed already. */
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Kills the process if it runs. Its files are kept, and {@link BrokerLogCheck} checks its log later. */
     public void killIfAlive() {
         if (isAlive()) {
             kill();

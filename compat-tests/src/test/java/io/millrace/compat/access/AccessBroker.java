@@ -1,8 +1,7 @@
 package io.millrace.compat.access;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.millrace.compat.JavaClients;
+import io.millrace.compat.PlainLogins;
 import io.millrace.compat.RawConnection;
 import io.millrace.compat.StartedBroker;
 import java.io.IOException;
@@ -14,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -23,10 +21,6 @@ import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.message.SaslAuthenticateRequestData;
-import org.apache.kafka.common.message.SaslAuthenticateResponseData;
-import org.apache.kafka.common.message.SaslHandshakeRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Millrace or Apache Kafka with the users of {@link AccessUsers}, who log in with PLAIN and a password that is their name. */
 final class AccessBroker implements AutoCloseable {
@@ -63,28 +57,10 @@ final class AccessBroker implements AutoCloseable {
 
     /** Its users stand in the configuration, as PLAIN needs it there. */
     static AccessBroker apacheKafka(Collection<String> users) {
-        var passwords = users.stream()
-                .map(user -> "user_" + user + "=\"" + user + "\"")
-                .collect(Collectors.joining(" ", "user_admin=\"admin\" ", ";"));
-        var module =
-                "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"admin\" password=\"admin\" ";
         var settings = new HashMap<>(SETTINGS);
-        settings.putAll(Map.of(
-                "listener.security.protocol.map",
-                "CONTROLLER:PLAINTEXT,PLAINTEXT:SASL_PLAINTEXT",
-                "sasl.enabled.mechanisms",
-                "PLAIN",
-                "sasl.mechanism.inter.broker.protocol",
-                "PLAIN",
-                "listener.name.plaintext.plain.sasl.jaas.config",
-                module + passwords,
-                "authorizer.class.name",
-                "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                "super.users",
-                "User:admin;User:ANONYMOUS"));
+        settings.putAll(PlainLogins.apacheKafkaSettings(users));
         var login = new Properties();
-        login.put("sasl.mechanism", "PLAIN");
-        login.put("sasl.jaas.config", module + ";");
+        login.putAll(PlainLogins.adminLogin());
         return new AccessBroker(StartedBroker.startOracle("oracle-acls", settings), login);
     }
 
@@ -135,15 +111,7 @@ final class AccessBroker implements AutoCloseable {
 
     /** Opens a connection on which the user has logged in. */
     RawConnection connect(String user) throws IOException {
-        var connection = new RawConnection(broker.port());
-        connection.send(ApiKeys.SASL_HANDSHAKE, (short) 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
-        var token = ("\0" + user + "\0" + user).getBytes(UTF_8);
-        var answer = (SaslAuthenticateResponseData) connection.send(
-                ApiKeys.SASL_AUTHENTICATE, (short) 2, new SaslAuthenticateRequestData().setAuthBytes(token));
-        if (answer.errorCode() != 0) {
-            throw new IOException(user + " cannot log in: " + answer.errorMessage());
-        }
-        return connection;
+        return PlainLogins.logIn(new RawConnection(broker.port()), user);
     }
 
     @Override

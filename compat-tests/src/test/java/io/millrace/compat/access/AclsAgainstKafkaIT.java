@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.compat.SupportedApiKeys;
 import io.millrace.compat.oracle.MessageJson;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -103,7 +102,7 @@ final class AclsAgainstKafkaIT {
         var asked = new TreeSet<>(PROBES.stream().map(Probe::key).toList());
         asked.addAll(WITHOUT_PERMISSION);
         asked.addAll(SHARE_STATE);
-        assertThat(asked).containsAll(SupportedApiKeys.ALL);
+        assertThat(asked).containsAll(ApiKeys.brokerApis());
     }
 
     @Test

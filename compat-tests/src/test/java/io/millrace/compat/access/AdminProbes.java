@@ -31,6 +31,7 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.UnregisterControllerRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -208,6 +209,9 @@ final class AdminProbes {
                 Probe.of(
                         ApiKeys.UNREGISTER_BROKER,
                         (_, _) -> new UnregisterBrokerRequestData().setBrokerId(UNKNOWN_BROKER)),
+                Probe.of(
+                        ApiKeys.UNREGISTER_CONTROLLER,
+                        (_, _) -> new UnregisterControllerRequestData().setControllerId(UNKNOWN_BROKER)),
                 Probe.of(
                         ApiKeys.ADD_RAFT_VOTER,
                         (_, _) -> new AddRaftVoterRequestData()

@@ -8,7 +8,6 @@ import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.RawConnection;
 import io.millrace.compat.Seed;
-import io.millrace.compat.SupportedApiKeys;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
@@ -225,7 +224,7 @@ final class BadInputIT {
     }
 
     private static void send(FrameGenerator generator, int each) throws IOException {
-        for (var key : SupportedApiKeys.ALL) {
+        for (var key : ApiKeys.brokerApis()) {
             for (short version : key.allVersions()) {
                 for (int i = 0; i < each; i++) {
                     sendOne(key, version, generator.generate(key, version));

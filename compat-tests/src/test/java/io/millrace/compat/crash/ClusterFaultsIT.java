@@ -108,7 +108,7 @@ final class ClusterFaultsIT {
         cluster.awaitAllInSync();
         cluster.brokers().reversed().forEach(broker -> broker.stop());
         ReplicaFiles.assertEqual(cluster, topic, PARTITIONS);
-        cluster.brokers().forEach(broker -> broker.deleteFiles());
+        cluster.close();
     }
 
     private void injectFault(BrokerFaults faults, ClientLoad load, JavaClients clients) {

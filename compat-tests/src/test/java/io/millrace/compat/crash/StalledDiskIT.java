@@ -50,8 +50,7 @@ class StalledDiskIT {
             }
             cluster.awaitAllInSync();
             assertThat(cluster.clients().readAll(topic, PARTITIONS)).hasSize(2 * PARTITIONS);
-            cluster.brokers().reversed().forEach(broker -> broker.stop());
-            cluster.brokers().forEach(broker -> broker.deleteFiles());
+            cluster.close();
         } finally {
             cluster.killIfAlive();
         }

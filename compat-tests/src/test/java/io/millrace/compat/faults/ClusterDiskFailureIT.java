@@ -53,6 +53,7 @@ class ClusterDiskFailureIT {
                 }
                 assertThat(second.isAlive()).isTrue();
             } finally {
+                second.expectFailures(MountedVolume.DISK_ERRORS);
                 second.killIfAlive();
                 first.killIfAlive();
             }

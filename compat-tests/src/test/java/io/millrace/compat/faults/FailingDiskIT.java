@@ -63,6 +63,7 @@ class FailingDiskIT {
                     writer.assertNothingLost();
                 }
             } finally {
+                broker.expectFailures(MountedVolume.DISK_ERRORS);
                 broker.killIfAlive();
             }
         }
@@ -97,6 +98,7 @@ class FailingDiskIT {
                             .containsExactlyElementsOf(writer.acknowledgedIn(1 - lost));
                 }
             } finally {
+                broker.expectFailures(MountedVolume.DISK_ERRORS);
                 broker.killIfAlive();
             }
         }
@@ -152,6 +154,7 @@ class FailingDiskIT {
                     assertThat(broker.log()).contains(badData.toString());
                 }
             } finally {
+                broker.expectFailures(MountedVolume.DISK_ERRORS);
                 broker.killIfAlive();
             }
         }
@@ -173,6 +176,7 @@ class FailingDiskIT {
                 assertThat(broker.log()).contains("The broker has stopped: the data directory " + bad.path());
                 assertThat(broker.exitCode()).isEqualTo(1);
             } finally {
+                broker.expectFailures(MountedVolume.DISK_ERRORS);
                 broker.killIfAlive();
             }
         }

@@ -80,6 +80,7 @@ class OfflineLogDirIT {
             try {
                 return responses(broker, badData);
             } finally {
+                broker.expectFailures(MountedVolume.DISK_ERRORS);
                 broker.killIfAlive();
             }
         }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.compat.RawConnection;
 import io.millrace.compat.StartedBroker;
-import io.millrace.compat.SupportedApiKeys;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests ApiVersions: the broker advertises only API keys it supports, with the same version ranges as Apache Kafka. */
+/** Tests ApiVersions: the broker advertises the same API keys and version ranges as Apache Kafka. */
 @TestInstance(Lifecycle.PER_CLASS)
 final class ApiVersionsIT {
     private final StartedBroker oracle = StartedBroker.startOracle("oracle-versions", Map.of());
@@ -42,9 +41,7 @@ final class ApiVersionsIT {
     void advertisesTheVersionRangesOfApacheKafka(short version) throws IOException {
         var expected = ranges(send(oracle, version, request("compat", "1.0")));
         var actual = ranges(send(broker, version, request("compat", "1.0")));
-        assertThat(expected).containsAllEntriesOf(actual);
-        assertThat(actual)
-                .containsKeys(SupportedApiKeys.ALL.stream().map(k -> k.id).toArray(Short[]::new));
+        assertThat(actual).isEqualTo(expected);
     }
 
     @ParameterizedTest

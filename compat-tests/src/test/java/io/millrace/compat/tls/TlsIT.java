@@ -8,6 +8,7 @@ import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.Prerequisite;
+import io.millrace.compat.RawConnection;
 import io.millrace.compat.StartedBroker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +26,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -217,6 +220,31 @@ final class TlsIT {
             canListTopics(trustConfig(broker, new Certificate(authority, authority, authority)));
             var permissions = Files.getPosixFilePermissions(broker.home().resolve("data/meta/broker.pem"));
             assertThat(PosixFilePermissions.toString(permissions)).isEqualTo("rw-------");
+        }
+    }
+
+    /** The broker's log is checked for buffers that were released twice or not at all. */
+    @Test
+    void consumersMayDisconnectDuringALargeFetch() throws IOException, GeneralSecurityException {
+        try (var broker = StartedBroker.start("tls-fetch", Map.of("listener.security.protocol.map", "PLAINTEXT:SSL"))) {
+            var authority = broker.home().resolve("data/meta/ca.pem");
+            var config = trustConfig(broker, new Certificate(authority, authority, authority));
+            try (var producer = new JavaClients(broker.bootstrap()).producer(config)) {
+                for (int i = 0; i < 40; i++) {
+                    var _ = producer.send(new ProducerRecord<>("large", "x".repeat(500_000)));
+                }
+            }
+            var partition = new FetchRequestData.FetchPartition().setPartitionMaxBytes(Integer.MAX_VALUE);
+            var fetch = new FetchRequestData()
+                    .setTopics(List.of(
+                            new FetchRequestData.FetchTopic().setTopic("large").setPartitions(List.of(partition))));
+            var tls = RawConnection.trusting(authority);
+            for (int i = 1; i <= 60; i++) {
+                try (var connection = new RawConnection(broker.port(), tls)) {
+                    connection.sendOnly(ApiKeys.FETCH, (short) 12, fetch);
+                    connection.skip(i * 20_000);
+                }
+            }
         }
     }
 

@@ -24,13 +24,16 @@ final class BudgetedMetadataLog implements MetadataLog {
     /** A measurement finds the changes that other brokers have admitted. */
     private static final long MEASUREMENT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The pause after a slow measurement, as a multiple of its duration. It runs on the thread of the request. */
+    private static final int PAUSE_FACTOR = 20;
+
     private final MetadataLog log;
     private final StateBudget budget;
 
     /** Guarded by this, like the fields below. */
     private final MetadataSizes sizes = new MetadataSizes();
 
-    private long measuredNanos = System.nanoTime() - MEASUREMENT_INTERVAL_NANOS;
+    private long nextMeasurementNanos = System.nanoTime();
 
     /** The growth by commands that are admitted and not applied yet. */
     private long pendingBytes;
@@ -73,7 +76,7 @@ final class BudgetedMetadataLog implements MetadataLog {
     }
 
     private synchronized boolean admit(long growth, Priority priority) {
-        if (!budget.hasRoom(growth, priority) || System.nanoTime() - measuredNanos >= MEASUREMENT_INTERVAL_NANOS) {
+        if (!budget.hasRoom(growth, priority) || System.nanoTime() - nextMeasurementNanos >= 0) {
             measure();
         }
         if (!budget.hasRoom(growth, priority)) {
@@ -90,8 +93,9 @@ final class BudgetedMetadataLog implements MetadataLog {
 
     /** Brings the usage of the budget up to date. */
     synchronized void measure() {
-        measuredNanos = System.nanoTime();
+        long start = System.nanoTime();
         budget.measured(sizes.of(log.image()) + pendingBytes);
+        nextMeasurementNanos = start + Math.max(MEASUREMENT_INTERVAL_NANOS, PAUSE_FACTOR * (System.nanoTime() - start));
     }
 
     @Override

@@ -42,7 +42,7 @@ final class MetadataSizes {
     /** A replica with records. Any empty one can get them, so all count as such. */
     private static final int REPLICA = 6_700;
 
-    private static final int ACL = 250;
+    private static final int ACL = 450;
     private static final int QUOTA = 700;
     private static final int CREDENTIAL = 450;
     private static final int TOKEN = 400;

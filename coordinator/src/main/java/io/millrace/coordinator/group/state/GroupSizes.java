@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class GroupSizes {
     private static final int GROUP = 600;
 
+    /** The maps and timers of a classic group with members. */
+    private static final int CLASSIC_MEMBERS = 700;
+
     /** The entry, the partition, the value and the topic ID. */
     private static final int OFFSET = 160;
 
@@ -68,6 +71,7 @@ final class GroupSizes {
         ClassicGroupMembers members = group.members();
         return HeapSizes.of(group.protocolType())
                 + HeapSizes.of(group.protocol())
+                + (members.isEmpty() ? 0 : CLASSIC_MEMBERS)
                 + members.heapBytes()
                 + (members.size() + members.pendingMembers().size()) * HeapSizes.of(group.groupId());
     }

@@ -21,14 +21,17 @@ import org.slf4j.LoggerFactory;
  * <p>Invariant: a reply is sent only after every change that led to the state it was decided on is committed. Undoing the changes of a
  * failed append therefore never contradicts what a client was told.
  *
- * <p>The state counts for a budget that all shards of the coordinator share. If a client's command makes it grow without room, its
- * changes are undone before they reach a batch. Loaded state and the broker's own commands are never refused.
+ * <p>The state counts for a budget that all shards of the coordinator share. If a command makes it grow without room, its
+ * changes are undone before they reach a batch. Loaded state is never refused.
  */
 final class ActiveShard<C, R> {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveShard.class);
 
     /** Delay before timers fire again whose changes were undone by a failed append. */
     private static final long RETRY_MS = 500;
+
+    /** Delay before a timer fires again whose changes the budget had no room for. */
+    private static final long POSTPONED_MS = 10_000;
 
     /** Commands can name thousands of topics. */
     private static final int MAX_LOGGED_CHARS = 200;
@@ -120,16 +123,13 @@ final class ActiveShard<C, R> {
                     maxBatchBytes);
             return Errors.RECORD_LIST_TOO_LARGE;
         }
-        Optional<Admission> admission =
-                replyHandles.isEmpty() || result.changes().isEmpty() ? Optional.empty() : shard.admission(command);
+        Optional<Admission> admission = result.changes().isEmpty() ? Optional.empty() : shard.admission(command);
         long[] undoMarks = replay(result.changes());
         if (admission.isPresent()
                 && !budget.hasRoom(
                         undo.heapBytes() - countedBytes, admission.get().priority())) {
             undo.undoTo(undoMarks[0]);
-            budget.limited("Refused " + admission.get().subject() + " with "
-                    + admission.get().error());
-            return admission.get().error();
+            return replyHandles.isEmpty() ? postpone(command, admission.get(), now) : refuse(admission.get());
         }
         countState();
         EncodedRecord first = first(records);
@@ -143,6 +143,17 @@ final class ActiveShard<C, R> {
         deliverWhenCommitted(result.replies(), replyHandles);
         result.timers().forEach(timers::add);
         removeObsoleteTimers();
+        return Errors.NONE;
+    }
+
+    private Errors refuse(Admission admission) {
+        budget.limited("Refused " + admission.subject() + " with " + admission.error());
+        return admission.error();
+    }
+
+    private Errors postpone(C command, Admission admission, Timestamps now) {
+        budget.limited("Postponed " + admission.subject());
+        timers.add(new Timer<>(now.steadyMs() + POSTPONED_MS, shard.postponed(command)));
         return Errors.NONE;
     }
 

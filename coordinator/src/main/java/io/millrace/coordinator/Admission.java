@@ -4,9 +4,9 @@ import io.millrace.protocol.state.StateBudget.Priority;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The terms on which a client's command may make the state grow.
+ * The terms on which a command may make the state grow.
  *
- * @param error the reply if the budget has no room
+ * @param error the reply if the budget has no room. The command of a timer is postponed instead
  * @param subject what is refused then, for the log: "a new group"
  */
 public record Admission(Priority priority, Errors error, String subject) {

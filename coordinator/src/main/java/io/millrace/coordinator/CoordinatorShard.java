@@ -20,12 +20,17 @@ public interface CoordinatorShard<C, R> {
     void replay(R change);
 
     /**
-     * The terms on which a client's command may make the state grow. Called before its changes are replayed.
+     * The terms on which a command may make the state grow. Called before its changes are replayed.
      *
      * @return empty if the command is never refused
      */
     default Optional<Admission> admission(C command) {
         return Optional.empty();
+    }
+
+    /** The command to try later, after the budget had no room for that of a timer. */
+    default C postponed(C timerCommand) {
+        return timerCommand;
     }
 
     /** Whether the command of a timer has no effect any more, because its subject is gone. */

@@ -23,6 +23,19 @@ class TimersTest {
     }
 
     @Test
+    void removesObsoleteTimersAndKeepsTheOthers() {
+        timers.add(new Timer<>(10, "gone"));
+        timers.add(new Timer<>(30, "kept"));
+        timers.add(new Timer<>(20, "kept"));
+
+        timers.removeIf("gone"::equals);
+
+        assertThat(timers.nextMs()).hasValue(20);
+        assertThat(timers.pollDue(20)).contains("kept");
+        assertThat(timers.nextMs()).isEmpty();
+    }
+
+    @Test
     void keepsOnlyTheEarliestTimerOfACommand() {
         timers.add(new Timer<>(20, "a"));
         timers.add(new Timer<>(10, "a"));

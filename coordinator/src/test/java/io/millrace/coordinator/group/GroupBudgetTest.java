@@ -45,8 +45,12 @@ class GroupBudgetTest {
             GroupConfig.DEFAULTS, world.environment().limitedBy(budget), topics.context(ConsumerGroupConfig.DEFAULTS));
 
     @BeforeEach
-    void lead() {
+    void start() {
         topics.create("t", 4);
+        lead();
+    }
+
+    private void lead() {
         IntStream.range(0, SHARDS).forEach(shard -> coordinator.onElection(shard, 1));
         world.settle();
     }
@@ -176,6 +180,41 @@ class GroupBudgetTest {
         world.advance(100_000);
 
         assertThat(budget.usedBytes()).isEqualTo(empty);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"consumer", "share", "streams"})
+    void postponesAssignmentsThatNewPartitionsEnlargeAlsoAfterALoad(String type) {
+        int groups = untilRefused(Errors.GROUP_MAX_SIZE_REACHED, i -> join(type, "g" + i, "first"));
+        topics.create("t", 100);
+        coordinator.onTopicsChanged(List.of("t"));
+        world.advance(5_000);
+        assertThat(budget.usedBytes()).isBetween(90_000L, 100_000L);
+
+        IntStream.range(0, SHARDS).forEach(coordinator::onResignation);
+        lead();
+        world.advance(5_000);
+        assertThat(budget.usedBytes()).isBetween(90_000L, 110_000L);
+
+        budget.limitTo(10);
+        world.advance(10_000);
+        assertThat(budget.usedBytes()).isGreaterThan(groups * 4_800L);
+    }
+
+    @Test
+    void expiresSilentMembersAfterTheTimersOfOthersWereRemoved() {
+        join("consumer", "g", "silent");
+        for (int i = 0; i < 200; i++) {
+            join("consumer", "g", "m" + i);
+            consumerHeartbeat("g", "m" + i, -1);
+        }
+
+        world.advance(100_000);
+
+        assertThat(await(coordinator.describeConsumerGroups(List.of("g")))
+                        .getFirst()
+                        .groupState())
+                .isEqualTo("Empty");
     }
 
     @Test

@@ -24,7 +24,9 @@ public final class StateBudget {
         /** An addition to something that exists, such as a member of a group. */
         ADDITION(0.9),
         /** The usual work of an existing client, such as a rebalance. */
-        ONGOING(1);
+        ONGOING(1),
+        /** A step towards freeing state that first adds some, such as the new assignment after a member has left. */
+        CLEANUP(1.25);
 
         private final double share;
 

@@ -5,13 +5,20 @@ import io.millrace.coordinator.group.GroupShardCommand;
 import io.millrace.coordinator.group.GroupShardCommand.ChangeSharePartitions;
 import io.millrace.coordinator.group.GroupShardCommand.CommitInTransaction;
 import io.millrace.coordinator.group.GroupShardCommand.CommitOffsets;
+import io.millrace.coordinator.group.GroupShardCommand.ConsumerGroupCheck;
 import io.millrace.coordinator.group.GroupShardCommand.ConsumerHeartbeat;
 import io.millrace.coordinator.group.GroupShardCommand.Join;
+import io.millrace.coordinator.group.GroupShardCommand.Leave;
+import io.millrace.coordinator.group.GroupShardCommand.ShareGroupCheckDue;
 import io.millrace.coordinator.group.GroupShardCommand.ShareHeartbeat;
+import io.millrace.coordinator.group.GroupShardCommand.StreamsGroupCheckDue;
 import io.millrace.coordinator.group.GroupShardCommand.StreamsHeartbeatRequest;
 import io.millrace.coordinator.group.GroupShardCommand.Sync;
+import io.millrace.coordinator.group.consumer.ScheduledCheck;
+import io.millrace.coordinator.group.share.ShareGroupCheck;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupStore;
+import io.millrace.coordinator.group.streams.StreamsGroupCheck;
 import io.millrace.protocol.state.StateBudget.Priority;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -19,8 +26,9 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Ranks the requests that make groups grow, for a full memory budget. New groups are refused first, then new members and
- * offsets of further partitions. Leaving, deleting and ending a transaction are never refused.
+ * Ranks the commands that make groups grow, for a full memory budget. New groups are refused first, then new members and
+ * offsets of further partitions. Deleting and ending a transaction are never refused. Timers count too: a new topic
+ * can enlarge the assignments of all groups at once.
  */
 final class GroupAdmission {
     private static final Admission NEW_GROUP =
@@ -33,6 +41,8 @@ final class GroupAdmission {
             Priority.ADDITION, Errors.INVALID_COMMIT_OFFSET_SIZE, "the offsets of further partitions of a group");
     private static final Admission COMMIT = Admission.ongoing("an offset commit");
     private static final Admission REBALANCE = Admission.ongoing("a subscription or an assignment of a group");
+    private static final Admission REMOVAL = new Admission(
+            Priority.CLEANUP, Errors.COORDINATOR_NOT_AVAILABLE, "a larger assignment after a member has left");
 
     private GroupAdmission() {}
 
@@ -58,13 +68,32 @@ final class GroupAdmission {
             case ChangeSharePartitions change ->
                 Optional.of(store.group(change.groupId()) == null ? OFFSETS_OF_NEW_GROUP : REBALANCE);
             case Sync _ -> Optional.of(REBALANCE);
+            case Leave _ -> Optional.of(REMOVAL);
+            case ConsumerGroupCheck due ->
+                ofCheck(due.check() instanceof ScheduledCheck.SessionTimeout
+                        || due.check() instanceof ScheduledCheck.RebalanceTimeout);
+            case ShareGroupCheckDue due -> ofCheck(due.check() instanceof ShareGroupCheck.SessionTimeout);
+            case StreamsGroupCheckDue due ->
+                ofCheck(due.check() instanceof StreamsGroupCheck.SessionTimeout
+                        || due.check() instanceof StreamsGroupCheck.RebalanceTimeout);
             default -> Optional.empty();
         };
     }
 
+    /** One refresh stands for any number of changes of topics, so postponed ones do not add up. */
+    static GroupShardCommand postponed(GroupShardCommand timer) {
+        return timer instanceof ConsumerGroupCheck due && due.check() instanceof ScheduledCheck.TopicsChanged
+                ? new ConsumerGroupCheck(due.groupId(), new ScheduledCheck.TopicRefresh())
+                : timer;
+    }
+
+    private static Optional<Admission> ofCheck(boolean removesMember) {
+        return Optional.of(removesMember ? REMOVAL : REBALANCE);
+    }
+
     /** A member leaves with a negative epoch. */
     private static Optional<Admission> ofHeartbeat(GroupStore store, String groupId, String memberId, int epoch) {
-        return epoch < 0 ? Optional.empty() : Optional.of(ofMember(store, groupId, memberId));
+        return Optional.of(epoch < 0 ? REMOVAL : ofMember(store, groupId, memberId));
     }
 
     private static Admission ofMember(GroupStore store, String groupId, String memberId) {

@@ -269,6 +269,11 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
     }
 
     @Override
+    public GroupShardCommand postponed(GroupShardCommand timerCommand) {
+        return GroupAdmission.postponed(timerCommand);
+    }
+
+    @Override
     public boolean isObsolete(GroupShardCommand timerCommand) {
         return GroupMembership.isObsolete(store, timerCommand);
     }

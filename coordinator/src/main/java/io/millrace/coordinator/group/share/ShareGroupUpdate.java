@@ -88,7 +88,7 @@ public final class ShareGroupUpdate {
     /** Starts the sessions of all members, after the group was loaded from the log. */
     public void start() {
         List.copyOf(group.members().keySet()).forEach(this::renewSession);
-        refresh(false);
+        timers.add(new Timer<>(now.steadyMs(), new ShareGroupCheck.TopicRefresh()));
     }
 
     /** Runs a check whose time has come. The deadline may have been extended since the check was scheduled. */

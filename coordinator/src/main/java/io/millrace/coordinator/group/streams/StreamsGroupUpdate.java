@@ -145,7 +145,7 @@ public final class StreamsGroupUpdate {
                 startRebalanceTimeout(member.memberId());
             }
         }
-        refresh(false);
+        timers.add(new Timer<>(now.steadyMs(), new StreamsGroupCheck.TopicRefresh()));
     }
 
     /** Runs a check whose time has come. The deadline may have been extended since the check was scheduled. */

@@ -1,0 +1,50 @@
+package io.millrace.coordinator.share;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordinator.ShardLimits;
+import io.millrace.coordinator.SimulatedWorld;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+
+class ShareStateBudgetTest {
+    private final SimulatedWorld world = new SimulatedWorld();
+    private final StateBudget budget = new StateBudget(StateKind.SHARE_STATE, 10_000);
+    private final ShareCoordinator coordinator = new ShareCoordinator(
+            1, world.environment().limitedBy(budget), new ShardLimits(100, () -> 1 << 20), () -> ClusterImage.EMPTY);
+
+    private static SharePartitionKey key(int partition) {
+        return new SharePartitionKey("g", new Uuid(1, 1), partition);
+    }
+
+    private Errors submit(ShareStateRequest request) {
+        var result = coordinator.submit(request);
+        world.settle();
+        assertThat(result).isDone();
+        return result.join().error();
+    }
+
+    private Errors initialize(int partition) {
+        return submit(new ShareStateRequest.Initialize(key(partition), 0, 0));
+    }
+
+    @Test
+    void refusesFurtherPartitionsButWritesAndDeletesKnownOnes() {
+        coordinator.onElection(0, 1);
+        world.settle();
+
+        assertThat(IntStream.range(0, 100).mapToObj(this::initialize).distinct())
+                .containsExactly(Errors.NONE, Errors.POLICY_VIOLATION);
+        var acknowledged = new StateBatch(5, 9, StateBatch.ACKNOWLEDGED, (short) 1);
+        assertThat(submit(new ShareStateRequest.Write(key(0), 0, 0, 0, 5, List.of(acknowledged))))
+                .isEqualTo(Errors.NONE);
+        assertThat(submit(new ShareStateRequest.Delete(key(0)))).isEqualTo(Errors.NONE);
+        assertThat(initialize(99)).isEqualTo(Errors.NONE);
+    }
+}

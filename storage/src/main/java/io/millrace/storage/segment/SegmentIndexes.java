@@ -191,6 +191,9 @@ final class SegmentIndexes {
         times.writeTail(disk);
         offsets.writeTail(disk);
         int entries = offsets.entries();
+        if (entries == 0 && !isEmpty()) {
+            offsets.create(disk); // otherwise readers of a small segment would report the file as lost
+        }
         indexedOffset = entries == 0
                 ? NOT_INDEXED
                 : baseOffset + offsets.entry(entries - 1).getInt(0);

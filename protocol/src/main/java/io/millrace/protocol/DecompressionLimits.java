@@ -2,10 +2,10 @@ package io.millrace.protocol;
 
 import java.nio.ByteBuffer;
 
-/** Limits for sizes that compressed data claims. Decompressors and record readers allocate them before they see the data. */
+/** Limits for sizes that compressed data claims. Decompressors allocate them before they see the data. */
 public final class DecompressionLimits {
-    /** The largest record of a compressed batch that the broker loads from a log: a quarter of the heap, and at least 64 MB. */
-    public static final int STORED_RECORD_BYTES_MAX =
+    /** A block is decompressed as a whole: a quarter of the heap, and at least 64 MB. */
+    private static final int SNAPPY_BLOCK_BYTES_MAX =
             Math.clamp(Runtime.getRuntime().maxMemory() / 4, 64 << 20, 1 << 30);
 
     private DecompressionLimits() {}
@@ -19,7 +19,7 @@ public final class DecompressionLimits {
         SnappyBlocks blocks = new SnappyBlocks(data, start);
         while (blocks.next()) {
             int bytes = blocks.decompressedSize();
-            if (bytes < 0 || bytes > STORED_RECORD_BYTES_MAX) {
+            if (bytes < 0 || bytes > SNAPPY_BLOCK_BYTES_MAX) {
                 return false;
             }
         }

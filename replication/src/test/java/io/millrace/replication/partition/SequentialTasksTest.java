@@ -6,6 +6,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
 class SequentialTasksTest {
@@ -14,12 +16,15 @@ class SequentialTasksTest {
     private final List<Integer> completed = new ArrayList<>();
 
     @Test
-    void runsTasksInOrderOnOneExecutorThread() {
+    void runsTasksInOrderAndGivesUpTheThreadBetweenThem() {
         tasks.run(executor::add, () -> completed.add(1));
         tasks.run(executor::add, () -> completed.add(2));
         assertThat(executor).hasSize(1);
         assertThat(tasks.busy()).isTrue();
 
+        executor.remove().run();
+        assertThat(completed).containsExactly(1);
+        assertThat(tasks.busy()).isTrue();
         executor.remove().run();
 
         assertThat(completed).containsExactly(1, 2);
@@ -44,7 +49,23 @@ class SequentialTasksTest {
         });
         tasks.run(executor::add, () -> completed.add(1));
         executor.remove().run();
+        executor.remove().run();
 
         assertThat(completed).containsExactly(1);
+    }
+
+    @Test
+    void finishesItsTasksAfterTheExecutorHasStopped() {
+        Executor stopsAfterOne = task -> {
+            if (!executor.isEmpty()) {
+                throw new RejectedExecutionException();
+            }
+            executor.add(task);
+        };
+        tasks.run(stopsAfterOne, () -> completed.add(1));
+        tasks.run(stopsAfterOne, () -> completed.add(2));
+        executor.element().run();
+
+        assertThat(completed).containsExactly(1, 2);
     }
 }

@@ -2,6 +2,8 @@ package io.millrace.security.tls;
 
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.Principal;
@@ -107,7 +109,17 @@ public final class ListenerTls {
         }
     }
 
+    /** Kafka's factory logs a stack trace for a missing file. */
+    private static void requireFiles(Map<String, Object> settings) {
+        for (String key : List.of(BrokerTlsKeys.KEYSTORE, BrokerTlsKeys.TRUSTSTORE)) {
+            if (settings.get(key) instanceof String file && !Files.exists(Path.of(file))) {
+                throw new KafkaException("the file " + file + " of " + key + " does not exist");
+            }
+        }
+    }
+
     private static DefaultSslEngineFactory load(Map<String, Object> settings) {
+        requireFiles(settings);
         DefaultSslEngineFactory factory = new DefaultSslEngineFactory();
         factory.configure(settings);
         if (factory.keystore() == null) {
@@ -188,6 +200,7 @@ public final class ListenerTls {
      */
     public synchronized void refresh() {
         try {
+            requireFiles(settings);
             if (engines.shouldBeRebuilt(settings)) {
                 engines = load(settings);
                 LOG.info("Listener {}: loaded the changed key store or trust store", listener);

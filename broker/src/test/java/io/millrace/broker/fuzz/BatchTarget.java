@@ -81,7 +81,7 @@ public final class BatchTarget {
         if (RecordBatchValidation.check(batch, settings, ApiKeys.PRODUCE.latestVersion(), NOW_MS) != null) {
             return;
         }
-        if (!RecordBatchValidation.needsDecompression(batch, settings)
+        if (!RecordBatchValidation.needsDecompression(batch, settings, NOW_MS)
                 || RecordConversion.acceptQuickly(batch, settings, NOW_MS)) {
             assertReadable(batch, hasCreateTimes);
         } else if (new RecordConversion(settings, NOW_MS).convert(batch)

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.jspecify.annotations.Nullable;
 
@@ -230,12 +231,28 @@ public final class RecordBatchValidation {
     }
 
     /**
-     * Whether a batch that passed {@link #check} has to pass {@link RecordConversion}, to check its compressed records or to
-     * change the compression type. The header of a compressed batch cannot be trusted: Sarama has left out its largest timestamp.
+     * Whether a batch that passed {@link #check} has to pass {@link RecordConversion}: to check its compressed records, to find
+     * their largest timestamp, or to change the compression type.
      */
-    public static boolean needsDecompression(ByteBuffer records, TopicSettings settings) {
+    public static boolean needsDecompression(ByteBuffer records, TopicSettings settings, long nowMs) {
+        int id = RecordBatchFormat.compressionId(records, records.position());
         CompressionType target = settings.compression();
-        return RecordBatchFormat.compressionId(records, records.position()) != CompressionType.NONE.id
-                || (target != null && target != CompressionType.NONE);
+        if (target != null && target.id != id) {
+            return true;
+        }
+        if (id == CompressionType.NONE.id) {
+            return false;
+        }
+        long newest = RecordBatchFormat.maxTimestamp(records, records.position());
+        // Sarama, for example, sends -1.
+        boolean isNewestUnset = newest <= 0 || newest < RecordBatchFormat.baseTimestamp(records, records.position());
+        boolean isAgeLimited = settings.log().timestampType() == TimestampType.CREATE_TIME
+                && settings.timestampBeforeMaxMs() != Long.MAX_VALUE;
+        return isNewestUnset
+                || settings.compacted()
+                || isAgeLimited
+                || settings.maxDecompressedBytes() < TopicSettings.ANY_DECOMPRESSED_BYTES
+                || RecordBatchFormat.isLogAppendTime(records, records.position())
+                || !RecordValidation.isInRange(settings, newest, nowMs);
     }
 }

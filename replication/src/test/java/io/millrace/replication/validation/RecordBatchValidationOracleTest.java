@@ -70,10 +70,15 @@ class RecordBatchValidationOracleTest {
         KafkaLogOracle.Result kafkaResult = kafka.append(TestBatches.copy(batch), version);
         RejectedBatch rejected = RecordBatchValidation.check(batch, settings, version, System.currentTimeMillis());
         boolean decompressed = rejected == null
-                && RecordBatchValidation.needsDecompression(batch, settings)
-                && !RecordConversion.acceptQuickly(batch, settings, System.currentTimeMillis());
-        if (decompressed) {
+                && RecordBatchValidation.needsDecompression(batch, settings, System.currentTimeMillis());
+        if (decompressed && !RecordConversion.acceptQuickly(batch, settings, System.currentTimeMillis())) {
             rejected = convert(settings, batch);
+        }
+        boolean compressed =
+                batch.limit() > RecordBatchFormat.HEADER_SIZE && RecordBatchFormat.compressionId(batch, 0) != 0;
+        if (compressed && !decompressed && rejected == null) {
+            // We do not decompress here: the batch passes if its header is valid.
+            return;
         }
         if (kafkaResult.error() == Errors.UNKNOWN_SERVER_ERROR) {
             // Kafka fails with an unexpected exception, an integer overflow for instance.
@@ -90,6 +95,9 @@ class RecordBatchValidationOracleTest {
             return;
         }
         assertThat(error).as(description).isEqualTo(kafkaResult.error());
+        if (compressed && !decompressed) {
+            return;
+        }
         List<Integer> indexes = rejected == null
                 ? List.of()
                 : rejected.recordErrors().stream()

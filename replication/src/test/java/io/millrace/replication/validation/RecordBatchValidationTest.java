@@ -181,12 +181,28 @@ public class RecordBatchValidationTest {
     }
 
     @Test
-    void needsDecompressionOnlyForCompressedRecords() {
+    void needsDecompressionOnlyToCheckOrConvertRecords() {
+        ByteBuffer gzip = TestBatches.batch(Compression.gzip().build(), TestBatches.recordWithoutKey(NOW, "v"));
+        ByteBuffer plain = TestBatches.batch(1, NOW);
+
+        assertThat(RecordBatchValidation.needsDecompression(gzip, settings, NOW))
+                .isFalse();
+        settings = settings(withCleanup(Cleanup.COMPACT));
+        assertThat(RecordBatchValidation.needsDecompression(gzip, settings, NOW))
+                .isTrue();
+        assertThat(RecordBatchValidation.needsDecompression(plain, settings, NOW))
+                .isFalse();
+    }
+
+    @Test
+    void needsDecompressionIfTheLargestTimestampIsUnsetOrBeforeTheFirst() {
         ByteBuffer gzip = TestBatches.batch(Compression.gzip().build(), TestBatches.recordWithoutKey(NOW, "v"));
 
-        assertThat(RecordBatchValidation.needsDecompression(gzip, settings)).isTrue();
-        assertThat(RecordBatchValidation.needsDecompression(TestBatches.batch(1, NOW), settings))
-                .isFalse();
+        for (long wrong : new long[] {-1, 0, NOW - 1}) {
+            gzip.putLong(RecordBatchFormat.MAX_TIMESTAMP, wrong);
+            assertThat(RecordBatchValidation.needsDecompression(gzip, settings, NOW))
+                    .isTrue();
+        }
     }
 
     private ByteBuffer withHeaderField(int field, int value) {

@@ -143,7 +143,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
     private void append(Append append, ByteBuffer batch) {
         Partition partition = append.partition;
         TopicSettings settings = partition.settings();
-        boolean convert = RecordBatchValidation.needsDecompression(batch, settings)
+        boolean convert = RecordBatchValidation.needsDecompression(batch, settings, nowMs)
                 && !RecordConversion.acceptQuickly(batch, settings, nowMs);
         if (convert || partition.conversions().busy()) {
             partition.conversions().run(context.blocking(), () -> {

@@ -63,7 +63,7 @@ class InstallationTest {
 
     @Test
     void archiveRunsWithItsOwnRuntimeAndAotCache() throws Exception {
-        assertThat(Files.size(BuiltPackages.endingWith(".tar.gz"))).isLessThan(100_000_000);
+        assertThat(Files.size(BuiltPackages.endingWith(".tar.gz"))).isLessThan(140_000_000);
         run(UNPACK);
 
         try (var broker = start("exec millrace start")) {

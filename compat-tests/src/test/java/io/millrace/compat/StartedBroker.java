@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,9 @@ public final class StartedBroker implements AutoCloseable {
     private final Map<String, String> settings;
     private final List<Pattern> expectedFailures = new ArrayList<>();
     private boolean closed;
+    /** The parts of the log that are not checked: the end position by the start position. */
+    private final Map<Long, Long> uncheckedLog = new HashMap<>();
+
     private @Nullable Process process;
     /** The length of the log file when the current process started. */
     private long logStart;
@@ -150,6 +154,7 @@ public final class StartedBroker implements AutoCloseable {
         try {
             program.prepare(home, port, settings);
             logStart = Files.exists(logFile()) ? Files.size(logFile()) : 0;
+            uncheckedLog.replaceAll((_, end) -> Math.min(end, logStart));
             process = new ProcessBuilder(host.command(program.command(home, address(), settings)))
                     .directory(home.toFile())
                     .redirectErrorStream(true)
@@ -297,11 +302,27 @@ public final class StartedBroker implements AutoCloseable {
         expectedFailures.add(Pattern.compile(regex));
     }
 
+    /** Permits any error until the next start, because the test is about to break the broker's disk. */
+    public void expectFailuresUntilRestart() {
+        uncheckedLog.put(logLength(), Long.MAX_VALUE);
+    }
+
+    private String checkedLog() {
+        try {
+            var bytes = Files.readAllBytes(logFile());
+            uncheckedLog.forEach((start, end) ->
+                    Arrays.fill(bytes, start.intValue(), (int) Math.min(end, bytes.length), (byte) '\n'));
+            return new String(bytes, StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Fails if the log contains a stack trace, a leaked buffer or another error that the test does not expect. */
     public void assertNoUnexpectedFailure() {
         var forbidden = program.forbiddenLines();
         var entries = LOG_ENTRY_START
-                .splitAsStream(log())
+                .splitAsStream(checkedLog())
                 .filter(entry -> entry.lines().anyMatch(line -> matchesAny(forbidden, line)))
                 .filter(entry -> !matchesAny(expectedFailures, entry))
                 .limit(5)
@@ -342,8 +363,8 @@ public final class StartedBroker implements AutoCloseable {
         if (isAlive()) {
             stop();
         }
-        closed = true;
         assertNoUnexpectedFailure();
+        closed = true;
         deleteTree(home);
     }
 

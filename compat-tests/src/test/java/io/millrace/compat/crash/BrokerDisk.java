@@ -72,6 +72,7 @@ record BrokerDisk(StartedBroker broker) {
 
     /** Makes all writes fail. Flushed data is available again after a restart of the broker. */
     void fail() {
+        broker.expectFailuresUntilRestart();
         runPython(FAIL).run().assertSucceeded();
     }
 

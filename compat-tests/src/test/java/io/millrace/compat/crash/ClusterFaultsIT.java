@@ -65,6 +65,7 @@ final class ClusterFaultsIT {
             } finally {
                 cluster.killIfAlive();
             }
+            cluster.close();
         }
     }
 
@@ -108,7 +109,6 @@ final class ClusterFaultsIT {
         cluster.awaitAllInSync();
         cluster.brokers().reversed().forEach(broker -> broker.stop());
         ReplicaFiles.assertEqual(cluster, topic, PARTITIONS);
-        cluster.close();
     }
 
     private void injectFault(BrokerFaults faults, ClientLoad load, JavaClients clients) {

@@ -16,8 +16,7 @@ import java.util.regex.Pattern;
 /** A small file system that is mounted for one test. */
 final class MountedVolume implements AutoCloseable {
     /** Matches the errors that a broker logs when a volume is full or fails. */
-    static final String DISK_ERRORS =
-            "No space left on device|Input/output error|Read-only file system|IOException: a flush has failed";
+    static final String DISK_ERRORS = "(IO|Io|FileSystem|KafkaStorage)Exception";
 
     private final Path path;
     private final List<Path> mounted = new ArrayList<>();

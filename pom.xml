@@ -18,25 +18,33 @@
 
   <!-- In the order of the data's way: a module may use only those above it (see ARCHITECTURE.md). -->
   <modules>
-    <module>protocol</module>
-    <module>storage</module>
-    <module>metadata</module>
-    <module>replication</module>
-    <module>coordinator</module>
-    <module>security</module>
-    <module>broker</module>
-    <module>cli</module>
-    <module>simulation</module>
+    <module>product/system</module>
+    <module>product/protocol</module>
+    <module>product/storage</module>
+    <module>product/metadata</module>
+    <module>product/replication</module>
+    <module>product/coordinator</module>
+    <module>product/security</module>
+    <module>product/broker</module>
+    <module>product/network</module>
+    <module>product/http</module>
+    <module>product/formats</module>
+    <module>product/monitoring</module>
+    <module>product/console</module>
+    <module>product/server</module>
+    <module>product/migration</module>
+    <module>product/cli</module>
+    <module>packages/distribution</module>
+    <module>libraries/embedded</module>
+    <module>libraries/testcontainers</module>
     <module>benchmarks</module>
-    <module>distribution</module>
-    <module>embedded</module>
-    <module>testcontainers</module>
-    <module>compat-tests/classpaths/apache-kafka</module>
-    <module>compat-tests/classpaths/kafka-connect</module>
-    <module>compat-tests/classpaths/kafka-tools</module>
-    <module>compat-tests/classpaths/old-client-2.1</module>
-    <module>compat-tests/classpaths/old-client-3.9</module>
-    <module>compat-tests</module>
+    <module>tests/simulation</module>
+    <module>tests/compatibility/classpaths/apache-kafka</module>
+    <module>tests/compatibility/classpaths/kafka-connect</module>
+    <module>tests/compatibility/classpaths/kafka-tools</module>
+    <module>tests/compatibility/classpaths/old-client-2.1</module>
+    <module>tests/compatibility/classpaths/old-client-3.9</module>
+    <module>tests/compatibility</module>
   </modules>
 
   <properties>
@@ -86,6 +94,11 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
+        <artifactId>millrace-system</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
         <artifactId>millrace-protocol</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -121,12 +134,59 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
+        <artifactId>millrace-network</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-formats</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-monitoring</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-migration</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
         <artifactId>millrace-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-storage</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-broker</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-network</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
@@ -250,6 +310,16 @@
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-databind</artifactId>
+        <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>4.36.2</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

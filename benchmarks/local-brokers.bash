@@ -2,7 +2,7 @@
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 JAVA_HOME=$("$root/bin/find-jdk")
 export JAVA_HOME
-port=${PORT:-19700} data=$(mktemp -d "$root/distribution/target/benchmark.XXXXXX") pids=()
+port=${PORT:-19700} data=$(mktemp -d "$root/packages/distribution/target/benchmark.XXXXXX") pids=()
 
 start_broker() { # NAME OPTION...: returns when the broker is ready, and adds it to pids
   "$root/millrace" start --data "$data/$1" --set console.listen=off "${@:2}" >"$data/$1.log" 2>&1 &
@@ -27,5 +27,5 @@ trap remove_brokers EXIT
 
 measure() { # PROGRAM ARGUMENT...
   "$JAVA_HOME/bin/java" -Xms1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dlogback.configurationFile="$root/benchmarks/quiet-logback.xml" \
-    -cp "$root/distribution/target/millrace/lib/*" "$root/benchmarks/$1.java" "${@:2}"
+    -cp "$root/packages/distribution/target/millrace/lib/*" "$root/benchmarks/$1.java" "${@:2}"
 }

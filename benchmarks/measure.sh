@@ -9,7 +9,7 @@ JAVA_HOME=$("$root/bin/find-jdk")
 export JAVA_HOME
 "$root/millrace" --version >&2 # builds the program and its AOT cache
 if [ "${MILLRACE_BUILD-}" != never ]; then
-  (cd "$root" && mvn -q -B -Pfast -pl benchmarks,compat-tests/classpaths/apache-kafka -am compile) >&2
+  (cd "$root" && mvn -q -B -Pfast -pl benchmarks,tests/compatibility/classpaths/apache-kafka -am compile) >&2
 fi
 data=$(mktemp -d "${2:-$root/benchmarks/target}/measured.XXXXXX")
 trap 'rm -rf "$data"' EXIT

@@ -30,7 +30,9 @@ record BrokerPrograms(Path root) {
 
     List<String> millrace(Place place) {
         var command = new ArrayList<>(List.of(
-                root.resolve("distribution/target/millrace/bin/millrace").toString(), "start"));
+                root.resolve("packages/distribution/target/millrace/bin/millrace")
+                        .toString(),
+                "start"));
         command.addAll(List.of("--data", place.data().toString(), "--listen", "127.0.0.1:" + place.port()));
         if (place.index() > 0) {
             command.addAll(List.of("--join", "127.0.0.1:" + place.firstPort()));
@@ -56,7 +58,8 @@ record BrokerPrograms(Path root) {
                         place.index(), voters, place.port(), place.port() + CONTROLLER_PORT_DISTANCE, place.data());
         String file = Files.writeString(place.directory().resolve(place.index() + ".properties"), settings)
                 .toString();
-        String classpath = Files.readString(root.resolve("compat-tests/classpaths/apache-kafka/target/classpath"));
+        String classpath =
+                Files.readString(root.resolve("tests/compatibility/classpaths/apache-kafka/target/classpath"));
         String java = ServerProcesses.jdkTool("java");
         ServerProcesses.run(
                 java,

@@ -1,5 +1,0 @@
-/** Users, ACLs and quotas in the console. */
-@NullMarked
-package io.millrace.broker.console.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Groups in the console: members, lag and its causes, offset resets. */
-@NullMarked
-package io.millrace.broker.console.groups;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-package io.millrace.broker.metrics;
-
-/** Adds metric families to a scrape. May wait. */
-@FunctionalInterface
-interface MetricsSource {
-    void addTo(MetricFamilies metrics);
-}

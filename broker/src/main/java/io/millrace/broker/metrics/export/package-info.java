@@ -1,8 +1,0 @@
-/**
- * Publishes the metrics with Micrometer, at {@code GET /metrics} and over OTLP, and serves the health pages. No other package uses
- * Micrometer, so that it is loaded only when it is needed (decision 0031).
- */
-@NullMarked
-package io.millrace.broker.metrics.export;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The metrics and the health of a broker. For each scrape or export, {@link io.millrace.broker.metrics.BrokerMetrics} reads the
- * counters of the other packages and selects a bounded number of series.
- */
-@NullMarked
-package io.millrace.broker.metrics;
-
-import org.jspecify.annotations.NullMarked;

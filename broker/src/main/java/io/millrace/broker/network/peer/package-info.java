@@ -1,8 +1,0 @@
-/**
- * Connections to other brokers: requests of the Kafka protocol, and blocking sockets for the metadata quorum. With TLS,
- * both ends prove that they know the cluster key before anything else is sent.
- */
-@NullMarked
-package io.millrace.broker.network.peer;
-
-import org.jspecify.annotations.NullMarked;

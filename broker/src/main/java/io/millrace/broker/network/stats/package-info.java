@@ -1,5 +1,0 @@
-/** Counters of connections: by listener, by reason for closing, and by client. */
-@NullMarked
-package io.millrace.broker.network.stats;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Counts what each client sends, receives and writes. Connections and the produce path add to the counters, without locks
- * or allocation after a client's first request. {@code broker.activity} reads them.
- */
-@NullMarked
-package io.millrace.broker.usage;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Logging of the broker and the other commands. It is configured in code, because reading an XML file takes a tenth of the startup time. */
-@NullMarked
-package io.millrace.cli.logging;
-
-import org.jspecify.annotations.NullMarked;

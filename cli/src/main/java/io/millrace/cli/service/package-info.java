@@ -1,5 +1,0 @@
-/** Adapts {@code millrace start} to the system that runs it: systemd or a container engine. */
-@NullMarked
-package io.millrace.cli.service;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,214 @@
+package io.millrace.architecture;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.Map.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks the rules of ARCHITECTURE.md: which modules may use which, and the size and names of packages and classes. */
+class LayersTest {
+    private static final int MAX_CLASSES_IN_PACKAGE = 30;
+
+    /** The modules that each module may use, as in the table of ARCHITECTURE.md. It may also use whatever those may use. */
+    private static final Map<String, List<String>> BUILDS_ON = Map.ofEntries(
+            entry("system", List.of()),
+            entry("protocol", List.of("system")),
+            entry("storage", List.of("protocol")),
+            entry("metadata", List.of("protocol")),
+            entry("replication", List.of("storage", "metadata")),
+            entry("coordinator", List.of("storage", "metadata")),
+            entry("security", List.of("metadata")),
+            entry("broker", List.of("replication", "coordinator", "security")),
+            entry("network", List.of("broker")),
+            entry("http", List.of("security")),
+            entry("formats", List.of()),
+            entry("monitoring", List.of("network", "http")),
+            entry("console", List.of("monitoring", "formats")),
+            entry("server", List.of("console")),
+            entry("migration", List.of("storage", "metadata")),
+            entry("cli", List.of("server", "migration")));
+
+    private static final JavaClasses CLASSES = new ClassFileImporter()
+            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(location -> !location.contains("/io/millrace/build/"))
+            .importPackages("io.millrace");
+
+    static Stream<String> modules() {
+        return BUILDS_ON.keySet().stream().sorted();
+    }
+
+    @Test
+    void tableListsAllModules() {
+        Set<String> found = new TreeSet<>();
+        for (JavaClass type : CLASSES) {
+            found.add(type.getPackageName().split("\\.", -1)[2]);
+        }
+
+        assertThat(found).containsExactlyInAnyOrderElementsOf(BUILDS_ON.keySet());
+    }
+
+    @ParameterizedTest
+    @MethodSource("modules")
+    void moduleUsesOnlyAllowedModules(String module) {
+        Set<String> allowed = withModulesBelow(module).collect(Collectors.toSet());
+        String[] others = modules()
+                .filter(other -> !allowed.contains(other))
+                .map(LayersTest::packages)
+                .toArray(String[]::new);
+        noClasses()
+                .that()
+                .resideInAPackage(packages(module))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(others)
+                .because(module + " may use only " + allowed)
+                .allowEmptyShould(true)
+                .check(CLASSES);
+    }
+
+    @Test
+    void otherModulesUseOnlyTheFacadeOfStorage() {
+        noClasses()
+                .that(resideOutsideOfPackages("io.millrace.storage.."))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("io.millrace.storage.*..")
+                        .and(resideOutsideOfPackages(
+                                "io.millrace.storage.verification", "io.millrace.storage.inspect")))
+                .because("other modules use storage through io.millrace.storage, .verification and .inspect")
+                .check(CLASSES);
+    }
+
+    @Test
+    void requestHandlersAreInApiPackages() {
+        classes()
+                .that()
+                .haveSimpleNameEndingWith("Handler")
+                .and()
+                .areTopLevelClasses()
+                .and()
+                .areAssignableTo("io.millrace.broker.api.ApiHandler")
+                .should()
+                .resideInAnyPackage("io.millrace.broker.api..", "io.millrace.monitoring.api")
+                .check(CLASSES);
+    }
+
+    @Test
+    void packagesHaveNoCycles() {
+        slices().matching("io.millrace.(**)").should().beFreeOfCycles().check(CLASSES);
+    }
+
+    /** The broker does not use Kafka's clients, except for two enums that are part of the protocol. */
+    @Test
+    void onlyToolsUseKafkaClients() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(packages("cli"), packages("migration"), packages("server.embedded"))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("org.apache.kafka.clients..")
+                        .and(not(name("org.apache.kafka.clients.admin.AlterConfigOp$OpType")))
+                        .and(not(name("org.apache.kafka.clients.admin.ScramMechanism"))))
+                .check(CLASSES);
+    }
+
+    @Test
+    void onlyNetworkAndCliUseSockets() {
+        noClasses()
+                .that(resideOutsideOfPackages(packages("network"), packages("cli")))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.netty.channel..", "io.netty.bootstrap..", "io.netty.handler..")
+                .check(CLASSES);
+    }
+
+    @Test
+    void onlyTheExportOfMetricsUsesMicrometer() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.millrace.monitoring.metrics.export")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.micrometer..", "io.prometheus..")
+                .because("a broker starts without loading it")
+                .check(CLASSES);
+    }
+
+    @Test
+    void nothingUsesVirtualThreads() {
+        noClasses()
+                .should()
+                .accessTargetWhere(target(nameMatching("ofVirtual|startVirtualThread|newVirtualThreadPerTaskExecutor")))
+                .because("they can deadlock while classes are loaded (decision 0032)")
+                .check(CLASSES);
+    }
+
+    @Test
+    void onlyCliWritesToTheConsole() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(packages("cli"), packages("server.logging"), packages("server.embedded"))
+                .should()
+                .accessField(System.class, "out")
+                .orShould()
+                .accessField(System.class, "err")
+                .check(CLASSES);
+    }
+
+    @Test
+    void simpleClassNamesAreUnique() {
+        Map<String, List<String>> bySimpleName = topLevelClasses()
+                .collect(Collectors.groupingBy(
+                        JavaClass::getSimpleName,
+                        TreeMap::new,
+                        Collectors.mapping(JavaClass::getPackageName, Collectors.toList())));
+        bySimpleName.values().removeIf(packages -> packages.size() == 1);
+
+        assertThat(bySimpleName).isEmpty();
+    }
+
+    @Test
+    void packagesHaveAtMostThirtyClasses() {
+        Map<String, Long> classesByPackage = topLevelClasses()
+                .collect(Collectors.groupingBy(JavaClass::getPackageName, TreeMap::new, Collectors.counting()));
+        classesByPackage.values().removeIf(classes -> classes <= MAX_CLASSES_IN_PACKAGE);
+
+        assertThat(classesByPackage).isEmpty();
+    }
+
+    private static Stream<String> withModulesBelow(String module) {
+        return Stream.concat(
+                Stream.of(module),
+                BUILDS_ON.getOrDefault(module, List.of()).stream().flatMap(LayersTest::withModulesBelow));
+    }
+
+    private static Stream<JavaClass> topLevelClasses() {
+        return CLASSES.stream()
+                .filter(JavaClass::isTopLevelClass)
+                .filter(type -> !type.getSimpleName().equals("package-info"));
+    }
+
+    private static String packages(String module) {
+        return "io.millrace." + module + "..";
+    }
+}

@@ -1,0 +1,164 @@
+package io.millrace.broker.cluster.join;
+
+import io.millrace.security.BrokerKey;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import javax.net.ServerSocketFactory;
+import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Routes the connections of other brokers: requests to join the cluster to their handler, all others to the metadata
+ * quorum. Safe for any thread.
+ */
+public final class PeerConnectionRouter implements PeerConnections {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerConnectionRouter.class);
+    private static final int READ_MS_MAX = 5_000;
+    /** Further connections are closed. Brokers repeat their requests. */
+    private static final int HANDLED_MAX = 64;
+
+    private final SocketFactory clientSockets;
+    private final @Nullable BrokerKey key;
+    private final AtomicInteger handled = new AtomicInteger();
+    /** Null while this broker has no metadata quorum. */
+    private volatile @Nullable HandoffServerSocket quorum;
+
+    private volatile Consumer<Socket> withoutQuorum = PeerConnectionRouter::close;
+    private volatile Function<JoinRequest, JoinResponse> joinRequests =
+            request -> new JoinResponse.Retry("it is still starting");
+
+    /** @param clientSockets connects to the routers of other brokers: with TLS if they use it, as this one */
+    public PeerConnectionRouter(SocketFactory clientSockets) {
+        this(clientSockets, null);
+    }
+
+    /** @param key authenticates brokers without TLS; null if they use TLS among each other */
+    public PeerConnectionRouter(SocketFactory clientSockets, @Nullable BrokerKey key) {
+        this.clientSockets = clientSockets;
+        this.key = key;
+    }
+
+    @Override
+    public @Nullable BrokerKey key() {
+        return key;
+    }
+
+    public SocketFactory clientSockets() {
+        return clientSockets;
+    }
+
+    /** Queues connections to the metadata quorum, which is about to start. */
+    public void expectQuorum() throws IOException {
+        HandoffServerSocket present = quorum;
+        if (present == null || present.isClosed()) {
+            quorum = new HandoffServerSocket();
+        }
+    }
+
+    /** @param onConnection handles connections to the metadata quorum, which this broker does not have. May block */
+    public void expectNoQuorum(Consumer<Socket> onConnection) {
+        HandoffServerSocket present = quorum;
+        quorum = null;
+        withoutQuorum = onConnection;
+        if (present != null) {
+            present.close();
+        }
+    }
+
+    /** @param handler answers requests to join from now on. May block */
+    public void onJoinRequest(Function<JoinRequest, JoinResponse> handler) {
+        joinRequests = handler;
+    }
+
+    /** Creates the server sockets of the metadata quorum. They accept its connections from this router. */
+    public ServerSocketFactory quorumSockets() {
+        return new ServerSocketFactory() {
+            @Override
+            public ServerSocket createServerSocket() throws IOException {
+                expectQuorum();
+                return Objects.requireNonNull(quorum);
+            }
+
+            @Override
+            public ServerSocket createServerSocket(int port) throws IOException {
+                return createServerSocket();
+            }
+
+            @Override
+            public ServerSocket createServerSocket(int port, int backlog) throws IOException {
+                return createServerSocket();
+            }
+
+            @Override
+            public ServerSocket createServerSocket(int port, int backlog, InetAddress address) throws IOException {
+                return createServerSocket();
+            }
+        };
+    }
+
+    @Override
+    public void accepted(long magic, Socket socket) {
+        HandoffServerSocket present = quorum;
+        if (magic == JoinRequest.MAGIC) {
+            handle(socket, this::answer);
+        } else if (present == null) {
+            handle(socket, withoutQuorum);
+        } else if (!present.handOff(socket)) {
+            close(socket);
+        }
+    }
+
+    private void handle(Socket socket, Consumer<Socket> handler) {
+        if (handled.incrementAndGet() > HANDLED_MAX) {
+            handled.decrementAndGet();
+            close(socket);
+            return;
+        }
+        Thread.ofPlatform().daemon().name("broker-joins").start(() -> {
+            try (socket) {
+                socket.setSoTimeout(READ_MS_MAX);
+                handler.accept(socket);
+            } catch (IOException e) {
+                LOG.debug("The connection of broker {} failed", socket, e);
+            } finally {
+                handled.decrementAndGet();
+            }
+        });
+    }
+
+    private void answer(Socket socket) {
+        try {
+            JoinRequest request = JoinRequest.read(new DataInputStream(socket.getInputStream()));
+            JoinResponse response = joinRequests.apply(request);
+            if (response instanceof JoinResponse.Admitted || response instanceof JoinResponse.Refused) {
+                LOG.info(
+                        "The broker at {} {}: {}",
+                        request.broker().address(),
+                        request.joins() ? "asked to join the cluster" : "has returned to the cluster",
+                        response);
+            }
+            response.write(new DataOutputStream(new BufferedOutputStream(socket.getOutputStream())));
+        } catch (IOException e) {
+            LOG.info("Cannot answer a request from {} to join the cluster: {}", socket, e.toString());
+        }
+    }
+
+    static void close(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            LOG.debug("Cannot close the connection of broker {}", socket, e);
+        }
+    }
+}

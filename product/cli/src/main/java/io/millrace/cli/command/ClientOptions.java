@@ -1,0 +1,166 @@
+package io.millrace.cli.command;
+
+import io.millrace.server.logging.ConsoleLogging;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Options of all commands that connect to a broker, and the client configuration that follows from them. */
+public final class ClientOptions {
+    /** Time limit for closing a client after Ctrl-C. */
+    public static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final String BOOTSTRAP = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
+    private static final String DEFAULT_BOOTSTRAP = "127.0.0.1:9092";
+    private static final int MAX_TIMEOUT_SECONDS = 86_400;
+
+    private String clientId = "millrace-cli";
+
+    @Option(
+            names = {"-b", "--bootstrap"},
+            paramLabel = "HOST:PORT",
+            description = {
+                "Address of a broker, or several separated by commas. Default: MILLRACE_BOOTSTRAP, bootstrap.servers"
+                        + " in the",
+                "--client-config file or the context, or 127.0.0.1:9092."
+            })
+    @Nullable
+    String bootstrap;
+
+    @Option(
+            names = "--client-config",
+            paramLabel = "FILE",
+            description = "Properties file for Kafka's Java clients, which can contain a login. Default:"
+                    + " MILLRACE_CLIENT_CONFIG.")
+    @Nullable
+    Path clientConfig;
+
+    @Option(
+            names = "--context",
+            paramLabel = "CONTEXT",
+            description = "Saved address and login, see 'millrace context'. Default: MILLRACE_CONTEXT.")
+    @Nullable
+    String context;
+
+    /** Read once, so that a running command stays with its cluster when the current context changes. */
+    private @Nullable Map<String, String> settings;
+
+    @Option(
+            names = {"-X", "--property"},
+            paramLabel = "KEY=VALUE",
+            description = {
+                "Property for Kafka's Java clients, such as security.protocol=SSL. Other users of this machine can see"
+                        + " it:",
+                "put passwords into --client-config."
+            })
+    Map<String, String> properties = new LinkedHashMap<>();
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "10",
+            description = "Time limit for each response. Default: ${DEFAULT-VALUE}.")
+    int timeoutSeconds;
+
+    @Option(names = "--verbose", description = "Show warnings of Kafka's client, and stack traces.")
+    boolean verbose;
+
+    public BootstrapServers bootstrapServers() {
+        return new BootstrapServers(bootstrap());
+    }
+
+    /** HOST:PORT, separated by commas. */
+    public String bootstrap() {
+        return readClientConfig().getOrDefault(BOOTSTRAP, DEFAULT_BOOTSTRAP);
+    }
+
+    private Map<String, String> readClientConfig() {
+        if (settings == null) {
+            settings = resolveSettings();
+        }
+        return settings;
+    }
+
+    /** Only {@code --context} combines a context with another address, so that no login goes to the wrong cluster. */
+    private Map<String, String> resolveSettings() {
+        Optional<String> address = Optional.ofNullable(bootstrap);
+        Optional<Path> file = Optional.ofNullable(clientConfig);
+        Optional<String> name = Optional.ofNullable(context);
+        if (name.isEmpty()) {
+            address = address.or(() -> Contexts.variable("MILLRACE_BOOTSTRAP"));
+            file = file.or(() -> Contexts.variable("MILLRACE_CLIENT_CONFIG").map(Path::of));
+            if (address.isEmpty() && file.isEmpty()) {
+                name = Contexts.variable("MILLRACE_CONTEXT").or(Contexts.ofUser()::current);
+            }
+        }
+        Map<String, String> all = new HashMap<>();
+        name.ifPresent(each -> all.putAll(Contexts.ofUser().read(each)));
+        file.ifPresent(each -> all.putAll(PropertiesFile.read("--client-config", each)));
+        address.ifPresent(each -> all.put(BOOTSTRAP, each));
+        return all;
+    }
+
+    /** Replaces the default client id. One that the user has set takes precedence. */
+    public void useClientId(String id) {
+        clientId = id;
+    }
+
+    public int timeoutMs() {
+        return Math.multiplyExact(timeoutSeconds, 1000);
+    }
+
+    /**
+     * Checks the connection, and returns the properties that clients of all kinds have in common.
+     *
+     * @throws CliException if no broker accepts a connection
+     */
+    public Map<String, Object> connect() {
+        if (timeoutSeconds < 1 || timeoutSeconds > MAX_TIMEOUT_SECONDS) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "--timeout must be from 1 to " + MAX_TIMEOUT_SECONDS + " seconds, not " + timeoutSeconds + '.');
+        }
+        System.setProperty(ConsoleLogging.LEVEL_PROPERTY, verbose ? "WARN" : "OFF");
+        bootstrapServers().requireReachable();
+        Map<String, Object> config = new HashMap<>();
+        config.put(BOOTSTRAP, bootstrap());
+        config.put(CommonClientConfigs.CLIENT_ID_CONFIG, clientId);
+        config.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, timeoutMs());
+        config.put(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG, timeoutMs());
+        config.put(CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG, false);
+        config.put(CommonClientConfigs.METRIC_REPORTER_CLASSES_CONFIG, "");
+        return config;
+    }
+
+    /** Adds the user's properties to those of a command. The user's take precedence. */
+    public Map<String, Object> withUserProperties(Map<String, Object> config) {
+        readClientConfig().forEach((key, value) -> {
+            if (!key.equals(BOOTSTRAP)) {
+                config.put(key, value);
+            }
+        });
+        config.putAll(properties);
+        OAuthLocations.allow(config);
+        return config;
+    }
+
+    public SecurityProtocol securityProtocol() {
+        Object protocol = withUserProperties(new HashMap<>()).get(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG);
+        return protocol == null
+                ? SecurityProtocol.PLAINTEXT
+                : SecurityProtocol.forName(protocol.toString().toUpperCase(Locale.ROOT));
+    }
+
+    public Admin admin() {
+        return Admin.create(withUserProperties(connect()));
+    }
+}

@@ -1,0 +1,121 @@
+package io.millrace.cli.config;
+
+import io.millrace.cli.config.KeyVerdict.Status;
+import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.StaticConfig;
+import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.ConfigKey;
+import io.millrace.server.BrokerConfig;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+
+/** Checks a broker's configuration file with the catalogue and the parser that {@code millrace start} uses. */
+final class PropertiesCheck {
+    /** Stands in for the key if a problem names none. */
+    private static final String WHOLE_FILE = "(file)";
+
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]+}");
+    private static final Pattern WORD = Pattern.compile("[\\w-]+(\\.[\\w-]+)*");
+
+    private final Map<String, String> properties;
+    private final Map<String, KeyVerdict> verdicts = new TreeMap<>();
+
+    private PropertiesCheck(Map<String, String> properties) {
+        this.properties = properties;
+    }
+
+    /** Returns a verdict for each key, the most urgent ones first. */
+    static List<KeyVerdict> check(Map<String, String> properties) {
+        var check = new PropertiesCheck(properties);
+        properties.forEach((name, value) -> check.verdicts.put(name, check.checkAlone(name, value.strip())));
+        check.checkTogether();
+        return check.verdicts.values().stream()
+                .sorted(Comparator.comparing(KeyVerdict::status))
+                .toList();
+    }
+
+    private KeyVerdict checkAlone(String name, String value) {
+        Optional<ConfigKey> key = EffectiveConfig.brokerKey(BrokerConfigs.currentName(name));
+        if (key.isEmpty() && !BrokerConfig.environmentVariables().contains(StaticConfig.environmentVariable(name))) {
+            // Without a plug-in, checkTogether reports the key as unknown.
+            return new KeyVerdict(
+                    name, Status.NO_EFFECT, "Belongs to a plug-in, which Millrace does not load. Remove it.");
+        }
+        if (key.isPresent() && !key.get().hasEffect()) {
+            return new KeyVerdict(name, Status.NO_EFFECT, KeyAdvice.instead(name, properties));
+        }
+        if (PLACEHOLDER.matcher(value).find()) {
+            String variable = StaticConfig.environmentVariable(BrokerConfigs.currentName(name));
+            return new KeyVerdict(
+                    name,
+                    Status.INVALID,
+                    "Millrace does not replace ${...}. Write the value itself"
+                            + (BrokerConfig.environmentVariables().contains(variable)
+                                    ? ", or set " + variable + " instead."
+                                    : "."));
+        }
+        return KeyAdvice.difference(name, value, properties).orElseGet(() -> new KeyVerdict(name, Status.WORKS, ""));
+    }
+
+    /** The parser stops at some problems, so it runs again without the invalid keys until it finds no more. */
+    private void checkTogether() {
+        Map<String, String> remaining = new HashMap<>(properties);
+        removeInvalid(remaining);
+        List<String> problems;
+        do {
+            problems = problems(remaining, Map.of("insecure", "true"));
+            problems.forEach(problem -> report(problem, Status.INVALID, remaining));
+        } while (removeInvalid(remaining));
+        if (problems.isEmpty()) {
+            for (String problem : problems(remaining, Map.of())) {
+                report(problem, problem.contains("--insecure") ? Status.WORKS_DIFFERENTLY : Status.INVALID, remaining);
+            }
+        }
+    }
+
+    private boolean removeInvalid(Map<String, String> remaining) {
+        boolean removed = remaining
+                .keySet()
+                .removeAll(verdicts.values().stream()
+                        .filter(KeyVerdict::isInvalid)
+                        .map(KeyVerdict::key)
+                        .collect(Collectors.toSet()));
+        if (properties.containsKey(BrokerConfigs.LISTENERS) && !remaining.containsKey(BrokerConfigs.LISTENERS)) {
+            remaining.remove(BrokerConfigs.ADVERTISED_LISTENERS); // it would not match the default listener
+        }
+        return removed;
+    }
+
+    private static List<String> problems(Map<String, String> file, Map<String, String> options) {
+        try {
+            BrokerConfig.of(file, Map.of(), options);
+            return List.of();
+        } catch (InvalidConfigurationException e) {
+            return String.valueOf(e.getMessage()).lines().toList();
+        }
+    }
+
+    /** Assigns a problem to the first key that its message names. */
+    private void report(String problem, Status status, Map<String, String> file) {
+        String key = WORD.matcher(problem)
+                .results()
+                .flatMap(word -> file.keySet().stream()
+                        .filter(name -> BrokerConfigs.currentName(name).equals(word.group())))
+                .findFirst()
+                .or(() -> file.keySet().stream()
+                        .filter(name -> problem.contains("name: " + name))
+                        .findFirst())
+                .orElse(WHOLE_FILE);
+        String advice = status == Status.INVALID
+                ? problem
+                : "Startup fails, because" + problem.substring(problem.indexOf(": ") + 1);
+        verdicts.put(key, new KeyVerdict(key, status, advice));
+    }
+}

@@ -1,0 +1,235 @@
+package io.millrace.cli.group;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.output.JsonText;
+import io.millrace.cli.output.Table;
+import io.millrace.cli.record.StartPoint;
+import io.millrace.monitoring.activity.OffsetChanges;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace group reset}. */
+@Command(
+        name = "reset",
+        header = "Set where a consumer group or share group continues to read.",
+        description = "The group must have no members. A share group gets all records from there again, also finished"
+                + " ones.",
+        footer = """
+            --from takes the same values as that of 'millrace consume', such as beginning, end, 42, -10, 15m and
+            2026-01-31.
+
+            Examples:
+              millrace group reset billing --from beginning
+              millrace group reset billing --from-file offsets.csv
+              millrace group reset billing --from 2h --topic orders --dry-run\
+            """)
+final class GroupResetCommand extends AdminCommand {
+    private static final Comparator<TopicPartition> ORDER =
+            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+
+    @Parameters(paramLabel = "GROUP", description = "Id of the group.")
+    String group = "";
+
+    @Option(
+            names = {"-f", "--from"},
+            paramLabel = "START",
+            description = "Where the group continues, see below.")
+    String from = "";
+
+    @Option(
+            names = "--from-file",
+            paramLabel = "FILE",
+            description = "Instead of --from: a file with lines of TOPIC,PARTITION,OFFSET.")
+    @Nullable
+    Path file;
+
+    @Option(
+            names = "--topic",
+            split = ",",
+            paramLabel = "TOPIC",
+            description =
+                    "Only this topic, or several separated by commas. Default: all topics that the group has read.")
+    List<String> topics = List.of();
+
+    @Option(names = "--dry-run", description = "Only show the new offsets.")
+    boolean dryRun;
+
+    GroupResetCommand() {
+        client.useClientId(OffsetChanges.RESET_CLIENT_ID);
+    }
+
+    @Override
+    protected void run(Admin admin) {
+        if (from.isEmpty() == (file == null) || (file != null && !topics.isEmpty())) {
+            throw new CliException(
+                    ExitCode.USAGE, "Use either --from START, with or without --topic, or --from-file FILE.");
+        }
+        boolean isShareGroup = isShareGroup(admin);
+        Map<TopicPartition, Long> offsets =
+                file == null ? offsetsAtStart(admin, isShareGroup) : withinLogs(admin, OffsetsFile.read(file));
+        if (!dryRun) {
+            reset(admin, isShareGroup, offsets);
+        }
+        print(offsets);
+    }
+
+    private Map<TopicPartition, Long> offsetsAtStart(Admin admin, boolean isShareGroup) {
+        StartPoint start = StartPoint.ofOption("--from", from);
+        Collection<TopicPartition> partitions =
+                topics.isEmpty() ? partitionsRead(admin, isShareGroup) : partitionsOf(admin, topics);
+        if (partitions.isEmpty()) {
+            throw new CliException(
+                    ExitCode.NOT_FOUND, "Group '" + group + "' has not read any topic. Name one with --topic.");
+        }
+        return offsets(admin, partitions, start);
+    }
+
+    private Map<TopicPartition, Long> withinLogs(Admin admin, Map<TopicPartition, Long> wanted) {
+        Set<TopicPartition> unknown = new HashSet<>(wanted.keySet());
+        partitionsOf(
+                        admin,
+                        unknown.stream().map(TopicPartition::topic).distinct().toList())
+                .forEach(unknown::remove);
+        if (!unknown.isEmpty()) {
+            throw new CliException(
+                    ExitCode.NOT_FOUND,
+                    "These partitions do not exist: " + unknown + ". Remove their lines from " + file + '.');
+        }
+        Map<TopicPartition, Long> first = list(admin, wanted.keySet(), OffsetSpec.earliest());
+        Map<TopicPartition, Long> end = list(admin, wanted.keySet(), OffsetSpec.latest());
+        Map<TopicPartition, Long> offsets = new TreeMap<>(ORDER);
+        wanted.forEach((partition, offset) -> {
+            long nearest = Math.max(
+                    first.getOrDefault(partition, offset), Math.min(offset, end.getOrDefault(partition, offset)));
+            if (nearest != offset) {
+                err().println("millrace: " + partition + " has no offset " + offset + ". The nearest is " + nearest
+                        + '.');
+            }
+            offsets.put(partition, nearest);
+        });
+        return offsets;
+    }
+
+    private boolean isShareGroup(Admin admin) {
+        GroupListing found = await(admin.listGroups().all()).stream()
+                .filter(listing -> listing.groupId().equals(group))
+                .findFirst()
+                .orElseThrow(() -> CliException.groupNotFound(group));
+        return found.type().filter(GroupType.SHARE::equals).isPresent();
+    }
+
+    private Collection<TopicPartition> partitionsRead(Admin admin, boolean isShareGroup) {
+        return isShareGroup
+                ? await(admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
+                                .partitionsToOffsetInfo(group))
+                        .keySet()
+                : await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+                        .keySet();
+    }
+
+    private static Collection<TopicPartition> partitionsOf(Admin admin, List<String> topics) {
+        var described = admin.describeTopics(topics).topicNameValues();
+        return topics.stream()
+                .distinct()
+                .map(name -> await(
+                        described.get(name), UnknownTopicOrPartitionException.class, CliException.topicNotFound(name)))
+                .flatMap(topic -> IntStream.range(0, topic.partitions().size())
+                        .mapToObj(index -> new TopicPartition(topic.name(), index)))
+                .toList();
+    }
+
+    private static Map<TopicPartition, Long> offsets(
+            Admin admin, Collection<TopicPartition> partitions, StartPoint start) {
+        Map<TopicPartition, Long> first = list(admin, partitions, OffsetSpec.earliest());
+        Map<TopicPartition, Long> end = list(admin, partitions, OffsetSpec.latest());
+        Map<TopicPartition, Long> since = start instanceof StartPoint.Time(long timestampMs)
+                ? list(admin, partitions, OffsetSpec.forTimestamp(timestampMs))
+                : Map.of();
+        Map<TopicPartition, Long> offsets = new TreeMap<>(ORDER);
+        first.forEach((partition, oldest) -> {
+            long latest = Math.max(oldest, end.getOrDefault(partition, oldest));
+            long found = since.getOrDefault(partition, -1L);
+            long target = switch (start) {
+                case StartPoint.Beginning() -> oldest;
+                case StartPoint.End() -> latest;
+                case StartPoint.Offset(long offset) -> offset;
+                case StartPoint.Last(long records) -> latest - records;
+                case StartPoint.Time _ -> found < 0 ? latest : found;
+            };
+            offsets.put(partition, Math.clamp(target, oldest, latest));
+        });
+        return offsets;
+    }
+
+    private static Map<TopicPartition, Long> list(Admin admin, Collection<TopicPartition> partitions, OffsetSpec spec) {
+        Map<TopicPartition, OffsetSpec> request =
+                partitions.stream().collect(Collectors.toMap(partition -> partition, _ -> spec));
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        Map<TopicPartition, ListOffsetsResultInfo> found =
+                await(admin.listOffsets(request).all());
+        found.forEach((partition, info) -> offsets.put(partition, info.offset()));
+        return offsets;
+    }
+
+    private void reset(Admin admin, boolean isShareGroup, Map<TopicPartition, Long> offsets) {
+        try {
+            if (isShareGroup) {
+                await(admin.alterShareGroupOffsets(group, offsets).all());
+            } else {
+                Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
+                offsets.forEach((partition, offset) -> committed.put(partition, new OffsetAndMetadata(offset)));
+                await(admin.alterConsumerGroupOffsets(group, committed).all());
+            }
+        } catch (GroupNotEmptyException | UnknownMemberIdException e) {
+            throw new CliException(ExitCode.FAILED, "Group '" + group + "' has members. Stop its consumers first.", e);
+        }
+    }
+
+    private void print(Map<TopicPartition, Long> offsets) {
+        if (json) {
+            printJson(JsonText.object(
+                    "group",
+                    group,
+                    "reset",
+                    !dryRun,
+                    "partitions",
+                    offsets.entrySet().stream()
+                            .map(entry -> JsonText.object(
+                                    "topic", entry.getKey().topic(),
+                                    "partition", entry.getKey().partition(),
+                                    "offset", entry.getValue()))
+                            .toList()));
+            return;
+        }
+        Table table = new Table("TOPIC", "PARTITION", "NEXT OFFSET");
+        offsets.forEach((partition, offset) -> table.row(partition.topic(), partition.partition(), offset));
+        print((dryRun ? "Nothing has changed. Without --dry-run, group " : "Group ") + group + " continues here:\n\n"
+                + table.text());
+    }
+}

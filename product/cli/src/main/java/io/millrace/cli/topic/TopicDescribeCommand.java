@@ -1,0 +1,170 @@
+package io.millrace.cli.topic;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.output.Amounts;
+import io.millrace.cli.output.JsonText;
+import io.millrace.cli.output.Table;
+import io.millrace.cli.report.ActivityClient;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
+import io.millrace.monitoring.activity.ActivityRows.TopicRow;
+import io.millrace.monitoring.activity.RowJson;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace topic describe}. */
+@Command(name = "describe", header = "Show the size, rate, partitions and configuration of topics.", footer = """
+    Examples:
+      millrace topic describe orders
+      millrace topic describe orders --json\
+    """)
+final class TopicDescribeCommand extends AdminCommand {
+    @Parameters(arity = "1..*", paramLabel = "TOPIC", description = "Names of the topics.")
+    List<String> topics = List.of();
+
+    @Override
+    protected void run(Admin admin) {
+        for (String name : topics) {
+            TopicDescription topic = await(
+                    admin.describeTopics(List.of(name)).topicNameValues().get(name),
+                    UnknownTopicOrPartitionException.class,
+                    CliException.topicNotFound(name));
+            var details = new Details(
+                    topic,
+                    topicConfigs(admin, name),
+                    offsets(admin, topic, OffsetSpec.earliest()),
+                    offsets(admin, topic, OffsetSpec.latest()),
+                    usage(admin, name));
+            if (json) {
+                printJson(details.toJson());
+            } else {
+                print(details.text());
+            }
+        }
+    }
+
+    /** Returns nothing for Apache Kafka, whose ACLs can also refuse the report's name. */
+    private static Optional<TopicRow> usage(Admin admin, String name) {
+        try {
+            return ActivityClient.find(admin, Subject.TOPICS, name, TopicRow.class)
+                    .flatMap(report -> report.rows().stream().findFirst());
+        } catch (TopicAuthorizationException unsupported) {
+            return Optional.empty();
+        }
+    }
+
+    /** The configuration of the topic itself, without the broker's defaults. */
+    private static SortedMap<String, String> topicConfigs(Admin admin, String name) {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+        SortedMap<String, String> configs = new TreeMap<>();
+        for (ConfigEntry entry : await(
+                        admin.describeConfigs(List.of(resource)).values().get(resource))
+                .entries()) {
+            if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+                configs.put(entry.name(), String.valueOf(entry.value()));
+            }
+        }
+        return configs;
+    }
+
+    private static Map<Integer, Long> offsets(Admin admin, TopicDescription topic, OffsetSpec spec) {
+        Map<TopicPartition, OffsetSpec> request = topic.partitions().stream()
+                .filter(partition -> partition.leader() != null)
+                .collect(Collectors.toMap(
+                        partition -> new TopicPartition(topic.name(), partition.partition()), _ -> spec));
+        ListOffsetsResult result = admin.listOffsets(request);
+        Map<Integer, Long> offsets = new HashMap<>();
+        request.keySet()
+                .forEach(partition -> offsets.put(
+                        partition.partition(),
+                        await(result.partitionResult(partition)).offset()));
+        return offsets;
+    }
+
+    /** The output for one topic. Partitions without a leader have no offsets. */
+    private record Details(
+            TopicDescription topic,
+            SortedMap<String, String> configs,
+            Map<Integer, Long> startOffsets,
+            Map<Integer, Long> endOffsets,
+            Optional<TopicRow> usage) {
+
+        private static String usageText(TopicRow row) {
+            return "\nSize: " + Amounts.bytes((double) row.sizeBytes()) + " in all running replicas\nRate: "
+                    + Amounts.byteRate(row.bytesInPerSecond()) + " in (" + Amounts.decimal(row.recordsInPerSecond())
+                    + " records/s), " + Amounts.byteRate(row.bytesOutPerSecond()) + " out";
+        }
+
+        String text() {
+            var table = new Table("PARTITION", "LEADER", "REPLICAS", "IN SYNC", "START", "END", "RECORDS");
+            for (TopicPartitionInfo partition : topic.partitions()) {
+                Long start = startOffsets.get(partition.partition());
+                Long end = endOffsets.get(partition.partition());
+                table.row(
+                        partition.partition(),
+                        leader(partition) < 0 ? "none" : leader(partition),
+                        commaSeparated(ids(partition.replicas())),
+                        commaSeparated(ids(partition.isr())),
+                        start,
+                        end,
+                        start == null || end == null ? null : end - start);
+            }
+            return "Topic " + topic.name() + "  id " + topic.topicId() + "\nConfiguration: "
+                    + (configs.isEmpty() ? "defaults of the broker" : configs)
+                    + usage.map(Details::usageText).orElse("") + "\n\n" + table.text();
+        }
+
+        Map<String, @Nullable Object> toJson() {
+            Map<String, @Nullable Object> object = JsonText.object(
+                    "topic", topic.name(),
+                    "topicId", topic.topicId().toString(),
+                    "internal", topic.isInternal(),
+                    "configs", configs,
+                    "partitions", topic.partitions().stream().map(this::toJson).toList());
+            usage.map(RowJson::fields).ifPresent(object::putAll);
+            return object;
+        }
+
+        private Map<String, @Nullable Object> toJson(TopicPartitionInfo partition) {
+            return JsonText.object(
+                    "partition", partition.partition(),
+                    "leader", leader(partition),
+                    "replicas", ids(partition.replicas()),
+                    "isr", ids(partition.isr()),
+                    "startOffset", startOffsets.getOrDefault(partition.partition(), -1L),
+                    "endOffset", endOffsets.getOrDefault(partition.partition(), -1L));
+        }
+
+        private static int leader(TopicPartitionInfo partition) {
+            Node leader = partition.leader();
+            return leader == null ? -1 : leader.id();
+        }
+
+        private static List<Integer> ids(List<Node> nodes) {
+            return nodes.stream().map(Node::id).toList();
+        }
+
+        private static String commaSeparated(List<Integer> ids) {
+            return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
+        }
+    }
+}

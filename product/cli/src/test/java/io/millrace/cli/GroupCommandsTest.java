@@ -1,0 +1,122 @@
+package io.millrace.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.cli.command.ExitCode;
+import io.millrace.server.BrokerConfig;
+import io.millrace.server.BrokerServer;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands for consumer groups and share groups, with a broker whose topic has the records r0 to r4. */
+@Timeout(120)
+class GroupCommandsTest {
+    private BrokerServer broker;
+    private String bootstrap = "";
+
+    @BeforeEach
+    void start(@TempDir Path data) throws Exception {
+        broker = BrokerServer.start(BrokerConfig.of(
+                Map.of(),
+                Map.of(),
+                Map.of("data.dir", data.toString(), "listen", "127.0.0.1:0", "console.listen", "off")));
+        bootstrap = "127.0.0.1:" + broker.addresses().values().iterator().next().getPort();
+        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", bootstrap), new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < 5; i++) {
+                producer.send(new ProducerRecord<>("jobs", "r" + i)).get();
+            }
+        }
+    }
+
+    @AfterEach
+    void close() {
+        broker.close();
+    }
+
+    private String run(int exitCode, String command) {
+        StringWriter text = new StringWriter();
+        PrintWriter both = new PrintWriter(text);
+        assertThat(Main.run((command + " --bootstrap " + bootstrap).split(" "), both, both))
+                .as(text::toString)
+                .isEqualTo(exitCode);
+        return text.toString();
+    }
+
+    private String run(String command) {
+        return run(ExitCode.DONE, command);
+    }
+
+    @Test
+    void shareGroupGetsReleasedRecordsAgainButNotAcceptedAndRejectedOnes() {
+        assertThat(run("consume jobs --share workers --count 2")).isEqualTo("r0\nr1\n");
+        assertThat(run("consume jobs --share workers --reject --count 1")).isEqualTo("r2\n");
+        assertThat(run("consume jobs --share workers --release --count 1")).isEqualTo("r3\n");
+        assertThat(run("consume jobs --share workers --accept --count 2")).isEqualTo("r3\nr4\n");
+
+        assertThat(run("group reset workers --from -2 --dry-run"))
+                .startsWith("Nothing has changed.")
+                .containsPattern("jobs +0 +3\n");
+        assertThat(run("group reset workers --from 1")).containsPattern("jobs +0 +1\n");
+        assertThat(run("consume jobs --share workers --count 1")).isEqualTo("r1\n");
+    }
+
+    @Test
+    void describesLockedDeliveredAndWaitingRecordsOfAShareGroup() {
+        run("consume jobs --share workers --release --count 1");
+        Map<String, Object> config =
+                Map.of("bootstrap.servers", bootstrap, "group.id", "workers", "share.acknowledgement.mode", "explicit");
+        try (var member = new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of("jobs"));
+            List<ConsumerRecord<String, String>> records = new ArrayList<>();
+            while (records.isEmpty()) {
+                member.poll(Duration.ofSeconds(60)).forEach(records::add);
+            }
+            member.acknowledge(records.get(2));
+            member.acknowledge(records.get(4));
+            member.commitSync();
+
+            assertThat(run("group describe workers --json")).contains("\"locked\":3,\"delivered\":2,\"waiting\":0");
+        }
+
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(run("group describe workers"))
+                        .containsPattern("LOCKED +DELIVERED +WAITING\njobs +0 +0 +3 +0 +0 +2 +3\n"));
+    }
+
+    @Test
+    void consumerGroupContinuesWhereItWasReset() {
+        assertThat(run("consume jobs --group readers --until-end").lines()).hasSize(5);
+        assertThat(run("group reset readers --from 3 --json"))
+                .isEqualTo("{\"group\":\"readers\",\"reset\":true,\"partitions\":"
+                        + "[{\"topic\":\"jobs\",\"partition\":0,\"offset\":3}]}\n");
+        assertThat(run("consume jobs --group readers --until-end")).isEqualTo("r3\nr4\n");
+    }
+
+    @Test
+    void explainsInvalidOptions() {
+        assertThat(run(ExitCode.USAGE, "consume jobs --reject")).contains("add --share GROUP");
+        assertThat(run(ExitCode.USAGE, "consume jobs --share w --accept --release"))
+                .contains("only one of");
+        assertThat(run(ExitCode.USAGE, "consume jobs --share w --from 3")).contains("millrace group reset");
+        assertThat(run(ExitCode.NOT_FOUND, "consume none --share w")).contains("Topic 'none' does not exist");
+        assertThat(run(ExitCode.NOT_FOUND, "group reset none --from end")).contains("Group 'none' does not exist");
+    }
+}

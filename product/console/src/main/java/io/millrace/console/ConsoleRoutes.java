@@ -1,0 +1,75 @@
+package io.millrace.console;
+
+import io.millrace.console.access.AclsPage;
+import io.millrace.console.access.QuotasPage;
+import io.millrace.console.access.UsersPage;
+import io.millrace.console.cluster.ClusterPage;
+import io.millrace.console.cluster.MoveQueue;
+import io.millrace.console.cluster.MovesPage;
+import io.millrace.console.groups.GroupsPage;
+import io.millrace.console.groups.LagHistory;
+import io.millrace.console.groups.OffsetReset;
+import io.millrace.console.records.ProducePage;
+import io.millrace.console.records.RecordsPage;
+import io.millrace.console.topics.TopicEdits;
+import io.millrace.console.topics.TopicsPage;
+import io.millrace.console.view.ConsoleException;
+import io.millrace.console.view.ConsoleRequest;
+import io.millrace.console.view.ConsoleView;
+import io.millrace.console.view.JsonObject;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Passes a request to its page. Both methods return null for an unknown name. */
+record ConsoleRoutes(LagHistory history, MoveQueue moves) {
+    @Nullable
+    JsonObject read(String name, ConsoleView view, ConsoleRequest request) throws ConsoleException, IOException {
+        return switch (name) {
+            case "session" ->
+                new JsonObject().put("user", view.access().principal().getName());
+            case "overview" -> new ClusterPage(view).overview();
+            case "cluster" -> new ClusterPage(view).brokers();
+            case "moves" -> new MovesPage(view, moves).list();
+            case "topics" -> new TopicsPage(view).list(request);
+            case "topic-names" -> new TopicsPage(view).names(request);
+            case "topic" -> new TopicsPage(view).describe(request);
+            case "topic-config" -> new TopicsPage(view).configuration(request);
+            case "writers" -> JsonObject.of(view.activity().writers(view.access(), request.text("topic")), request);
+            case "clients" -> JsonObject.of(view.activity().clients(view.access()), request);
+            case "changes" ->
+                JsonObject.of(view.activity().changes(view.access(), request.number("since", 0)), request);
+            case "records" -> new RecordsPage(view).read(request);
+            case "groups" -> new GroupsPage(view, history).list(request);
+            case "group" -> new GroupsPage(view, history).describe(request);
+            case "users" -> new UsersPage(view).list(request);
+            case "acls" -> new AclsPage(view).list(request);
+            case "quotas" -> new QuotasPage(view).list(request);
+            case "throttled" -> new QuotasPage(view).throttled(request);
+            default -> null;
+        };
+    }
+
+    @Nullable
+    JsonObject change(String name, ConsoleView view, ConsoleRequest request) throws ConsoleException, IOException {
+        return switch (name) {
+            case "produce" -> new ProducePage(view).send(request);
+            case "send-again" -> new ProducePage(view).sendAgain(request);
+            case "create-topic" -> new TopicEdits(view).create(request);
+            case "add-partitions" -> new TopicEdits(view).addPartitions(request);
+            case "configure-topic" -> new TopicEdits(view).configure(request);
+            case "purge-topic" -> new TopicEdits(view).purge(request);
+            case "delete-topic" -> new TopicEdits(view).delete(request);
+            case "reset-offsets" -> new OffsetReset(view).run(request);
+            case "rebalance" -> new MovesPage(view, moves).rebalance(request);
+            case "drain" -> new MovesPage(view, moves).drain(request);
+            case "uncordon" -> new MovesPage(view, moves).uncordon(request);
+            case "set-user" -> new UsersPage(view).set(request);
+            case "delete-user" -> new UsersPage(view).delete(request);
+            case "add-acl" -> new AclsPage(view).add(request);
+            case "remove-acl" -> new AclsPage(view).remove(request);
+            case "set-quota" -> new QuotasPage(view).set(request);
+            case "cancel-moves" -> new MovesPage(view, moves).cancel();
+            default -> null;
+        };
+    }
+}

@@ -1,0 +1,122 @@
+package io.millrace.console;
+
+import com.sun.net.httpserver.Headers;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rejects requests that a page of another site makes the user's browser send.
+ *
+ * <ul>
+ *   <li>The Host header must be an IP address, {@code localhost} or a configured name. Another site's name could point
+ *       to this address (DNS rebinding).
+ *   <li>The Origin header, if there is one, must be this server or its public URL.
+ *   <li>Changes need the content type {@code application/json}, which browsers do not send to other sites without asking
+ *       them first.
+ * </ul>
+ *
+ * <p>Also rejects requests through a reverse proxy, unless {@link ProxySettings} allow them.
+ *
+ * @param hostName the name in {@code console.listen}
+ * @param tls whether the console uses HTTPS. Then every name is allowed, because the browser checks it against the certificate
+ */
+record RequestGuard(String hostName, boolean tls, ProxySettings proxy) {
+    private static final Pattern IP_ADDRESS = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-fA-F:.]+]");
+    private static final Pattern PORT = Pattern.compile(":\\d+$");
+
+    private static final List<String> PROXY_HEADERS =
+            List.of("Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP");
+
+    /**
+     * The headers of a request that matter here; null if missing.
+     *
+     * @param proxied whether the request shows that it has passed a proxy
+     */
+    record Sender(
+            @Nullable String host,
+            @Nullable String origin,
+            @Nullable String fetchSite,
+            @Nullable String contentType,
+            boolean proxied) {
+        /** Browsers do not use HTTP/1.0. Many versions of nginx do by default, and add no header. */
+        static Sender of(Headers headers, String protocol) {
+            return new Sender(
+                    headers.getFirst("Host"),
+                    headers.getFirst("Origin"),
+                    headers.getFirst("Sec-Fetch-Site"),
+                    headers.getFirst("Content-Type"),
+                    protocol.equals("HTTP/1.0") || PROXY_HEADERS.stream().anyMatch(headers::containsKey));
+        }
+    }
+
+    /**
+     * Returns why a request is rejected; empty if it is allowed.
+     *
+     * @param data whether it reads or changes data. The pages themselves may be linked from other sites
+     */
+    Optional<String> rejection(Sender sender, boolean data, boolean change) {
+        if (sender.proxied() && !proxy.allowed()) {
+            return Optional.of("Requests through a proxy are not allowed. " + ProxySettings.NEEDS_LOGIN);
+        }
+        String host = sender.host();
+        if (host == null || !(isOwnHost(host) || isPublicHost(host))) {
+            return Optional.of("The console is only served under its IP address, localhost or the hosts in"
+                    + " console.listen and console.public.url, not as " + host);
+        }
+        String origin = sender.origin();
+        if (origin != null && !isOwnOrigin(origin, host, sender.proxied())) {
+            return Optional.of("Requests from pages of " + origin + " are not allowed. Behind a reverse proxy, set"
+                    + " console.public.url to the address of the console");
+        }
+        String site = sender.fetchSite();
+        if (data && site != null && !site.equals("same-origin") && !site.equals("none")) {
+            return Optional.of("Requests from other sites are not allowed");
+        }
+        String type = sender.contentType();
+        if (change && (type == null || !type.split(";", 2)[0].trim().equalsIgnoreCase("application/json"))) {
+            return Optional.of("Changes need the header Content-Type: application/json");
+        }
+        return Optional.empty();
+    }
+
+    /** A proxy can leave the port out of the Host header, which then stands for another origin. */
+    private boolean isOwnOrigin(String origin, String host, boolean proxied) {
+        PublicUrl url = proxy.url();
+        if (url != null && origin.equalsIgnoreCase(url.origin())) {
+            return true;
+        }
+        return (url == null || !proxied)
+                && isOwnHost(host)
+                && origin.equalsIgnoreCase((tls ? "https://" : "http://") + host);
+    }
+
+    private boolean isPublicHost(String host) {
+        PublicUrl url = proxy.url();
+        return url != null && withoutPort(host).equalsIgnoreCase(url.host());
+    }
+
+    private static String withoutPort(String host) {
+        return PORT.matcher(host).replaceFirst("");
+    }
+
+    /**
+     * The address that ACLs and the audit log get. Users of a proxy on this machine must not count as local ones, and clients can forge
+     * the headers that name their address. So they get the wildcard address.
+     */
+    InetAddress clientAddress(Sender sender, InetAddress peer) {
+        return peer.isLoopbackAddress() && (sender.proxied() || proxy.url() != null)
+                ? InetAddress.ofLiteral("0.0.0.0")
+                : peer;
+    }
+
+    private boolean isOwnHost(String host) {
+        String name = withoutPort(host);
+        return tls
+                || name.equalsIgnoreCase("localhost")
+                || IP_ADDRESS.matcher(name).matches()
+                || (!hostName.isEmpty() && name.equalsIgnoreCase(hostName));
+    }
+}

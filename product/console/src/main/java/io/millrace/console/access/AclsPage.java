@@ -1,0 +1,92 @@
+package io.millrace.console.access;
+
+import io.millrace.console.view.ConsoleException;
+import io.millrace.console.view.ConsoleRequest;
+import io.millrace.console.view.ConsoleView;
+import io.millrace.console.view.JsonObject;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
+import org.apache.kafka.common.requests.CreateAclsRequest;
+import org.apache.kafka.common.requests.DeleteAclsRequest;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** Lists, adds and removes ACLs. */
+public record AclsPage(ConsoleView view) {
+    private static final short VERSION = 3;
+
+    public JsonObject list(ConsoleRequest request) {
+        view.access().requireOnCluster(AclOperation.DESCRIBE);
+        List<JsonObject> rows = view.image().access().acls().stream()
+                .filter(acl -> request.finds(acl.entry().principal())
+                        || request.finds(acl.pattern().name()))
+                .sorted(Comparator.comparing((AclBinding acl) -> acl.entry().principal())
+                        .thenComparing(AclBinding::toString))
+                .map(AclsPage::json)
+                .toList();
+        return JsonObject.of(rows).put("enforced", view.network().authorizer().isEnforced());
+    }
+
+    private static JsonObject json(AclBinding acl) {
+        return new JsonObject()
+                .put("principal", acl.entry().principal())
+                .put("host", acl.entry().host())
+                .put("operation", acl.entry().operation())
+                .put("permission", acl.entry().permissionType())
+                .put("type", acl.pattern().resourceType())
+                .put("name", acl.pattern().name())
+                .put("pattern", acl.pattern().patternType());
+    }
+
+    public JsonObject add(ConsoleRequest request) throws ConsoleException, IOException {
+        var create = new CreateAclsRequestData().setCreations(List.of(CreateAclsRequest.aclCreation(binding(request))));
+        var result = view.sendAsUser(VERSION, create, new CreateAclsResponseData())
+                .results()
+                .getFirst();
+        ConsoleException.requireNoError(result.errorCode(), result.errorMessage());
+        return new JsonObject();
+    }
+
+    public JsonObject remove(ConsoleRequest request) throws ConsoleException, IOException {
+        var delete = new DeleteAclsRequestData()
+                .setFilters(List.of(
+                        DeleteAclsRequest.deleteAclsFilter(binding(request).toFilter())));
+        var result = view.sendAsUser(VERSION, delete, new DeleteAclsResponseData())
+                .filterResults()
+                .getFirst();
+        ConsoleException.requireNoError(result.errorCode(), result.errorMessage());
+        return new JsonObject();
+    }
+
+    private static AclBinding binding(ConsoleRequest request) throws ConsoleException {
+        try {
+            ResourceType type = ResourceType.valueOf(request.text("type"));
+            String name = type == ResourceType.CLUSTER
+                    ? request.find("name").orElse(Resource.CLUSTER_NAME)
+                    : request.text("name");
+            return new AclBinding(
+                    new ResourcePattern(
+                            type,
+                            name,
+                            PatternType.valueOf(request.find("pattern").orElse("LITERAL"))),
+                    new AccessControlEntry(
+                            request.text("principal"),
+                            request.find("host").orElse("*"),
+                            AclOperation.valueOf(request.text("operation")),
+                            AclPermissionType.valueOf(request.find("permission").orElse("ALLOW"))));
+        } catch (IllegalArgumentException e) {
+            throw new ConsoleException("Invalid ACL: " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.millrace.console.access;
+
+import io.millrace.console.view.ConsoleException;
+import io.millrace.console.view.ConsoleRequest;
+import io.millrace.console.view.ConsoleView;
+import io.millrace.console.view.JsonObject;
+import io.millrace.monitoring.activity.ActivityReport;
+import io.millrace.monitoring.activity.ActivityRows.ClientRow;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
+
+/** Lists and sets client quotas, and lists the clients that they have delayed. */
+public record QuotasPage(ConsoleView view) {
+    private static final short VERSION = 1;
+
+    public JsonObject list(ConsoleRequest request) {
+        view.access().requireOnCluster(AclOperation.DESCRIBE_CONFIGS);
+        List<JsonObject> rows = new ArrayList<>();
+        view.image().access().quotas().forEach((entity, values) -> {
+            if (request.finds(entity.entries().toString())) {
+                values.forEach((key, value) -> rows.add(new JsonObject()
+                        .put("entity", entity.entries())
+                        .put("key", key)
+                        .put("value", value)));
+            }
+        });
+        return JsonObject.of(rows);
+    }
+
+    public JsonObject throttled(ConsoleRequest request) {
+        ActivityReport<ClientRow> all = view.activity().clients(view.access());
+        List<ClientRow> delayed = all.rows().stream()
+                .filter(client -> client.throttleMs() > 0)
+                .sorted(Comparator.comparingLong(ClientRow::throttleMs).reversed())
+                .toList();
+        return JsonObject.of(new ActivityReport<>(delayed, all.missingBrokers(), all.truncated()), request);
+    }
+
+    /** Removes the quota if the request has no value. In its entity, null names the default. */
+    public JsonObject set(ConsoleRequest request) throws ConsoleException, IOException {
+        if (!(request.parameters().get("entity") instanceof Map<?, ?> entity) || entity.isEmpty()) {
+            throw new ConsoleException("Please enter a user, a client id or an IP address");
+        }
+        OpData change = new OpData()
+                .setKey(request.text("key"))
+                .setRemove(request.find("value").isEmpty());
+        try {
+            change.setValue(Double.parseDouble(request.find("value").orElse("0")));
+        } catch (NumberFormatException e) {
+            throw new ConsoleException("Please enter a number as the limit");
+        }
+        EntryData entry = new EntryData().setOps(List.of(change));
+        entity.forEach((type, name) -> entry.entity()
+                .add(new EntityData().setEntityType(type.toString()).setEntityName(Objects.toString(name, null))));
+        var result = view.sendAsUser(
+                        VERSION,
+                        new AlterClientQuotasRequestData().setEntries(List.of(entry)),
+                        new AlterClientQuotasResponseData())
+                .entries()
+                .getFirst();
+        ConsoleException.requireNoError(result.errorCode(), result.errorMessage());
+        return new JsonObject();
+    }
+}

@@ -1,0 +1,171 @@
+package io.millrace.console.cluster;
+
+import io.millrace.console.view.ConfigEdit;
+import io.millrace.console.view.ConsoleException;
+import io.millrace.console.view.ConsoleRequest;
+import io.millrace.console.view.ConsoleView;
+import io.millrace.console.view.JsonObject;
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.balance.BrokerDrain;
+import io.millrace.metadata.balance.PlacedPartition;
+import io.millrace.metadata.balance.ReplicaBalancer;
+import io.millrace.metadata.balance.ReplicaMove;
+import io.millrace.metadata.balance.UsableBroker;
+import io.millrace.metadata.config.CordonedLogDirs;
+import io.millrace.metadata.config.keys.BrokerConfigs;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** Plans, starts and cancels moves of replicas, and lists the replicas that are not in sync. */
+public record MovesPage(ConsoleView view, MoveQueue queue) {
+    public JsonObject list() {
+        view.access().requireOnCluster(AclOperation.DESCRIBE);
+        Map<TopicPartition, PartitionImage> behind = partitions(
+                partition -> partition.inSync().size() < partition.replicas().size());
+        ReplicaSizes sizes = behind.isEmpty() ? new ReplicaSizes(Map.of()) : ReplicaSizes.read(view);
+        List<JsonObject> rows = new ArrayList<>();
+        behind.forEach((id, partition) -> {
+            for (int broker : partition.replicas()) {
+                if (!partition.inSync().contains(broker)) {
+                    rows.add(new JsonObject()
+                            .put("topic", id.topic())
+                            .put("partition", id.partition())
+                            .put("broker", broker)
+                            .put("moving", partition.reassignment().adding().contains(broker))
+                            .put("copied", sizes.on(id, broker))
+                            .put("bytes", sizes.largest(id)));
+                }
+            }
+        });
+        return queue.progress()
+                .put("active", partitions(PartitionImage::isReassigning).size())
+                .put("replicas", JsonObject.of(rows));
+    }
+
+    public JsonObject rebalance(ConsoleRequest request) throws ConsoleException {
+        view.access().requireOnCluster(AclOperation.ALTER);
+        int elections = partitions(MovesPage::canElectPreferredLeader).size();
+        return run(request, ReplicaBalancer.moves(brokers(), movable()), true).put("elections", elections);
+    }
+
+    private static boolean canElectPreferredLeader(PartitionImage partition) {
+        int preferred = partition.replicas().getFirst();
+        return partition.hasLeader()
+                && partition.leader() != preferred
+                && partition.inSync().contains(preferred);
+    }
+
+    public JsonObject drain(ConsoleRequest request) throws ConsoleException, IOException {
+        view.access().requireOnCluster(AclOperation.ALTER);
+        BrokerRegistration broker = broker(request);
+        if (brokers().stream().noneMatch(other -> other.acceptsReplicas() && other.brokerId() != broker.id())) {
+            throw new ConsoleException(
+                    "No other broker can take the replicas of broker " + broker.id() + ". Add a broker first");
+        }
+        if (request.flag("apply") && !broker.fenced()) {
+            cordon(broker, Optional.of("*"));
+        }
+        BrokerDrain drain = BrokerDrain.of(broker.id(), brokers(), movable());
+        List<ReplicaMove> moves = new ArrayList<>(drain.moves());
+        if (request.flag("fewerReplicas")) {
+            moves.addAll(drain.fewerReplicas(broker.id()));
+        }
+        int staying = partitions(partition -> partition.targetReplicas().contains(broker.id()))
+                        .size()
+                - moves.size();
+        return run(request, moves, false).put("staying", staying);
+    }
+
+    public JsonObject uncordon(ConsoleRequest request) throws ConsoleException, IOException {
+        cordon(broker(request), Optional.empty());
+        return new JsonObject();
+    }
+
+    public JsonObject cancel() throws ConsoleException, IOException {
+        view.access().requireOnCluster(AclOperation.ALTER);
+        queue.stop();
+        for (TopicPartition id : partitions(PartitionImage::isReassigning).keySet()) {
+            MoveQueue.reassign(view, id, null);
+        }
+        return new JsonObject();
+    }
+
+    private JsonObject run(ConsoleRequest request, List<ReplicaMove> moves, boolean thenElect) throws ConsoleException {
+        if (request.flag("apply")) {
+            queue.start(view, moves, thenElect);
+        }
+        List<JsonObject> rows = moves.stream()
+                .map(move -> new JsonObject()
+                        .put(
+                                "partition",
+                                move.partition().topic() + "-"
+                                        + move.partition().partition())
+                        .put("before", move.partition().replicas())
+                        .put("after", move.replicas())
+                        .put("bytes", move.bytes()))
+                .toList();
+        return JsonObject.of(rows)
+                .put("bytes", moves.stream().mapToLong(ReplicaMove::bytes).sum());
+    }
+
+    private void cordon(BrokerRegistration broker, Optional<String> directories) throws ConsoleException, IOException {
+        view.access().requireOnCluster(AclOperation.ALTER_CONFIGS);
+        new ConfigEdit(
+                        new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker.id())),
+                        BrokerConfigs.CORDONED_LOG_DIRS,
+                        directories)
+                .apply(view, broker.id());
+    }
+
+    private BrokerRegistration broker(ConsoleRequest request) throws ConsoleException {
+        int id = request.intNumber("broker", -1);
+        return Optional.ofNullable(view.image().brokers().get(id))
+                .orElseThrow(() -> new ConsoleException("There is no broker " + id));
+    }
+
+    private List<UsableBroker> brokers() {
+        return view.image().brokers().values().stream()
+                .sorted(Comparator.comparingInt(BrokerRegistration::id))
+                .map(broker -> new UsableBroker(
+                        broker.id(),
+                        Optional.ofNullable(broker.rack()),
+                        broker.active() && !CordonedLogDirs.coverAll(view.image(), broker)))
+                .toList();
+    }
+
+    /** Leaves out partitions without a leader: their moves would never finish. */
+    private List<PlacedPartition> movable() {
+        ReplicaSizes sizes = ReplicaSizes.read(view);
+        List<PlacedPartition> placed = new ArrayList<>();
+        partitions(partition -> partition.hasLeader() && !partition.isReassigning())
+                .forEach((id, partition) -> placed.add(
+                        new PlacedPartition(id.topic(), id.partition(), partition.replicas(), sizes.largest(id))));
+        return placed;
+    }
+
+    /** Includes all topics: as in Kafka, the permission to describe the cluster reveals where replicas are. */
+    private Map<TopicPartition, PartitionImage> partitions(Predicate<PartitionImage> filter) {
+        Map<TopicPartition, PartitionImage> found =
+                new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
+        for (TopicImage topic : view.image().topics().values()) {
+            for (TopicPartition id : ConsoleView.partitions(topic)) {
+                PartitionImage partition = topic.partitions().get(id.partition());
+                if (filter.test(partition)) {
+                    found.put(id, partition);
+                }
+            }
+        }
+        return found;
+    }
+}

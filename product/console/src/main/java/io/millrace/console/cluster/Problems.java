@@ -1,0 +1,119 @@
+package io.millrace.console.cluster;
+
+import io.millrace.console.view.JsonObject;
+import io.millrace.console.view.ProblemNote;
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.TopicImage;
+import io.millrace.monitoring.activity.ActivityRows.DiskRow;
+import io.millrace.monitoring.metrics.PartitionStates;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.internals.Topic;
+
+/** Finds what is wrong in the cluster, and says in plain words what to do. */
+final class Problems {
+    private static final int NAMED_MAX = 3;
+    private static final double FULL_SHARE = 0.9;
+    private static final int PERCENT = 100;
+    private static final long FULL_SOON_SECONDS = 86_400;
+    private static final long TREND_SECONDS_MIN = 600;
+
+    private final List<JsonObject> found = new ArrayList<>();
+
+    private Problems() {}
+
+    static List<JsonObject> find(ClusterImage image, List<TopicImage> topics, List<DiskRow> directories) {
+        Problems problems = new Problems();
+        problems.checkBrokers(image);
+        problems.checkPartitions(topics);
+        directories.forEach(problems::check);
+        return problems.found;
+    }
+
+    private void add(String level, String title, String action) {
+        found.add(ProblemNote.of(level, title, action));
+    }
+
+    private void checkBrokers(ClusterImage image) {
+        for (BrokerRegistration broker : image.brokers().values()) {
+            if (broker.fenced()) {
+                add(
+                        "error",
+                        "Broker " + broker.id() + " is down",
+                        "Start it again. If it is lost for good, remove it from the cluster.");
+            }
+        }
+    }
+
+    private void checkPartitions(List<TopicImage> topics) {
+        List<String> withoutLeader = new ArrayList<>();
+        List<String> underReplicated = new ArrayList<>();
+        List<TopicImage> internalLast = topics.stream()
+                .sorted(Comparator.comparing(topic -> Topic.isInternal(topic.name())))
+                .toList();
+        for (TopicImage topic : internalLast) {
+            for (int index = 0; index < topic.partitions().size(); index++) {
+                PartitionImage partition = topic.partitions().get(index);
+                if (!partition.hasLeader()) {
+                    withoutLeader.add(topic.name() + "-" + index);
+                } else if (PartitionStates.isUnderReplicated(partition)) {
+                    underReplicated.add(topic.name() + "-" + index);
+                }
+            }
+        }
+        if (!withoutLeader.isEmpty()) {
+            add(
+                    "error",
+                    named(withoutLeader) + " cannot be read or written",
+                    "None of their in-sync replicas is running. Start the brokers that are down, or replace their"
+                            + " disks.");
+        }
+        if (!underReplicated.isEmpty()) {
+            add(
+                    "warning",
+                    named(underReplicated) + " " + (underReplicated.size() == 1 ? "is" : "are") + " under-replicated",
+                    "A replica is not in sync. This is normal for some minutes after a broker was down. If it stays, look for a slow disk or"
+                            + " network.");
+        }
+    }
+
+    private static String named(List<String> partitions) {
+        String names = String.join(", ", partitions.subList(0, Math.min(NAMED_MAX, partitions.size())));
+        return partitions.size() == 1
+                ? "Partition " + names
+                : partitions.size() + " partitions (" + names + (partitions.size() > NAMED_MAX ? ", …)" : ")");
+    }
+
+    private void check(DiskRow dir) {
+        String place = dir.directory() + " of broker " + dir.broker();
+        if (!dir.online()) {
+            add(
+                    "error",
+                    "The disk with " + place + " has failed",
+                    "The log of the broker names the cause. Replace or mount the disk, then restart the broker.");
+        } else if (dir.full()) {
+            add(
+                    "error",
+                    "The disk with " + place + " is full, so producers are rejected",
+                    "Free space, add a log directory, or shorten the retention of large topics.");
+        } else if (dir.observedSeconds() >= TREND_SECONDS_MIN
+                && dir.fullInSeconds() >= 0
+                && dir.fullInSeconds() < FULL_SOON_SECONDS) {
+            add(
+                    "warning",
+                    "At its present rate, the disk with " + place + " is full within "
+                            + (TimeUnit.SECONDS.toHours(dir.fullInSeconds()) + 1) + " h",
+                    "Add space, or shorten the retention of the topics that grow fastest.");
+        } else if (dir.totalBytes() > 0 && dir.usableBytes() < (1 - FULL_SHARE) * dir.totalBytes()) {
+            long used = PERCENT - PERCENT * dir.usableBytes() / dir.totalBytes();
+            add(
+                    "warning",
+                    "The disk with " + place + " is " + used + " % full",
+                    "Add space, or shorten the retention of large topics.");
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.millrace.console.groups;
+
+import io.millrace.console.view.ConsoleException;
+import io.millrace.console.view.ConsoleView;
+import io.millrace.console.view.JsonObject;
+import io.millrace.monitoring.lag.MemberPartitions;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the members of a group of any type, with their partitions in the topics that the user may describe. */
+record MemberRows(ConsoleView view, GroupOffsets.Group listed) {
+    record Row(String id, String client, String host, List<TopicPartition> partitions) {
+        JsonObject json() {
+            return new JsonObject()
+                    .put("id", id)
+                    .put("client", client)
+                    .put("host", host)
+                    .put("partitions", partitions);
+        }
+    }
+
+    List<Row> read() throws ConsoleException, IOException {
+        Stream<Row> rows = switch (listed.type().toLowerCase(Locale.ROOT)) {
+            case "consumer" -> consumer();
+            case "share" -> share();
+            case "streams" -> streams();
+            default -> classic();
+        };
+        return rows.sorted(Comparator.comparing(Row::client).thenComparing(Row::id))
+                .toList();
+    }
+
+    private Stream<Row> classic() throws ConsoleException, IOException {
+        var request = new DescribeGroupsRequestData().setGroups(List.of(listed.id()));
+        var group = describe(request, new DescribeGroupsResponseData()).groups().getFirst();
+        return members(group.errorCode(), group.errorMessage(), group.members())
+                .map(member ->
+                        row(member.memberId(), member.clientId(), member.clientHost(), MemberPartitions.of(member)));
+    }
+
+    private Stream<Row> consumer() throws ConsoleException, IOException {
+        var request = new ConsumerGroupDescribeRequestData().setGroupIds(List.of(listed.id()));
+        var group = describe(request, new ConsumerGroupDescribeResponseData())
+                .groups()
+                .getFirst();
+        return members(group.errorCode(), group.errorMessage(), group.members())
+                .map(member ->
+                        row(member.memberId(), member.clientId(), member.clientHost(), MemberPartitions.of(member)));
+    }
+
+    private Stream<Row> share() throws ConsoleException, IOException {
+        var request = new ShareGroupDescribeRequestData().setGroupIds(List.of(listed.id()));
+        var group =
+                describe(request, new ShareGroupDescribeResponseData()).groups().getFirst();
+        return members(group.errorCode(), group.errorMessage(), group.members())
+                .map(member ->
+                        row(member.memberId(), member.clientId(), member.clientHost(), MemberPartitions.of(member)));
+    }
+
+    private Stream<Row> streams() throws ConsoleException, IOException {
+        var request = new StreamsGroupDescribeRequestData().setGroupIds(List.of(listed.id()));
+        var group = describe(request, new StreamsGroupDescribeResponseData())
+                .groups()
+                .getFirst();
+        return members(group.errorCode(), group.errorMessage(), group.members())
+                .map(member -> row(
+                        member.memberId(), member.clientId(), member.clientHost(), MemberPartitions.of(group, member)));
+    }
+
+    /** Kafka's classes for the four types of group have no common interface, so the callers pass their fields. */
+    private static <M> Stream<M> members(short error, @Nullable String message, List<M> members)
+            throws ConsoleException {
+        ConsoleException.requireNoError(error, message);
+        return members.stream();
+    }
+
+    private <T extends ApiMessage> T describe(ApiMessage request, T response) throws IOException {
+        return view.sendAsBroker(listed.coordinator(), request.lowestSupportedVersion(), request, response);
+    }
+
+    private Row row(String id, String client, String host, Stream<TopicPartition> partitions) {
+        return new Row(
+                id,
+                client,
+                host,
+                partitions
+                        .filter(partition -> view.seesTopic(partition.topic()))
+                        .toList());
+    }
+}

@@ -1,0 +1,178 @@
+package io.millrace.console.records;
+
+import io.millrace.console.view.ConsoleException;
+import io.millrace.console.view.ConsoleRequest;
+import io.millrace.console.view.ConsoleView;
+import io.millrace.console.view.JsonObject;
+import io.millrace.metadata.TopicImage;
+import io.millrace.monitoring.lag.LeaderLogs;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a record that was entered in the page, or copies of stored records. */
+public record ProducePage(ConsoleView view) {
+    /** The last version with topic names is 12; nothing newer than 9 is needed. */
+    private static final short VERSION = 9;
+
+    private static final int TIMEOUT_MS = 10_000;
+    private static final int COPIES_MAX = 100;
+    /** A record is on the heap three times while it is sent, which may itself wait for record memory and so cannot hold any. */
+    private static final long COPY_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+    /** One record is copied at a time. */
+    private static final Object COPYING = new Object();
+
+    public JsonObject send(ConsoleRequest request) throws ConsoleException, IOException {
+        TopicImage topic = writable(request.text("topic"));
+        return write(
+                request,
+                topic,
+                new SimpleRecord(
+                        System.currentTimeMillis(),
+                        bytes(request.parameters().get("key")),
+                        bytes(request.parameters().get("value")),
+                        headers(request)));
+    }
+
+    /**
+     * Copies key, value and headers of the records PARTITION:OFFSET,... byte for byte, in that order. After a failure, the answer
+     * has its reason and the number of records that were sent before.
+     */
+    public JsonObject sendAgain(ConsoleRequest request) throws ConsoleException {
+        TopicImage source = view.topic(request.text("topic"), AclOperation.READ);
+        TopicImage target = writable(request.text("target"));
+        List<String> positions = List.of(request.text("records").split(",", COPIES_MAX));
+        if (!positions.stream().allMatch(position -> position.matches("\\d{1,9}:\\d{1,18}"))) {
+            throw new ConsoleException("Name up to " + COPIES_MAX + " records as PARTITION:OFFSET,...");
+        }
+        int sent = 0;
+        try {
+            for (String position : positions) {
+                String[] parts = position.split(":", 2);
+                TopicPartition partition = new TopicPartition(source.name(), Integer.parseInt(parts[0]));
+                synchronized (COPYING) {
+                    write(request, target, copy(partition, Long.parseLong(parts[1])));
+                }
+                sent++;
+            }
+            return new JsonObject().put("sent", sent);
+        } catch (ConsoleException | IOException | ApiException e) {
+            return new JsonObject().put("sent", sent).put("failure", e.getMessage());
+        }
+    }
+
+    private SimpleRecord copy(TopicPartition partition, long offset) throws ConsoleException, IOException {
+        RecordCopy visitor = new RecordCopy();
+        new RecordScan(view.leaders(), visitor)
+                .run(new HashMap<>(Map.of(partition, new LeaderLogs.Range(offset, offset + 1))));
+        if (visitor.copy == null) {
+            throw new ConsoleException(partition + " has no record at offset " + offset + ". Read the topic again");
+        }
+        return visitor.copy;
+    }
+
+    private static final class RecordCopy implements RecordScan.Visitor {
+        private @Nullable SimpleRecord copy;
+
+        @Override
+        public boolean visit(int partition, Record entry) {
+            if (entry.sizeInBytes() > COPY_BYTES_MAX) {
+                throw new RecordTooLargeException("the console copies records of up to " + COPY_BYTES_MAX
+                        + " bytes, a sixteenth of the heap, and this one has " + entry.sizeInBytes()
+                        + ". Use a client");
+            }
+            Header[] headers = Arrays.stream(entry.headers())
+                    .map(header -> new RecordHeader(header.key(), header.value()))
+                    .toArray(Header[]::new);
+            copy = new SimpleRecord(
+                    System.currentTimeMillis(),
+                    Utils.toNullableArray(entry.key()),
+                    Utils.toNullableArray(entry.value()),
+                    headers);
+            return true;
+        }
+
+        @Override
+        public long heapBytes(long recordBytes, long headerBytes) {
+            return Math.min(recordBytes, COPY_BYTES_MAX);
+        }
+    }
+
+    private TopicImage writable(String name) throws ConsoleException {
+        if (Topic.isInternal(name)) {
+            throw new ConsoleException("Only brokers write to " + name + ". Choose another topic");
+        }
+        return view.topic(name, AclOperation.WRITE);
+    }
+
+    private JsonObject write(ConsoleRequest request, TopicImage topic, SimpleRecord entry)
+            throws ConsoleException, IOException {
+        int partition = partition(request, topic, Utils.toNullableArray(entry.key()));
+        ProduceRequestData produce = new ProduceRequestData()
+                .setAcks((short) -1)
+                .setTimeoutMs(TIMEOUT_MS)
+                .setTopicData(new TopicProduceDataCollection(List.of(new TopicProduceData()
+                                .setName(topic.name())
+                                .setPartitionData(List.of(new PartitionProduceData()
+                                        .setIndex(partition)
+                                        .setRecords(MemoryRecords.withRecords(Compression.NONE, entry)))))
+                        .iterator()));
+        ProduceResponseData response = view.sendChecked(
+                view.leader(new TopicPartition(topic.name(), partition)), VERSION, produce, new ProduceResponseData());
+        PartitionProduceResponse written =
+                response.responses().iterator().next().partitionResponses().getFirst();
+        ConsoleException.requireNoError(written.errorCode(), written.errorMessage());
+        return new JsonObject().put("partition", partition).put("offset", written.baseOffset());
+    }
+
+    /** Chooses the same partition as Kafka's producers, unless the request names one. */
+    private static int partition(ConsoleRequest request, TopicImage topic, byte @Nullable [] key)
+            throws ConsoleException {
+        int count = topic.partitions().size();
+        long wanted = request.number("partition", -1);
+        if (wanted >= count) {
+            throw new ConsoleException("The topic has only " + count + " partitions, the first one is 0");
+        }
+        if (wanted >= 0) {
+            return (int) wanted;
+        }
+        return key == null ? ThreadLocalRandom.current().nextInt(count) : Utils.toPositive(Utils.murmur2(key)) % count;
+    }
+
+    private static byte @Nullable [] bytes(@Nullable Object text) {
+        return text == null ? null : text.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static Header[] headers(ConsoleRequest request) {
+        return request.parameters().get("headers") instanceof Map<?, ?> headers
+                ? headers.entrySet().stream()
+                        .map(header -> new RecordHeader(
+                                String.valueOf(header.getKey()),
+                                String.valueOf(header.getValue()).getBytes(StandardCharsets.UTF_8)))
+                        .toArray(Header[]::new)
+                : new Header[0];
+    }
+}

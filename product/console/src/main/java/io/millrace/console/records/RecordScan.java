@@ -1,0 +1,135 @@
+package io.millrace.console.records;
+
+import io.millrace.monitoring.lag.LeaderLogs;
+import io.millrace.monitoring.lag.LeaderLogs.Range;
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.records.BatchMemory;
+import io.millrace.protocol.records.LoadedBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.CloseableIterator;
+import org.jspecify.annotations.Nullable;
+
+/** Reads partitions forwards in turn, until its visitor has enough or the time is up. Used once, by one thread. */
+final class RecordScan {
+    private static final int READ_BYTES = 512 << 10;
+
+    private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(800);
+
+    /** Receives each record, and returns false to end the scan after it. */
+    interface Visitor extends BatchMemory.RecordUse {
+        boolean visit(int partition, Record entry);
+    }
+
+    private final LeaderLogs logs;
+    private final Visitor visitor;
+    private final long deadlineNanos = System.nanoTime() + NANOS_MAX;
+    private long scanned;
+    private boolean ended;
+
+    RecordScan(LeaderLogs logs, Visitor visitor) {
+        this.logs = logs;
+        this.visitor = visitor;
+    }
+
+    long scanned() {
+        return scanned;
+    }
+
+    /** @param unread the offsets to read in each partition. Their starts are moved behind the records that were read */
+    void run(Map<TopicPartition, Range> unread) throws IOException {
+        boolean progress = true;
+        while (progress) {
+            progress = false;
+            for (Map.Entry<TopicPartition, Range> partition : unread.entrySet()) {
+                Range range = partition.getValue();
+                if (range.start() < range.end() && !ended) {
+                    partition.setValue(new Range(read(partition.getKey(), range.start(), range.end()), range.end()));
+                    ended |= isLate();
+                    progress = true;
+                }
+            }
+        }
+    }
+
+    private boolean isLate() {
+        return System.nanoTime() - deadlineNanos > 0;
+    }
+
+    /** Returns the offset to continue at. */
+    private long read(TopicPartition partition, long from, long end) throws IOException {
+        long next = from;
+        ByteBuffer page = logs.read(partition, from, READ_BYTES).slice();
+        int at = 0;
+        while (page.limit() - at >= RecordBatchFormat.HEADER_SIZE) {
+            int size = RecordBatchFormat.sizeInBytes(page, at);
+            boolean isComplete = size <= page.limit() - at;
+            if (size < RecordBatchFormat.HEADER_SIZE) {
+                throw unreadable(partition, next, "it has the invalid size " + size, null);
+            }
+            if (!isComplete && at > 0) {
+                break;
+            }
+            if (!RecordBatchFormat.isControl(page, at)) {
+                ByteBuffer start = page.slice(at, Math.min(size, page.limit() - at));
+                next = read(partition, start, next, end);
+            }
+            if (ended) {
+                return next;
+            }
+            next = RecordBatchFormat.lastOffset(page, at) + 1;
+            if (next >= end) {
+                return end;
+            }
+            at += size;
+        }
+        return next == from ? end : next; // nothing is left, for example because the rest was compacted
+    }
+
+    /** @param start a batch, or at least its header */
+    private long read(TopicPartition partition, ByteBuffer start, long from, long end) throws IOException {
+        long next = from;
+        int size = RecordBatchFormat.sizeInBytes(start, 0);
+        LoadedBatch.Source source = () -> start.limit() == size ? start : readWhole(partition, from, start);
+        try (LoadedBatch loaded = LoadedBatch.withRecords(size, visitor, source);
+                CloseableIterator<Record> records = MemoryRecords.readableRecords(loaded.bytes())
+                        .firstBatch()
+                        .streamingIterator(BufferSupplier.NO_CACHING)) {
+            while (records.hasNext() && !ended) {
+                Record entry = records.next();
+                if (entry.offset() >= from && entry.offset() < end) {
+                    scanned++;
+                    next = entry.offset() + 1;
+                    ended = !visitor.visit(partition.partition(), entry) || isLate();
+                }
+            }
+            return next;
+        } catch (KafkaException e) {
+            throw unreadable(partition, RecordBatchFormat.baseOffset(start, 0), e.getMessage(), e);
+        }
+    }
+
+    private ByteBuffer readWhole(TopicPartition partition, long offset, ByteBuffer start) throws IOException {
+        int size = RecordBatchFormat.sizeInBytes(start, 0);
+        ByteBuffer batch = logs.read(partition, offset, size).slice();
+        if (batch.limit() != size || !batch.slice(0, start.limit()).equals(start)) {
+            throw unreadable(partition, offset, "it was compacted or deleted meanwhile. Continue in a moment", null);
+        }
+        return batch;
+    }
+
+    private static IOException unreadable(
+            TopicPartition partition, long offset, @Nullable String reason, @Nullable Exception cause) {
+        return new IOException(
+                "The batch at offset " + offset + " of partition " + partition.partition() + " cannot be read: "
+                        + reason,
+                cause);
+    }
+}

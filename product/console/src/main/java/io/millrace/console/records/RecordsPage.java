@@ -1,0 +1,120 @@
+package io.millrace.console.records;
+
+import io.millrace.console.view.ConsoleException;
+import io.millrace.console.view.ConsoleRequest;
+import io.millrace.console.view.ConsoleView;
+import io.millrace.console.view.JsonObject;
+import io.millrace.monitoring.lag.LeaderLogs.Range;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+
+/**
+ * Reads records of a topic. Each request reads for a limited time and returns a cursor, with which the page continues: that
+ * way a search through millions of records shows its progress, and ends when the page stops asking.
+ */
+public final class RecordsPage {
+    private static final int RECORDS_MAX = 500;
+    private static final int RECORDS_DEFAULT = 50;
+    /** One partition of a cursor: index, next offset and end offset. */
+    private static final Pattern POSITION = Pattern.compile("(\\d{1,9}):(\\d{1,18}):(\\d{1,18})");
+
+    private final ConsoleView view;
+
+    public RecordsPage(ConsoleView view) {
+        this.view = view;
+    }
+
+    public JsonObject read(ConsoleRequest request) throws ConsoleException, IOException {
+        List<TopicPartition> partitions = partitions(request);
+        int limit = Math.clamp(request.number("limit", RECORDS_DEFAULT), 1, RECORDS_MAX);
+        String from = request.find("from").orElse("newest");
+        Map<TopicPartition, Range> unread = unread(request, partitions, limit);
+        try {
+            RecordMatches matches = new RecordMatches(request, limit, from.equals("newest") || from.equals("live"));
+            RecordScan scan = new RecordScan(view.leaders(), matches);
+            scan.run(unread);
+            return matches.json()
+                    .put("at", cursor(unread))
+                    .put("scanned", scan.scanned())
+                    .put(
+                            "left",
+                            unread.values().stream()
+                                    .mapToLong(range -> Math.max(0, range.end() - range.start()))
+                                    .sum())
+                    .put("unavailable", partitions.size() - unread.size());
+        } catch (IllegalArgumentException invalidFilter) {
+            throw new ConsoleException(String.valueOf(invalidFilter.getMessage()));
+        }
+    }
+
+    /** A search keeps the end offsets of its first request, so that it ends although the topic grows. */
+    private Map<TopicPartition, Range> unread(ConsoleRequest request, List<TopicPartition> partitions, int limit)
+            throws ConsoleException, IOException {
+        Map<Integer, Range> cursor = new HashMap<>();
+        POSITION.matcher(request.find("at").orElse(""))
+                .results()
+                .forEach(at -> cursor.put(
+                        Integer.valueOf(at.group(1)),
+                        new Range(Long.parseLong(at.group(2)), Long.parseLong(at.group(3)))));
+        boolean live = request.find("from").orElse("").equals("live");
+        long untilMs = request.number("until", -1);
+        Map<TopicPartition, Range> unread = new TreeMap<>(Comparator.comparingInt(TopicPartition::partition));
+        for (var available : view.leaders().ranges(partitions).entrySet()) {
+            TopicPartition id = available.getKey();
+            Range log = available.getValue();
+            Range before = cursor.get(id.partition());
+            if (before == null) {
+                unread.put(
+                        id,
+                        new Range(
+                                start(request, id, log, limit),
+                                untilMs < 0 ? log.end() : view.leaders().offsetAt(id, untilMs)));
+            } else {
+                unread.put(id, new Range(Math.max(log.start(), before.start()), live ? log.end() : before.end()));
+            }
+        }
+        unread.keySet().forEach(id -> cursor.remove(id.partition()));
+        if (!cursor.isEmpty()) {
+            // A new cursor would lose their positions.
+            throw new IOException("No leader answers for the partitions " + cursor.keySet() + ". Continue in a moment");
+        }
+        return unread;
+    }
+
+    private List<TopicPartition> partitions(ConsoleRequest request) throws ConsoleException {
+        List<TopicPartition> all = ConsoleView.partitions(view.topic(request.text("topic"), AclOperation.READ));
+        long wanted = request.number("partition", -1);
+        if (wanted >= all.size()) {
+            throw new ConsoleException("The topic has only " + all.size() + " partitions, the first one is 0");
+        }
+        return wanted < 0 ? all : List.of(all.get((int) wanted));
+    }
+
+    private long start(ConsoleRequest request, TopicPartition partition, Range range, int limit)
+            throws ConsoleException, IOException {
+        long start = switch (request.find("from").orElse("newest")) {
+            case "newest" -> range.end() - limit;
+            case "live" -> range.end();
+            case "oldest" -> range.start();
+            case "offset" -> request.number("value", range.start());
+            case "time" -> view.leaders().offsetAt(partition, request.number("value", 0));
+            default -> throw new ConsoleException("Choose where to start reading");
+        };
+        return Math.clamp(start, range.start(), Math.max(range.start(), range.end()));
+    }
+
+    private static String cursor(Map<TopicPartition, Range> unread) {
+        return unread.entrySet().stream()
+                .map(at -> at.getKey().partition() + ":" + at.getValue().start() + ":"
+                        + at.getValue().end())
+                .collect(Collectors.joining(","));
+    }
+}

@@ -1,0 +1,5 @@
+/** Lists, describes and changes topics for the console. */
+@NullMarked
+package io.millrace.console.topics;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,28 @@
+package io.millrace.formats;
+
+import java.util.Arrays;
+import java.util.Optional;
+import org.apache.kafka.common.utils.Utils;
+
+/** Recognises UTF-8 text. */
+final class TextContent {
+    private static final int ESCAPE = 0x1b;
+
+    private TextContent() {}
+
+    /** Empty if the bytes are not UTF-8, or contain NUL. */
+    static Optional<String> read(byte[] bytes) {
+        String text = Utils.utf8(bytes);
+        return text.indexOf(0) < 0 && Arrays.equals(Utils.utf8(text), bytes) ? Optional.of(text) : Optional.empty();
+    }
+
+    /** As {@link #read}, but also empty with control characters that are unusual in text and usual in binary formats. */
+    static Optional<String> printable(byte[] bytes) {
+        for (byte c : bytes) {
+            if (c >= 0 && c < ' ' && c != '\t' && c != '\n' && c != '\r' && c != ESCAPE) {
+                return Optional.empty();
+            }
+        }
+        return read(bytes);
+    }
+}

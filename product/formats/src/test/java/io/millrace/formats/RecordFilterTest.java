@@ -1,0 +1,111 @@
+package io.millrace.formats;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RecordFilterTest {
+    private static final RecordFields ORDER =
+            withValue(Utils.utf8("{\"id\":17,\"total\":9.5,\"note\":null,\"items\":[{\"sku\":\"tea\"}]}"));
+
+    private static RecordFields withValue(byte[] value) {
+        return new RecordFields(
+                2,
+                40,
+                86_400_000,
+                ByteBuffer.wrap(Utils.utf8("17")),
+                ByteBuffer.wrap(value),
+                List.of(new RecordHeader("trace-id", Utils.utf8("x")), new RecordHeader("empty", null)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "value.id == 17 && key == '17'",
+                "value.total > 9",
+                "value.note == null",
+                "value.items.exists(i, i.sku.matches('^t.{2}$'))",
+                "headers['trace-id'] == 'x' && headers.empty == null",
+                "partition == 2 && offset == 40",
+                "valueText.contains('tea')",
+                "time == timestamp('1970-01-02T00:00:00Z') && time < now - duration('1h')"
+            })
+    void evaluatesConditions(String condition) {
+        assertThat(RecordFilter.compile(condition).matches(ORDER)).isTrue();
+        assertThat(RecordFilter.compile("!(" + condition + ")").matches(ORDER)).isFalse();
+    }
+
+    @Test
+    void skipsRecordWithoutTheFieldAndSaysWhy() {
+        RecordFilter filter = RecordFilter.compile("value.missing == 1");
+        assertThat(filter.matches(ORDER)).isFalse();
+        assertThat(filter.lastError().orElseThrow()).contains("missing");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "value.id =",
+                "vaule == 1",
+                "offset",
+                "key.matches('(')",
+                "key.matches(value)",
+                "key.matches('((a{999}){999}){999}')"
+            })
+    void rejectsInvalidExpressions(String expression) {
+        assertThatThrownBy(() -> RecordFilter.compile(expression)).hasMessageStartingWith("Invalid filter");
+    }
+
+    @Test
+    void limitsMemoryAndLoops() {
+        for (String expression : List.of(
+                "[valueText]" + ".map(a, a+a+a+a+a+a+a+a)".repeat(12) + " == [] || true",
+                "[0,1,2,3,4,5,6,7,8,9].all(a, ".repeat(10) + "true" + ")".repeat(10))) {
+            assertThatThrownBy(() -> RecordFilter.compile(expression).matches(ORDER))
+                    .hasMessageContaining("too much work");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '`',
+            value = {
+                "83a26964cd0100a16e93ffc0d1fc18a166cb3ff8000000000000; MessagePack; value == {'id': 256, 'n': [-1, null, -1000], 'f': 1.5}",
+                "08960112037465611a020801; Protobuf; value == {'1': 150, '2': 'tea', '3': {'1': 1}}",
+                "000000000700089601; Protobuf, schema 7; value['1'] == 150",
+                "00000000072206746561; Avro, schema 7; value == [17, 'tea']",
+                "c30101020304050607080674656101; Avro; value == ['tea', -1]",
+                "efbbbf5b315d0d0a; JSON; value == [1]",
+                "7b7d7d; text; value == '{}}'",
+                "ddffffffff; binary; size(value) == 5"
+            })
+    void guessesFormats(String hex, String format, String condition) {
+        byte[] bytes = HexFormat.of().parseHex(hex);
+        assertThat(DecodedBytes.guess(ByteBuffer.wrap(bytes)).format()).isEqualTo(format);
+        assertThat(RecordFilter.compile(condition).matches(withValue(bytes))).isTrue();
+    }
+
+    @Test
+    void decodesAnyBytesWithoutFailing() {
+        Random random = new Random(1);
+        for (int i = 0; i < 10_000; i++) {
+            byte[] bytes = new byte[random.nextInt(24)];
+            random.nextBytes(bytes);
+            Arrays.fill(bytes, 0, Math.min(bytes.length, i % 3), (byte) 0);
+            assertThat(DecodedBytes.guess(ByteBuffer.wrap(bytes)).format()).isNotEmpty();
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.millrace.monitoring.activity;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.apache.kafka.common.errors.InvalidRequestException;
+
+/**
+ * A request for a report. It travels as DescribeConfigs for a topic named {@code millrace:SCOPE:SUBJECT:ARGUMENT}. No
+ * topic can have such a name, and every Kafka client can send it with its usual login.
+ *
+ * @param local whether only the rows of the receiving broker are wanted
+ * @param argument a topic, a group, or for changes the earliest time in ms; empty for everything
+ */
+public record ActivityQuery(boolean local, Subject subject, String argument) {
+    public static final String PREFIX = "millrace:";
+
+    /** The reports. */
+    public enum Subject {
+        TOPICS,
+        WRITERS,
+        CLIENTS,
+        DISKS,
+        CHANGES,
+        LAG,
+        BROKERS,
+        TRAFFIC,
+        MEMORY
+    }
+
+    public String resourceName() {
+        return PREFIX + (local ? "broker:" : "cluster:") + subject.name().toLowerCase(Locale.ROOT) + ':' + argument;
+    }
+
+    /** Returns nothing if the name is not that of a report. */
+    public static Optional<ActivityQuery> parse(String resourceName) {
+        for (Subject subject : Subject.values()) {
+            for (boolean local : List.of(false, true)) {
+                String start = new ActivityQuery(local, subject, "").resourceName();
+                if (resourceName.startsWith(start)) {
+                    return Optional.of(new ActivityQuery(local, subject, resourceName.substring(start.length())));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    long sinceMs() {
+        try {
+            return argument.isEmpty() ? 0 : Long.parseLong(argument);
+        } catch (NumberFormatException e) {
+            throw new InvalidRequestException("The report of changes needs a time in ms since 1970.", e);
+        }
+    }
+}

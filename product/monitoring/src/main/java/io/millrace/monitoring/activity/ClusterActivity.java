@@ -1,0 +1,193 @@
+package io.millrace.monitoring.activity;
+
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
+import io.millrace.monitoring.activity.ActivityRows.BrokerRow;
+import io.millrace.monitoring.activity.ActivityRows.ChangeRow;
+import io.millrace.monitoring.activity.ActivityRows.ClientRow;
+import io.millrace.monitoring.activity.ActivityRows.DiskRow;
+import io.millrace.monitoring.activity.ActivityRows.LagRow;
+import io.millrace.monitoring.activity.ActivityRows.TopicRow;
+import io.millrace.monitoring.activity.ActivityRows.TrafficRow;
+import io.millrace.monitoring.activity.ActivityRows.WriterRow;
+import io.millrace.monitoring.lag.Await;
+import io.millrace.monitoring.lag.ConsumerLag;
+import io.millrace.protocol.BrokerRequests;
+import io.millrace.security.acl.ClientAccess;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adds up the rows of all brokers, as far as a client may see them. The methods wait, so they must not run on an event loop. They
+ * throw an {@link org.apache.kafka.common.errors.AuthorizationException} if the client may not ask. An empty topic or
+ * group stands for all.
+ */
+public record ClusterActivity(BrokerActivity local, BrokerRequests requests, ConsumerLag consumerLag) {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterActivity.class);
+    private static final short VERSION = 4;
+    private static final long RESPONSE_SECONDS_MAX = 5;
+
+    /** Returns sizes and rates, the topic that receives most first. */
+    public ActivityReport<TopicRow> topics(ClientAccess access, String topic) {
+        return collect(
+                access,
+                Subject.TOPICS,
+                topic,
+                TopicRow.class,
+                rows -> sum(rows, TopicRow::topic, TopicRow::plus).sorted(TopicRow.FASTEST_FIRST));
+    }
+
+    /** Returns the writers of a topic, the latest first. */
+    public ActivityReport<WriterRow> writers(ClientAccess access, String topic) {
+        Function<WriterRow, Object> key = row -> List.of(row.topic(), row.principal(), row.clientId(), row.address());
+        Comparator<WriterRow> order = Comparator.comparingLong(WriterRow::lastWriteMs);
+        return collect(
+                access,
+                Subject.WRITERS,
+                topic,
+                WriterRow.class,
+                rows -> sum(rows, key, WriterRow::plus).sorted(order.reversed()));
+    }
+
+    /** Returns the clients, the one with the highest byte rate first. */
+    public ActivityReport<ClientRow> clients(ClientAccess access) {
+        Function<ClientRow, Object> key = row -> List.of(row.principal(), row.clientId(), row.address());
+        Comparator<ClientRow> order = Comparator.<ClientRow>comparingDouble(
+                        row -> row.bytesInPerSecond() + row.bytesOutPerSecond())
+                .thenComparingLong(row -> row.bytesIn() + row.bytesOut());
+        return collect(
+                access,
+                Subject.CLIENTS,
+                "",
+                ClientRow.class,
+                rows -> sum(rows, key, ClientRow::plus).sorted(order.reversed()));
+    }
+
+    /** Returns the log directories, ordered by broker. */
+    public ActivityReport<DiskRow> disks(ClientAccess access) {
+        return collect(access, Subject.DISKS, "", DiskRow.class, List::stream);
+    }
+
+    /** Returns the counters of each broker. */
+    public ActivityReport<TrafficRow> traffic(ClientAccess access) {
+        return collect(access, Subject.TRAFFIC, "", TrafficRow.class, List::stream);
+    }
+
+    /** Returns the changes from a time on, the newest first. */
+    public ActivityReport<ChangeRow> changes(ClientAccess access, long sinceMs) {
+        Comparator<ChangeRow> order = Comparator.comparingLong(ChangeRow::timeMs);
+        return collect(
+                access,
+                Subject.CHANGES,
+                Long.toString(sinceMs),
+                ChangeRow.class,
+                rows -> ObservedChanges.withoutRequested(rows).sorted(order.reversed()));
+    }
+
+    /** Answers a query that has arrived on the Kafka port. */
+    public ActivityReport<?> answer(ClientAccess access, ActivityQuery query) throws IOException {
+        if (query.local()) {
+            ActivityAccess.require(access, query);
+            return ActivityReport.of(
+                    local.rows(query).filter(row -> ActivityAccess.isVisible(access, row)), List.of(), false);
+        }
+        return switch (query.subject()) {
+            case TOPICS -> topics(access, query.argument());
+            case WRITERS -> writers(access, query.argument());
+            case CLIENTS -> clients(access);
+            case DISKS -> disks(access);
+            case CHANGES -> changes(access, query.sinceMs());
+            case LAG ->
+                collect(
+                        access,
+                        Subject.LAG,
+                        query.argument(),
+                        LagRow.class,
+                        rows -> LagRows.withLag(rows, consumerLag));
+            case TRAFFIC -> traffic(access);
+            case MEMORY -> collect(access, Subject.MEMORY, "", MemoryRow.class, List::stream);
+            case BROKERS -> collect(access, Subject.BROKERS, "", BrokerRow.class, List::stream);
+        };
+    }
+
+    private static <R> Stream<R> sum(List<R> rows, Function<R, Object> key, BinaryOperator<R> plus) {
+        return rows.stream().collect(Collectors.toMap(key, row -> row, plus)).values().stream();
+    }
+
+    private <R extends Record> ActivityReport<R> collect(
+            ClientAccess access,
+            Subject subject,
+            String argument,
+            Class<R> type,
+            Function<List<R>, Stream<R>> combine) {
+        ActivityQuery query = new ActivityQuery(true, subject, argument);
+        ActivityAccess.require(access, query);
+        Map<Integer, BrokerRegistration> brokers = new TreeMap<>(local.image().brokers());
+        Map<Integer, CompletableFuture<DescribeConfigsResponseData>> responses = new HashMap<>();
+        brokers.values().stream()
+                .filter(broker -> broker.id() != local.brokerId())
+                .forEach(broker -> responses.put(broker.id(), ask(broker, query)));
+        List<R> rows = new ArrayList<>();
+        List<Integer> missing = new ArrayList<>();
+        boolean truncated = false;
+        for (int broker : brokers.keySet()) {
+            try {
+                var response = responses.remove(broker);
+                ActivityReport<R> part = response == null
+                        ? ActivityReport.of(local.rows(query).map(type::cast), List.of(), false)
+                        : parse(type, Await.response(response));
+                part.rows().stream()
+                        .filter(row -> ActivityAccess.isVisible(access, row))
+                        .forEach(rows::add);
+                truncated |= part.truncated();
+            } catch (IOException e) {
+                LOG.debug("Broker {} does not answer {}", broker, query, e);
+                missing.add(broker);
+            }
+        }
+        return ActivityReport.of(combine.apply(rows), missing, truncated);
+    }
+
+    private CompletableFuture<DescribeConfigsResponseData> ask(BrokerRegistration broker, ActivityQuery query) {
+        if (broker.fenced()) {
+            return CompletableFuture.failedFuture(new IOException("The broker is fenced"));
+        }
+        var request = new DescribeConfigsRequestData()
+                .setResources(List.of(new DescribeConfigsResource()
+                        .setResourceType(ConfigResource.Type.TOPIC.id())
+                        .setResourceName(query.resourceName())));
+        return requests.send(broker.id(), ApiKeys.DESCRIBE_CONFIGS, VERSION, request, new DescribeConfigsResponseData())
+                .copy()
+                .orTimeout(RESPONSE_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    private static <R extends Record> ActivityReport<R> parse(Class<R> type, DescribeConfigsResponseData response)
+            throws IOException {
+        var result = response.results().getFirst();
+        if (result.errorCode() != Errors.NONE.code()) {
+            throw new IOException(Errors.forCode(result.errorCode()) + ": " + result.errorMessage());
+        }
+        Map<String, String> entries = new HashMap<>();
+        result.configs().forEach(entry -> entries.put(entry.name(), entry.value()));
+        return ActivityReport.parse(type, entries);
+    }
+}

@@ -1,0 +1,71 @@
+package io.millrace.monitoring.api;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.monitoring.activity.OffsetChanges;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Puts into words the offsets that one request has reset. The request has the offsets, and the response says which were accepted. */
+final class RequestedResets {
+    private final Map<TopicPartition, Long> requested = new HashMap<>();
+    private final Map<String, Map<Integer, Long>> accepted = new TreeMap<>();
+    private final ClusterImage image;
+    private final RequestedChanges.Sink sink;
+
+    RequestedResets(ClusterImage image, RequestedChanges.Sink sink) {
+        this.image = image;
+        this.sink = sink;
+    }
+
+    void describe(OffsetCommitRequestData request, OffsetCommitResponseData response) {
+        for (var topic : request.topics()) {
+            String name = name(topic.topicId(), topic.name());
+            topic.partitions().forEach(each -> request(name, each.partitionIndex(), each.committedOffset()));
+        }
+        for (var topic : response.topics()) {
+            String name = name(topic.topicId(), topic.name());
+            topic.partitions().forEach(each -> answer(name, each.partitionIndex(), each.errorCode()));
+        }
+        report(request.groupId());
+    }
+
+    void describe(AlterShareGroupOffsetsRequestData request, AlterShareGroupOffsetsResponseData response) {
+        for (var topic : request.topics()) {
+            topic.partitions().forEach(each -> request(topic.topicName(), each.partitionIndex(), each.startOffset()));
+        }
+        for (var topic : response.responses()) {
+            topic.partitions().forEach(each -> answer(topic.topicName(), each.partitionIndex(), each.errorCode()));
+        }
+        if (response.errorCode() == Errors.NONE.code()) {
+            report(request.groupId());
+        }
+    }
+
+    /** OffsetCommit has topic ids from version 10 on, and names before. */
+    private String name(Uuid id, String name) {
+        return image.topicNames().getOrDefault(id, name);
+    }
+
+    private void request(String topic, int partition, long offset) {
+        requested.put(new TopicPartition(topic, partition), offset);
+    }
+
+    private void answer(String topic, int partition, short error) {
+        Long offset = requested.get(new TopicPartition(topic, partition));
+        if (offset != null && error == Errors.NONE.code()) {
+            accepted.computeIfAbsent(topic, _ -> new HashMap<>()).put(partition, offset);
+        }
+    }
+
+    private void report(String group) {
+        accepted.forEach((topic, offsets) -> sink.changed("group", group, OffsetChanges.describe(topic, offsets)));
+    }
+}

@@ -1,0 +1,177 @@
+package io.millrace.monitoring.metrics;
+
+import io.millrace.broker.share.SharePartitions;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.controller.QuorumState;
+import io.millrace.monitoring.activity.BrokerActivity;
+import io.millrace.monitoring.lag.ConsumerLag;
+import io.millrace.monitoring.lag.CoordinatedGroups;
+import io.millrace.monitoring.telemetry.PushedMetrics;
+import io.millrace.network.NetworkServer;
+import io.millrace.replication.Replicas;
+import io.millrace.storage.FlushTimes;
+import io.millrace.storage.LogStore;
+import io.millrace.storage.LogStore.Directory;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/** Collects the metrics of this broker at each scrape. Thread-safe; it may wait for a disk. */
+public final class BrokerMetrics {
+    private final MetadataLog metadata;
+    private final LogStore logs;
+    private final Replicas replicas;
+    private final NetworkServer network;
+    private final LongSupplier hungTransactions;
+    private final BrokerActivity activity;
+    private final List<MetricsSource> others;
+
+    /**
+     * @param hungTransactions number of hanging transactions aborted since startup
+     * @param clients what is reported about clients
+     * @param quorum asks for the state of the metadata quorum
+     */
+    public BrokerMetrics(
+            BrokerHealth health,
+            LogStore logs,
+            BrokerActivity activity,
+            NetworkServer network,
+            LongSupplier hungTransactions,
+            Clients clients,
+            Supplier<CompletableFuture<QuorumState>> quorum) {
+        this.metadata = health.metadata();
+        this.logs = logs;
+        this.replicas = health.replicas();
+        this.activity = activity;
+        this.network = network;
+        this.hungTransactions = hungTransactions;
+        LeadershipMetrics leadership = new LeadershipMetrics(replicas.brokerId());
+        metadata.subscribe(leadership);
+        this.others = List.of(
+                new RequestMetrics(network.requestStats()),
+                new ReplicationMetrics(metadata, replicas),
+                leadership,
+                new QuorumMetrics(health, quorum),
+                new ListenerMetrics(network),
+                new LagMetrics(clients.groups(), clients.lag()),
+                new ShareGroupMetrics(clients.shares()),
+                new ClientMetrics(clients.pushed()));
+    }
+
+    /**
+     * The clients of this broker.
+     *
+     * @param groups the consumer groups that this broker coordinates
+     * @param shares the partitions that share groups read from this broker
+     * @param pushed the metrics that clients push
+     */
+    public record Clients(CoordinatedGroups groups, ConsumerLag lag, SharePartitions shares, PushedMetrics pushed) {}
+
+    public List<MetricFamily> collect() {
+        MetricFamilies metrics = new MetricFamilies();
+        List<Directory> directories = logs.directories();
+        addDirectories(metrics, directories);
+        addPartitions(metrics, metadata.image());
+        addSizes(metrics, directories);
+        metrics.counter("millrace_corrupt_batches_total", "Reads that found a corrupt record batch.")
+                .sample(logs.corruptBatches());
+        metrics.counter(
+                        "millrace_hung_transactions_total",
+                        "Hanging transactions that were aborted: open for too long and unknown to every transaction"
+                                + " coordinator.")
+                .sample(hungTransactions.getAsLong());
+        metrics.gauge("millrace_connections", "Open client connections.").sample(network.connectionCount());
+        metrics.counter("millrace_network_received_bytes_total", "Bytes received from clients.")
+                .sample(network.traffic().receivedBytes());
+        metrics.counter("millrace_network_sent_bytes_total", "Bytes sent to clients.")
+                .sample(network.traffic().sentBytes());
+        others.forEach(source -> source.addTo(metrics));
+        new MemoryMetrics(activity.memory()).addTo(metrics);
+        addThrottledClients(metrics);
+        new ActivityMetrics(activity, directories).addTo(metrics);
+        metrics.histogram("millrace_log_flush_seconds", "Time to make one round of appends durable.");
+        logs.flushTimes()
+                .forEach((directory, times) -> metrics.buckets(
+                        "directory",
+                        directory.toString(),
+                        FlushTimes.BUCKET_MICROS,
+                        times.buckets(),
+                        times.totalNanos()));
+        return metrics.families();
+    }
+
+    private void addThrottledClients(MetricFamilies metrics) {
+        metrics.counter(
+                "millrace_client_throttle_ms_total",
+                "Time for which clients were told to wait because they exceeded a quota. An empty user or client id"
+                        + " stands for all that share the quota.");
+        network.clientQuotas()
+                .forEachThrottled((owner, waitMs) -> metrics.sample(
+                        waitMs,
+                        "quota",
+                        owner.key().key(),
+                        owner.key().isForAddresses() ? "ip" : "user",
+                        owner.user(),
+                        "client_id",
+                        owner.clientId()));
+    }
+
+    private static void addDirectories(MetricFamilies metrics, List<Directory> directories) {
+        metrics.gauge("millrace_log_directories_offline", "Log directories that have failed.")
+                .sample(directories.stream()
+                        .filter(directory -> !directory.online())
+                        .count());
+        metrics.gauge("millrace_log_directory_online", "1 if the log directory is online, 0 if it has failed.");
+        addEach(metrics, directories, directory -> directory.online() ? 1 : 0);
+        metrics.gauge(
+                "millrace_log_directory_full",
+                "1 if produce requests are rejected because free space on the volume is below the reserve.");
+        addEach(metrics, directories, directory -> directory.full() ? 1 : 0);
+        List<Directory> withKnownSize = directories.stream()
+                .filter(directory -> directory.totalBytes() >= 0)
+                .toList();
+        metrics.gauge("millrace_log_directory_volume_bytes", "Size of the volume of the log directory.");
+        addEach(metrics, withKnownSize, Directory::totalBytes);
+        metrics.gauge("millrace_log_directory_usable_bytes", "Free space on the volume of the log directory.");
+        addEach(metrics, withKnownSize, Directory::usableBytes);
+    }
+
+    private static void addEach(MetricFamilies metrics, List<Directory> directories, ToLongFunction<Directory> value) {
+        directories.forEach(
+                directory -> metrics.sample("directory", directory.path().toString(), value.applyAsLong(directory)));
+    }
+
+    private void addPartitions(MetricFamilies metrics, ClusterImage image) {
+        long partitions = 0;
+        long offline = 0;
+        for (TopicImage topic : image.topics().values()) {
+            for (int index = 0; index < topic.partitions().size(); index++) {
+                partitions += replicas.partition(topic.name(), index) == null ? 0 : 1;
+                offline += replicas.isOffline(topic.name(), index) ? 1 : 0;
+            }
+        }
+        metrics.gauge("millrace_topics", "Topics of the cluster.")
+                .sample(image.topics().size());
+        metrics.gauge("millrace_partitions", "Partitions with a replica on this broker.")
+                .sample(partitions);
+        metrics.gauge(
+                        "millrace_partitions_offline",
+                        "Partitions with a replica in a failed log directory of this broker.")
+                .sample(offline);
+    }
+
+    private static void addSizes(MetricFamilies metrics, List<Directory> directories) {
+        Map<String, Long> bytes = new HashMap<>();
+        for (Directory directory : directories) {
+            directory.logs().forEach((partition, size) -> bytes.merge(partition.topic(), size.bytes(), Long::sum));
+        }
+        metrics.gauge("millrace_log_size_bytes", "Size of the logs of a topic on this broker.");
+        TopTopics.add(metrics, bytes);
+    }
+}

@@ -1,0 +1,70 @@
+package io.millrace.network;
+
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Counts connections by listener and by address, and compares them with the {@link ConnectionQuota}. If there are
+ * several listeners, the first one is protected, because other brokers use it: it accepts connections above the
+ * broker's limit as long as another listener has connections that can be closed instead. Safe for any thread.
+ */
+final class ConnectionCounts {
+    private final Map<String, Integer> byListener = new HashMap<>();
+    private final Map<InetAddress, Integer> byAddress = new HashMap<>();
+    private ConnectionQuota quota;
+    private String firstListener = "";
+    private int listeners;
+    private int total;
+
+    ConnectionCounts(ConnectionQuota quota) {
+        this.quota = quota;
+    }
+
+    synchronized void updateQuota(ConnectionQuota newQuota) {
+        quota = newQuota;
+    }
+
+    synchronized void addListener(String listener) {
+        if (listeners++ == 0) {
+            firstListener = listener;
+        }
+    }
+
+    synchronized boolean isProtected(String listener) {
+        return listeners > 1 && listener.equals(firstListener);
+    }
+
+    /** Counts a connection, unless its address has reached its limit. */
+    synchronized boolean tryAdd(String listener, InetAddress address) {
+        if (byAddress.getOrDefault(address, 0) >= quota.maxOf(address)) {
+            return false;
+        }
+        total++;
+        byListener.merge(listener, 1, Integer::sum);
+        byAddress.merge(address, 1, Integer::sum);
+        return true;
+    }
+
+    synchronized void remove(String listener, InetAddress address) {
+        total--;
+        byListener.merge(listener, -1, Integer::sum);
+        byAddress.computeIfPresent(address, (_, count) -> count == 1 ? null : count - 1);
+    }
+
+    /** Whether a listener may accept one more connection. */
+    synchronized boolean hasRoom(String listener) {
+        int ofListener = byListener.getOrDefault(listener, 0);
+        return ofListener < quota.maxOf(listener)
+                && (total < quota.max() || (isProtected(listener) && ofListener < total));
+    }
+
+    /** Number of connections above the broker's limit. */
+    synchronized int excess() {
+        return Math.max(0, total - quota.max());
+    }
+
+    synchronized int total() {
+        return total;
+    }
+}

@@ -1,0 +1,377 @@
+package io.millrace.network;
+
+import io.millrace.broker.api.RequestDispatcher;
+import io.millrace.broker.api.RequestStats;
+import io.millrace.broker.audit.AuditedAccess;
+import io.millrace.broker.cluster.join.PeerConnections;
+import io.millrace.broker.quota.ClientQuotas;
+import io.millrace.network.NetworkConfig.ConnectionLimits;
+import io.millrace.network.frame.FrameAllocator;
+import io.millrace.network.frame.FrameMemory;
+import io.millrace.network.frame.FrameReader;
+import io.millrace.network.frame.MemoryBudget;
+import io.millrace.network.frame.NetworkTraffic;
+import io.millrace.network.frame.ResponseMemory;
+import io.millrace.network.stats.CloseReason;
+import io.millrace.network.stats.ListenerStats;
+import io.millrace.security.acl.Authorizer;
+import io.millrace.system.BlockingPool;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The listeners and client connections of a broker, with the event loops that they share. Safe for any thread. */
+public final class NetworkServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NetworkServer.class);
+    private static final int BACKLOG = 1024;
+    private static final long SHUTDOWN_MS_MAX = 500;
+    private static final long CHECK_INTERVAL_MS_MAX = 5_000;
+    private static final long CHECK_INTERVAL_MS_MIN = 50;
+
+    private final NetworkConfig config;
+    private final PeerConnections brokers;
+    private final Executor blocking;
+    private final Executor responseWriters = new BlockingPool("response-writer", BlockingPool.MANY_TASKS);
+    private final MemoryBudget requestMemory;
+    private final FrameMemory frameMemory;
+    private final ResponseMemory responseMemory;
+    private final ConnectionCounts counts;
+    private final AcceptRates rates;
+    private final ClientQuotas quotas;
+    private final NetworkTraffic traffic = new NetworkTraffic();
+    private final RequestStats stats = new RequestStats();
+    private final Authorizer authorizer = new Authorizer(new AuditedAccess());
+    private final boolean epoll;
+    private final ByteBufAllocator allocator;
+    private final EventLoopGroup eventLoops;
+    private final List<Channel> listeners = new CopyOnWriteArrayList<>();
+    private final List<ConnectionAcceptor> acceptors = new CopyOnWriteArrayList<>();
+    private final Map<Channel, Connection> connections = new ConcurrentHashMap<>();
+    private final Map<String, ListenerStats> listenerStats = new ConcurrentHashMap<>();
+    private final Map<String, TlsListener> tlsListeners = new ConcurrentHashMap<>();
+    /** Connections that are being closed because there are too many. */
+    private final Set<Channel> closing = ConcurrentHashMap.newKeySet();
+
+    private volatile @Nullable RequestService service;
+    private volatile boolean refusingClients;
+
+    /**
+     * @param brokers receives the connections of other brokers
+     * @param blocking runs handler code that may block
+     */
+    public NetworkServer(NetworkConfig config, PeerConnections brokers, Executor blocking) {
+        this(config, brokers, blocking, Epoll.isAvailable(), PooledByteBufAllocator.DEFAULT);
+    }
+
+    public NetworkServer(
+            NetworkConfig config,
+            PeerConnections brokers,
+            Executor blocking,
+            boolean epoll,
+            ByteBufAllocator allocator) {
+        this.config = config;
+        this.brokers = brokers;
+        this.blocking = blocking;
+        this.epoll = epoll;
+        this.allocator = allocator;
+        this.requestMemory = new MemoryBudget(config.queuedRequestBytesMax());
+        this.frameMemory = new FrameMemory(config.queuedRequestBytesMax(), requestMemory);
+        this.responseMemory = new ResponseMemory(config.queuedRequestBytesMax());
+        ConnectionLimits limits = config.connections();
+        this.counts = new ConnectionCounts(new ConnectionQuota(limits.connectionsMax(), limits.connectionsPerIpMax()));
+        this.rates = new AcceptRates(limits.quotaWindows(), System::nanoTime);
+        this.quotas = new ClientQuotas(blocking, System::nanoTime, limits.quotaWindows());
+        IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        this.eventLoops =
+                new MultiThreadIoEventLoopGroup(config.eventLoops(), new DefaultThreadFactory("network", true), io);
+        long intervalMs = Math.clamp(limits.idleMsMax() / 4, CHECK_INTERVAL_MS_MIN, CHECK_INTERVAL_MS_MAX);
+        var _ = eventLoops.scheduleWithFixedDelay(
+                this::checkConnections, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
+    }
+
+    /** Does the slow part of the first constructor call ahead. */
+    public static void loadTransport() {
+        var _ = Epoll.isAvailable();
+        var _ = PooledByteBufAllocator.DEFAULT;
+    }
+
+    /** Serves clients from now on. Until then their connections are closed, as if the broker did not run yet. */
+    public void serve(RequestDispatcher dispatcher) {
+        service = new RequestService(dispatcher);
+    }
+
+    /**
+     * Closes the connections of all clients and refuses new ones, or accepts them again. Clients then use other
+     * brokers.
+     */
+    public void refuseClients(boolean refuse) {
+        if (refusingClients != refuse) {
+            refusingClients = refuse;
+            if (refuse) {
+                forEachConnection(Connection::closeClient);
+            }
+        }
+    }
+
+    private @Nullable RequestService service() {
+        return refusingClients ? null : service;
+    }
+
+    /**
+     * Opens a listener without TLS and SASL, as {@link #listen(String, InetSocketAddress, TlsListener, SaslListener)}.
+     */
+    public InetSocketAddress listen(String listenerName, InetSocketAddress address) throws IOException {
+        return listen(listenerName, address, null, null);
+    }
+
+    /**
+     * Opens a listener.
+     *
+     * @param address port 0 selects a free port
+     * @param tls null for a listener without TLS
+     * @param sasl null for a listener without SASL
+     * @return the bound address
+     * @throws IOException if the address cannot be bound
+     */
+    public InetSocketAddress listen(
+            String listenerName, InetSocketAddress address, @Nullable TlsListener tls, @Nullable SaslListener sasl)
+            throws IOException {
+        Listener listener = new Listener(
+                listenerName,
+                tls != null,
+                config,
+                requestMemory,
+                responseMemory,
+                this::service,
+                quotas,
+                brokers,
+                blocking,
+                responseWriters,
+                traffic,
+                stats,
+                sasl,
+                authorizer);
+        ChannelFuture bound = bootstrap(listener, tls).bind(address).awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException(
+                    "Cannot listen on " + Utils.formatAddress(address.getHostString(), address.getPort()),
+                    bound.cause());
+        }
+        listeners.add(bound.channel());
+        counts.addListener(listenerName);
+        statsOf(listenerName);
+        countChanged();
+        if (tls != null) {
+            tlsListeners.put(listenerName, tls);
+            var _ = eventLoops.scheduleWithFixedDelay(
+                    () -> blocking.execute(tls::reloadCertificates),
+                    CHECK_INTERVAL_MS_MAX,
+                    CHECK_INTERVAL_MS_MAX,
+                    TimeUnit.MILLISECONDS);
+        }
+        return (InetSocketAddress) bound.channel().localAddress();
+    }
+
+    private ServerBootstrap bootstrap(Listener listener, @Nullable TlsListener tls) {
+        ServerBootstrap bootstrap = new ServerBootstrap()
+                .group(eventLoops)
+                .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(ChannelOption.ALLOCATOR, allocator)
+                .handler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        ConnectionAcceptor acceptor = new ConnectionAcceptor(
+                                counts, rates, quotas, listener.name(), channel, NetworkServer.this::countChanged);
+                        acceptors.add(acceptor);
+                        channel.pipeline().addLast(acceptor);
+                    }
+                })
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        accepted(channel, listener, tls);
+                    }
+                });
+        if (config.sendBufferBytes() > 0) {
+            bootstrap.childOption(ChannelOption.SO_SNDBUF, config.sendBufferBytes());
+        }
+        if (config.receiveBufferBytes() > 0) {
+            bootstrap.option(ChannelOption.SO_RCVBUF, config.receiveBufferBytes());
+        }
+        return bootstrap;
+    }
+
+    private void accepted(Channel channel, Listener listener, @Nullable TlsListener tls) {
+        InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        FrameReader reader = new FrameReader(config.requestBytesMax(), frameMemory);
+        Connection connection = new Connection(listener, channel, address, reader);
+        connections.put(channel, connection);
+        statsOf(listener.name()).track(channel);
+        var _ = channel.closeFuture().addListener(_ -> connections.remove(channel));
+        if (tls == null) {
+            if (!config.plaintextBrokers()) {
+                connection.identified(Peer.UNAUTHENTICATED);
+            }
+            channel.config().setRecvByteBufAllocator(new FrameAllocator(reader));
+            channel.pipeline().addLast(connection);
+        } else {
+            tls.accepted(channel, address, reader, connection);
+        }
+        if (listener.sasl() != null) {
+            listener.sasl().accepted(channel, address);
+        }
+    }
+
+    /**
+     * Changes the connection quotas. If there are more connections than allowed, those that have been idle longest are
+     * closed.
+     */
+    public void updateQuota(ConnectionQuota quota) {
+        counts.updateQuota(quota);
+        rates.limit(quota.rates());
+        countChanged();
+    }
+
+    private void countChanged() {
+        acceptors.forEach(ConnectionAcceptor::quotaChanged);
+        if (counts.excess() > 0) {
+            closeExcess();
+        }
+    }
+
+    private synchronized void closeExcess() {
+        long now = System.nanoTime();
+        List<Channel> idleLongest = connections.entrySet().stream()
+                .filter(each -> each.getValue().isOpen() && !closing.contains(each.getKey()))
+                .filter(each -> !counts.isProtected(each.getValue().listenerName()))
+                .sorted(Comparator.comparingLong(each -> each.getValue().lastProgressNanos() - now))
+                .limit(Math.max(0, counts.excess() - closing.size()))
+                .map(Map.Entry::getKey)
+                .toList();
+        closing.addAll(idleLongest);
+        for (Channel channel : idleLongest) {
+            LOG.debug("Closed the connection from {}: max.connections is exceeded", channel.remoteAddress());
+            CloseReason.CONNECTION_LIMIT.mark(channel);
+            var _ = channel.close().addListener(_ -> closing.remove(channel));
+        }
+    }
+
+    /** Decides what clients may do, also on open connections. It allows everything until it is given ACLs or super users. */
+    public Authorizer authorizer() {
+        return authorizer;
+    }
+
+    /** Limits what each client may use. Has to follow the cluster metadata. */
+    public ClientQuotas clientQuotas() {
+        return quotas;
+    }
+
+    public NetworkTraffic traffic() {
+        return traffic;
+    }
+
+    /** Counts the requests of all listeners. */
+    public RequestStats requestStats() {
+        return stats;
+    }
+
+    private ListenerStats statsOf(String listener) {
+        return listenerStats.computeIfAbsent(listener, _ -> new ListenerStats());
+    }
+
+    public Map<String, ListenerStats> listenerStats() {
+        return new TreeMap<>(listenerStats);
+    }
+
+    /** Returns when the certificate of each TLS listener expires, in ms since 1970. */
+    public Map<String, Long> certificateExpiryMs() {
+        Map<String, Long> expiry = new TreeMap<>();
+        tlsListeners.forEach((name, tls) -> tls.certificateExpiryMs().ifPresent(ms -> expiry.put(name, ms)));
+        return expiry;
+    }
+
+    /** Number of open connections. */
+    public int connectionCount() {
+        return counts.total();
+    }
+
+    /** Memory of the requests that are partly received. */
+    long partialRequestBytes() {
+        return frameMemory.used();
+    }
+
+    /** Bytes of the requests that are being handled. */
+    public long queuedRequestBytes() {
+        return requestMemory.used();
+    }
+
+    /** Estimated memory of the large responses that are being prepared or sent. */
+    long responseBytes() {
+        return responseMemory.used();
+    }
+
+    private void checkConnections() {
+        long now = System.nanoTime();
+        forEachConnection(connection -> connection.check(now));
+        countChanged();
+    }
+
+    private void forEachConnection(Consumer<Connection> action) {
+        connections.forEach((channel, connection) -> channel.eventLoop().execute(() -> action.accept(connection)));
+    }
+
+    /**
+     * Stops accepting connections and requests, waits up to half a second for the responses in progress, and closes all
+     * connections.
+     */
+    @Override
+    public void close() {
+        close(SHUTDOWN_MS_MAX);
+    }
+
+    /** @param responsesMsMax time to wait for the responses in progress */
+    void close(long responsesMsMax) {
+        listeners.forEach(listener -> listener.close().awaitUninterruptibly());
+        forEachConnection(Connection::drain);
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(responsesMsMax);
+        for (Channel channel : connections.keySet()) {
+            channel.closeFuture().awaitUninterruptibly(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        }
+        forEachConnection(Connection::close);
+        eventLoops.shutdownGracefully(0, SHUTDOWN_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+    }
+}

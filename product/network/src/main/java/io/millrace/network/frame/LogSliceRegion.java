@@ -1,0 +1,71 @@
+package io.millrace.network.frame;
+
+import io.millrace.storage.LogSlice;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.DefaultFileRegion;
+import io.netty.channel.unix.Errors;
+import java.io.EOFException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A log slice that is sent with sendfile. Releases the slice instead of closing its file, which other slices may share.
+ */
+public final class LogSliceRegion extends DefaultFileRegion {
+    /** Messages of Linux for errors of a file. Errors of a socket have others. */
+    private static final List<String> FILE_ERRORS = List.of(
+            "Input/output error",
+            "Structure needs cleaning",
+            "No such device",
+            "Stale file handle",
+            "Remote I/O error");
+
+    /** The numbers of {@link #FILE_ERRORS}: EIO, EUCLEAN, ENODEV, ESTALE, EREMOTEIO. */
+    private static final Set<Integer> FILE_ERROR_NUMBERS = Set.of(5, 117, 19, 116, 121);
+
+    private final LogSlice slice;
+
+    LogSliceRegion(LogSlice slice) {
+        super(slice.channel(), slice.position(), slice.sizeInBytes());
+        this.slice = slice;
+    }
+
+    /**
+     * Copies a part of the slice into a buffer, for connections that cannot use sendfile.
+     *
+     * @param position in the slice
+     * @return the number of bytes copied: as many as the buffer takes or the slice still has
+     */
+    public int read(int position, ByteBuf into) throws IOException {
+        int size = Math.min(into.writableBytes(), slice.sizeInBytes() - position);
+        int read = slice.copyTo(into.internalNioBuffer(into.writerIndex(), size), position);
+        if (read <= 0) {
+            throw new EOFException(
+                    "The segment file ends " + (slice.sizeInBytes() - position) + " bytes before the end of the slice");
+        }
+        into.writerIndex(into.writerIndex() + read);
+        return read;
+    }
+
+    /** Reports a failed transfer to the log directory if the file caused it, not the socket. */
+    void transferFailed(Throwable cause) {
+        if (cause instanceof IOException failure && isFileError(failure)) {
+            slice.failedToRead(failure);
+        }
+    }
+
+    /** Exceptions of the epoll transport have an error number, those of the JDK only a message. */
+    private static boolean isFileError(IOException failure) {
+        if (failure instanceof Errors.NativeIoException numbered) {
+            return FILE_ERROR_NUMBERS.contains(-numbered.expectedErr());
+        }
+        String message = String.valueOf(failure.getMessage());
+        return FILE_ERRORS.stream().anyMatch(message::contains);
+    }
+
+    @Override
+    protected void deallocate() {
+        slice.release();
+    }
+}

@@ -1,0 +1,16 @@
+/**
+ * The frames of client connections.
+ *
+ * <pre>
+ * socket -> FrameAllocator -> FrameReader      splits the received bytes into requests
+ * ResponseFrame -> ResponseWriter -> socket    copies small log slices, sends large ones with sendfile
+ *               -> ResponsePieceWriter         sends a large response as fast as the client reads
+ * </pre>
+ *
+ * {@link io.millrace.network.frame.FrameMemory}, {@link io.millrace.network.frame.MemoryBudget} and
+ * {@link io.millrace.network.frame.ResponseMemory} limit the memory of partly received requests, complete requests and large responses.
+ */
+@NullMarked
+package io.millrace.network.frame;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,17 @@
+/**
+ * The client port: listeners, connections and their limits.
+ *
+ * <pre>
+ * ConnectionAcceptor   accepts connections within the quotas
+ * TlsListener, SaslListener   encryption and authentication, where the listener has them
+ * Connection           life of one connection, and the choice between client and broker
+ * RequestIntake        frames -> requests -> handlers, within the memory limits
+ * ResponseQueue        responses, in the order of the requests -> socket
+ * </pre>
+ *
+ * The state of a connection belongs to its event loop. Handlers may complete on any thread.
+ */
+@NullMarked
+package io.millrace.network;
+
+import org.jspecify.annotations.NullMarked;

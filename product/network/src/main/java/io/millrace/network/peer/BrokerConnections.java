@@ -1,0 +1,273 @@
+package io.millrace.network.peer;
+
+import io.millrace.network.frame.FrameAllocator;
+import io.millrace.network.peer.BrokerConnection.ResponseDecoder;
+import io.millrace.network.peer.BrokerConnection.ResponseFuture;
+import io.millrace.protocol.BrokerRequests;
+import io.millrace.protocol.RequestFrame;
+import io.millrace.replication.follower.FetchedRecords;
+import io.millrace.replication.follower.LeaderEndpoints;
+import io.millrace.security.BrokerKey;
+import io.millrace.security.tls.BrokerTls;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.IntFunction;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends requests to other brokers. A connection has one request in flight at a time, because a broker answers in order;
+ * idle connections are reused. The event loop starts with the first request, so a single broker has none. Safe for any
+ * thread.
+ */
+public final class BrokerConnections implements LeaderEndpoints, BrokerRequests, AutoCloseable {
+    private static final int CONNECT_MS_MAX = 5_000;
+    private static final long TIMEOUT_CHECK_MS = 1_000;
+    private static final long SHUTDOWN_MS_MAX = 500;
+
+    private final IntFunction<Optional<InetSocketAddress>> addresses;
+    private final @Nullable BrokerTls tls;
+    private final @Nullable BrokerKey key;
+    private final long responseNanosMax;
+    private final Map<Integer, Queue<BrokerConnection>> idle = new ConcurrentHashMap<>();
+    private final Set<BrokerConnection> open = ConcurrentHashMap.newKeySet();
+    /** Also has the channels that are still connecting. */
+    private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+
+    private final AtomicInteger correlationIds = new AtomicInteger();
+    /** Null before the first request. Guarded by this object. */
+    private @Nullable EventLoopGroup eventLoop;
+
+    /** Senders share this lock, so that none of them uses an event loop that has stopped. Guards {@link #closed}. */
+    private final ReadWriteLock closing = new ReentrantReadWriteLock();
+
+    private boolean closed;
+
+    /**
+     * @param addresses finds a broker's address by its id; empty if it is not known
+     * @param tls null if the brokers of the cluster do not use TLS among each other
+     * @param key authenticates this broker without TLS; null with TLS
+     * @param responseMsMax {@code replica.socket.timeout.ms}
+     */
+    public BrokerConnections(
+            IntFunction<Optional<InetSocketAddress>> addresses,
+            @Nullable BrokerTls tls,
+            @Nullable BrokerKey key,
+            long responseMsMax) {
+        this.key = key;
+        this.addresses = addresses;
+        this.tls = tls;
+        this.responseNanosMax = TimeUnit.MILLISECONDS.toNanos(responseMsMax);
+    }
+
+    @Override
+    public CompletableFuture<FetchedRecords> fetch(int leaderId, FetchRequestData request) {
+        return send(leaderId, encode(ApiKeys.FETCH, FETCH_VERSION, FOLLOWER_CLIENT_ID, request), FetchedFrame::decode);
+    }
+
+    /** A fetch response whose records lie in the received frame. */
+    private record FetchedFrame(FetchResponseData response, ByteBuf frame) implements FetchedRecords {
+        static FetchedRecords decode(ByteBuf frame) {
+            FetchResponseData response = new FetchResponseData();
+            try {
+                RequestFrame.decode(ApiKeys.FETCH, FETCH_VERSION, frame.nioBuffer(), response);
+            } catch (RuntimeException malformed) {
+                frame.release();
+                throw malformed;
+            }
+            return new FetchedFrame(response, frame);
+        }
+
+        @Override
+        public void release() {
+            frame.release();
+        }
+    }
+
+    @Override
+    public boolean isArriving(CompletableFuture<FetchedRecords> response) {
+        return response instanceof ResponseFuture<FetchedRecords> sent && sent.isArriving();
+    }
+
+    @Override
+    public <T extends ApiMessage> CompletableFuture<T> send(
+            int brokerId, ApiKeys key, short version, ApiMessage request, T response) {
+        ByteBuffer encoded;
+        try {
+            encoded = encode(key, version, BROKER_CLIENT_ID, request);
+        } catch (RuntimeException notEncodable) {
+            return CompletableFuture.failedFuture(notEncodable);
+        }
+        return send(brokerId, encoded, frame -> {
+            // Fields of the response can refer to these bytes for as long as the response is used.
+            ByteBuffer bytes = ByteBuffer.allocate(frame.readableBytes());
+            frame.readBytes(bytes);
+            frame.release();
+            RequestFrame.decode(key, version, bytes.flip(), response);
+            return response;
+        });
+    }
+
+    private ByteBuffer encode(ApiKeys key, short version, String clientId, ApiMessage request) {
+        return RequestFrame.encode(key, version, correlationIds.getAndIncrement(), clientId, request);
+    }
+
+    private <T> CompletableFuture<T> send(int brokerId, ByteBuffer frame, ResponseDecoder<T> decoder) {
+        closing.readLock().lock();
+        try {
+            return closed
+                    ? CompletableFuture.failedFuture(new IOException(
+                            "Cannot send a request to broker " + brokerId + ": this broker is shutting down"))
+                    : sendOnIdleConnection(brokerId, frame, decoder);
+        } finally {
+            closing.readLock().unlock();
+        }
+    }
+
+    private <T> CompletableFuture<T> sendOnIdleConnection(int brokerId, ByteBuffer frame, ResponseDecoder<T> decoder) {
+        Queue<BrokerConnection> ofBroker = idle.computeIfAbsent(brokerId, _ -> new ConcurrentLinkedQueue<>());
+        for (BrokerConnection next = ofBroker.poll(); next != null; next = ofBroker.poll()) {
+            if (next.isAuthenticated() != canAuthenticate()) {
+                next.close(); // the brokers have agreed on a key since
+            } else if (next.isOpen()) {
+                return next.send(frame, decoder);
+            }
+        }
+        return connect(brokerId, ofBroker).thenCompose(connection -> connection.send(frame, decoder));
+    }
+
+    private boolean canAuthenticate() {
+        return tls != null || (key != null && key.isAgreed());
+    }
+
+    private CompletableFuture<BrokerConnection> connect(int brokerId, Queue<BrokerConnection> ofBroker) {
+        Optional<InetSocketAddress> address = addresses.apply(brokerId);
+        if (address.isEmpty()) {
+            return CompletableFuture.failedFuture(
+                    new IOException("Cannot connect to broker " + brokerId + ": its address is not known"));
+        }
+        BrokerConnection connection = new BrokerConnection(canAuthenticate(), ofBroker::add);
+        CompletableFuture<BrokerConnection> connected = new CompletableFuture<>();
+        var _ = bootstrap(connection).connect(address.get()).addListener((ChannelFutureListener)
+                done -> opened(done, connection, connected));
+        return connected;
+    }
+
+    private Bootstrap bootstrap(BrokerConnection connection) {
+        return new Bootstrap()
+                .group(eventLoop())
+                .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.SO_KEEPALIVE, true)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS_MAX)
+                .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+                .handler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        channels.add(channel);
+                        if (tls == null) {
+                            channel.config().setRecvByteBufAllocator(new FrameAllocator(connection.reader()));
+                            channel.pipeline().addLast(connection);
+                        }
+                    }
+                });
+    }
+
+    private void opened(
+            ChannelFuture done, BrokerConnection connection, CompletableFuture<BrokerConnection> connected) {
+        if (!done.isSuccess()) {
+            connected.completeExceptionally(done.cause());
+            return;
+        }
+        open.add(connection);
+        var _ = authenticate(done.channel(), connection).whenComplete((_, failure) -> {
+            if (failure == null) {
+                connected.complete(connection);
+            } else {
+                connected.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private CompletableFuture<Void> authenticate(Channel channel, BrokerConnection connection) {
+        if (tls != null) {
+            return BrokerAuthClient.authenticate(tls, channel, connection);
+        }
+        return key != null && connection.isAuthenticated()
+                ? BrokerKeyClient.authenticate(key, channel)
+                : CompletableFuture.completedFuture(null);
+    }
+
+    private synchronized EventLoopGroup eventLoop() {
+        if (eventLoop == null) {
+            IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+            eventLoop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("brokers", true), io);
+            var _ = eventLoop.scheduleWithFixedDelay(
+                    this::checkTimeouts, TIMEOUT_CHECK_MS, TIMEOUT_CHECK_MS, TimeUnit.MILLISECONDS);
+        }
+        return eventLoop;
+    }
+
+    private void checkTimeouts() {
+        open.removeIf(connection -> !connection.isOpen());
+        open.forEach(connection -> connection.closeIfTimedOut(responseNanosMax));
+    }
+
+    /** Fails the requests in flight, and all later ones. */
+    @Override
+    public void close() {
+        closing.writeLock().lock();
+        try {
+            closed = true;
+        } finally {
+            closing.writeLock().unlock();
+        }
+        EventLoopGroup group;
+        synchronized (this) {
+            group = eventLoop;
+            eventLoop = null;
+        }
+        if (group != null) {
+            // An event loop that stops does not close the channels that its last tasks open.
+            group.execute(() -> {
+                var _ = channels.close();
+            });
+            group.shutdownGracefully(0, SHUTDOWN_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+        }
+    }
+}

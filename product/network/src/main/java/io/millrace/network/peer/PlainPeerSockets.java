@@ -1,0 +1,59 @@
+package io.millrace.network.peer;
+
+import io.millrace.security.BrokerKey;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Creates blocking sockets without TLS to other brokers. They prove that they belong to a broker if this one has the key.
+ * Safe for any thread.
+ */
+public final class PlainPeerSockets extends PeerSockets {
+    private final BrokerKey key;
+    /** Addresses that have refused a proof. The next connection is made without one: the broker may be an older version. */
+    private final Set<SocketAddress> withoutProof = ConcurrentHashMap.newKeySet();
+
+    public PlainPeerSockets(BrokerKey key) {
+        this.key = key;
+    }
+
+    @Override
+    public Socket createSocket() {
+        return new AuthenticatingSocket();
+    }
+
+    private final class AuthenticatingSocket extends Socket {
+        @Override
+        public void connect(SocketAddress address) throws IOException {
+            connect(address, 0);
+        }
+
+        @Override
+        public void connect(SocketAddress address, int timeoutMs) throws IOException {
+            super.connect(address, timeoutMs);
+            if (!withoutProof.remove(address) && key.isKnown()) {
+                setSoTimeout(timeoutMs);
+                authenticate(address);
+                setSoTimeout(0);
+            }
+        }
+
+        private void authenticate(SocketAddress address) throws IOException {
+            getOutputStream()
+                    .write(ByteBuffer.allocate(Long.BYTES)
+                            .putLong(BrokerKey.MAGIC)
+                            .array());
+            byte[] challenge = getInputStream().readNBytes(BrokerKey.CHALLENGE_BYTES);
+            if (challenge.length < BrokerKey.CHALLENGE_BYTES) {
+                withoutProof.add(address);
+                throw new EOFException("it closed the connection when this broker wanted to authenticate");
+            }
+            getOutputStream().write(key.proof(challenge));
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.millrace.network.peer;
+
+import io.millrace.security.ClusterKey.End;
+import io.millrace.security.tls.BrokerTls;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.SocketException;
+import java.util.Objects;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates blocking TLS sockets to other brokers. A socket is connected when both ends have proved to each other that
+ * they know the cluster key. Safe for any thread.
+ */
+public final class TlsPeerSockets extends PeerSockets {
+    private final BrokerTls tls;
+
+    public TlsPeerSockets(BrokerTls tls) {
+        this.tls = tls;
+    }
+
+    /** Creates an unconnected socket. */
+    @Override
+    public Socket createSocket() {
+        return new AuthenticatedSocket();
+    }
+
+    private final class AuthenticatedSocket extends Socket {
+        private final Socket plain = new Socket();
+        private volatile @Nullable SSLSocket encrypted;
+
+        @Override
+        public void connect(SocketAddress address) throws IOException {
+            connect(address, 0);
+        }
+
+        @Override
+        public void connect(SocketAddress address, int timeoutMs) throws IOException {
+            plain.connect(address, timeoutMs);
+            plain.setSoTimeout(timeoutMs);
+            SSLSocket socket = encrypt();
+            socket.getOutputStream().write(tls.greeting(End.CLIENT, socket.getSession()));
+            byte[] proof = socket.getInputStream().readNBytes(BrokerTls.GREETING_BYTES);
+            if (!tls.isGreeting(proof, End.SERVER, socket.getSession())) {
+                throw new IOException(BrokerTls.OTHER_KEY);
+            }
+            plain.setSoTimeout(0);
+            encrypted = socket;
+        }
+
+        private SSLSocket encrypt() throws IOException {
+            try {
+                SSLSocket socket = (SSLSocket) tls.sockets().createSocket(plain, null, plain.getPort(), true);
+                socket.setSSLParameters(BrokerTls.parameters(socket.getSSLParameters()));
+                socket.startHandshake();
+                return socket;
+            } catch (SSLException | EOFException | SocketException e) {
+                throw new IOException(BrokerTls.NO_TLS, e);
+            }
+        }
+
+        private SSLSocket encrypted() throws IOException {
+            SSLSocket socket = encrypted;
+            if (socket == null) {
+                throw new SocketException("The socket is not connected");
+            }
+            return socket;
+        }
+
+        @Override
+        public InputStream getInputStream() throws IOException {
+            return encrypted().getInputStream();
+        }
+
+        @Override
+        public OutputStream getOutputStream() throws IOException {
+            return encrypted().getOutputStream();
+        }
+
+        @Override
+        public void setSoTimeout(int timeoutMs) throws SocketException {
+            plain.setSoTimeout(timeoutMs);
+        }
+
+        @Override
+        public void setTcpNoDelay(boolean on) throws SocketException {
+            plain.setTcpNoDelay(on);
+        }
+
+        @Override
+        public void setKeepAlive(boolean on) throws SocketException {
+            plain.setKeepAlive(on);
+        }
+
+        @Override
+        public SocketAddress getRemoteSocketAddress() {
+            return Objects.requireNonNullElse(plain.getRemoteSocketAddress(), new InetSocketAddress(0));
+        }
+
+        @Override
+        public boolean isClosed() {
+            return plain.isClosed();
+        }
+
+        /**
+         * Closes the connection without a TLS close message, which would wait for a thread that is writing. The
+         * protocols used here recognise an incomplete message by themselves.
+         */
+        @Override
+        public void close() throws IOException {
+            plain.close();
+        }
+
+        @Override
+        public String toString() {
+            return plain.toString();
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.millrace.network.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.broker.api.RequestDispatcher;
+import io.millrace.network.NetworkConfig;
+import io.millrace.network.NetworkServer;
+import io.millrace.network.TestHandlers.EchoHandler;
+import io.millrace.network.TestHandlers.ManualProduceHandler;
+import io.millrace.system.BlockingPool;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+
+class BrokerConnectionsTest {
+    private static final int BROKER = 3;
+    private static final short VERSION = 4;
+
+    private final NetworkServer server = new NetworkServer(
+            NetworkConfig.DEFAULTS, (magic, socket) -> {}, new BlockingPool("request", BlockingPool.MANY_TASKS));
+    private BrokerConnections connections = new BrokerConnections(broker -> Optional.empty(), null, null, 1);
+
+    @BeforeEach
+    void serve() throws IOException {
+        server.serve(new RequestDispatcher(List.of(new EchoHandler(), new ManualProduceHandler())));
+        InetSocketAddress address =
+                server.listen("PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        connections = new BrokerConnections(
+                broker -> broker == BROKER ? Optional.of(address) : Optional.empty(),
+                null,
+                null,
+                TimeUnit.SECONDS.toMillis(20));
+    }
+
+    @AfterEach
+    void close() {
+        connections.close();
+        server.close();
+    }
+
+    private CompletableFuture<HeartbeatResponseData> heartbeat(int broker, int number) {
+        return connections.send(
+                broker,
+                ApiKeys.HEARTBEAT,
+                VERSION,
+                new HeartbeatRequestData().setGenerationId(number),
+                new HeartbeatResponseData());
+    }
+
+    @Test
+    void assignsResponsesToConcurrentRequests() {
+        List<CompletableFuture<HeartbeatResponseData>> responses = IntStream.range(0, 100)
+                .mapToObj(number -> heartbeat(BROKER, number))
+                .toList();
+
+        assertThat(responses)
+                .extracting(response -> response.get(60, TimeUnit.SECONDS).throttleTimeMs())
+                .containsExactlyElementsOf(IntStream.range(0, 100).boxed().toList());
+    }
+
+    @Test
+    void reusesIdleConnection() throws Exception {
+        for (int number = 0; number < 20; number++) {
+            heartbeat(BROKER, number).get(60, TimeUnit.SECONDS);
+        }
+
+        assertThat(server.connectionCount()).isEqualTo(1);
+    }
+
+    @Test
+    void failsIfAddressIsUnknown() {
+        assertThatThrownBy(() -> heartbeat(BROKER + 1, 0).get(60, TimeUnit.SECONDS))
+                .isInstanceOf(ExecutionException.class)
+                .hasRootCauseMessage("Cannot connect to broker 4: its address is not known");
+    }
+
+    @Test
+    void failsAfterItIsClosed() throws Exception {
+        heartbeat(BROKER, 0).get(60, TimeUnit.SECONDS);
+        connections.close();
+
+        assertThatThrownBy(() -> heartbeat(BROKER, 1).getNow(new HeartbeatResponseData()))
+                .hasRootCauseMessage("Cannot send a request to broker 3: this broker is shutting down");
+    }
+
+    @RepeatedTest(50)
+    void completesRequestsThatAreSentWhileItCloses() throws Exception {
+        heartbeat(BROKER, 0).get(60, TimeUnit.SECONDS);
+        Thread closing = Thread.ofPlatform().start(connections::close);
+        List<CompletableFuture<HeartbeatResponseData>> responses = IntStream.range(0, 20)
+                .mapToObj(number -> heartbeat(BROKER, number))
+                .toList();
+        closing.join();
+
+        assertThat(responses).allMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void failsIfBrokerHasStopped() throws Exception {
+        heartbeat(BROKER, 0).get(60, TimeUnit.SECONDS);
+        server.close();
+
+        assertThatThrownBy(() -> heartbeat(BROKER, 1).get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
+    }
+}

@@ -1,0 +1,15 @@
+/**
+ * Kafka's wire protocol. Opens no sockets and no files. The classes for message bodies come from kafka-clients.
+ *
+ * <pre>
+ * RequestDecoder     frame -> header and body, checked against the ApiRegistry
+ * ResponseFrame      header and body -> frame
+ * RequestFrame       the same for requests between brokers
+ * ErrorMapping       exceptions -> error codes and error responses
+ * RecordBatchFormat  header fields of record batches
+ * </pre>
+ */
+@NullMarked
+package io.millrace.protocol;
+
+import org.jspecify.annotations.NullMarked;

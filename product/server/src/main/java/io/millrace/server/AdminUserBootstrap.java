@@ -1,0 +1,102 @@
+package io.millrace.server;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.millrace.metadata.MetadataCommand.SetScramCredential;
+import io.millrace.security.OwnerOnlyFile;
+import io.millrace.security.sasl.Passwords;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the first user, {@code admin}, if all listeners require a password and the cluster has no user yet. In a new
+ * cluster it is a super user. The operator can provide the password. Otherwise a random one is written, with all other
+ * settings that clients need, to {@code client.properties} in the data directory. Only the file's owner can read it.
+ */
+final class AdminUserBootstrap {
+    static final String NAME = "admin";
+
+    private static final Logger LOG = LoggerFactory.getLogger(AdminUserBootstrap.class);
+    private static final String FILE = "client.properties";
+    private static final int RANDOM_PASSWORD_BYTES = 24;
+
+    private final Supplier<ClusterImage> image;
+    private final Commands commands;
+    private final Path file;
+
+    /** Executes metadata commands. Blocks until they are committed. */
+    interface Commands {
+        void apply(MetadataCommand command) throws IOException;
+    }
+
+    /** Creates the properties with which Kafka's clients connect to this broker. */
+    interface ClientProperties {
+        String of(String user, String password) throws IOException;
+    }
+
+    AdminUserBootstrap(Supplier<ClusterImage> image, Commands commands, Path dataDirectory) {
+        this.image = image;
+        this.commands = commands;
+        this.file = dataDirectory.resolve(FILE);
+    }
+
+    /**
+     * Creates the user if there is none.
+     *
+     * @param configured the password that the operator has provided
+     * @param single whether this is the only broker of its cluster. Several brokers could create different passwords at
+     *     the same time, so they need a configured one
+     * @return the file with the client properties, if it was written now. A file of an earlier start may be outdated
+     */
+    Optional<Path> createIfMissing(Optional<Password> configured, boolean single, ClientProperties properties)
+            throws IOException {
+        if (!image.get().users().isEmpty()) {
+            return Optional.empty();
+        }
+        if (!single && image.get().featureLevel() < FeatureLevel.USERS) {
+            LOG.warn(
+                    "No client can authenticate: users need feature level {}. Start one broker with an additional"
+                            + " listener PLAINTEXT://127.0.0.1:PORT, and run 'millrace cluster upgrade --execute' there",
+                    FeatureLevel.USERS);
+            return Optional.empty();
+        }
+        if (!single && configured.isEmpty()) {
+            LOG.warn(
+                    "No client can authenticate: the cluster has no user. Restart a broker with"
+                            + " MILLRACE_ADMIN_PASSWORD set to create the user {}",
+                    NAME);
+            return Optional.empty();
+        }
+        if (single && image.get().featureLevel() < FeatureLevel.USERS) {
+            commands.apply(new RaiseFeatureLevel(FeatureLevel.USERS));
+        }
+        String password = configured.isPresent() ? configured.get().value() : randomPassword();
+        if (configured.isEmpty()) {
+            // Before the user exists: a crash in between would otherwise lose the password.
+            OwnerOnlyFile.write(file, properties.of(NAME, password));
+        }
+        FirstSuperUser.createInNewCluster(image.get(), new KafkaPrincipal(KafkaPrincipal.USER_TYPE, NAME), commands);
+        for (ScramMechanism mechanism : List.of(ScramMechanism.SCRAM_SHA_512, ScramMechanism.SCRAM_SHA_256)) {
+            commands.apply(new SetScramCredential(NAME, mechanism, Passwords.verifier(mechanism, password)));
+        }
+        return configured.isEmpty() ? Optional.of(file) : Optional.empty();
+    }
+
+    private static String randomPassword() {
+        byte[] bytes = new byte[RANDOM_PASSWORD_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
+}

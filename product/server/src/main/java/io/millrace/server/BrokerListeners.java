@@ -1,0 +1,179 @@
+package io.millrace.server;
+
+import io.millrace.broker.access.Administrators;
+import io.millrace.broker.access.ListenerLogins;
+import io.millrace.broker.access.LockoutGuard;
+import io.millrace.broker.api.ChangeSubmitter;
+import io.millrace.console.ConsoleSecurity;
+import io.millrace.metadata.BrokerRegistration.Endpoint;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.config.ListenerKeys;
+import io.millrace.metadata.config.keys.BrokerSaslKeys;
+import io.millrace.metadata.config.keys.BrokerTlsKeys;
+import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.ratis.UpgradableMetadataLog;
+import io.millrace.network.NetworkServer;
+import io.millrace.network.SaslListener;
+import io.millrace.network.TlsListener;
+import io.millrace.network.peer.PlainPeerSockets;
+import io.millrace.security.BrokerKey;
+import io.millrace.security.ClusterSecrets;
+import io.millrace.security.sasl.ConfiguredUsers;
+import io.millrace.security.tls.BrokerTls;
+import io.millrace.server.settings.AclSettings;
+import io.millrace.server.settings.KeyStoreUpdates;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the listeners of a broker. They are usually opened last. A free port must be open before it can be advertised,
+ * and a member of a cluster must be reachable for the others before it has metadata. Safe for any thread.
+ */
+final class BrokerListeners implements AutoCloseable {
+    private final BrokerConfig config;
+    /** Null if no listener uses TLS. */
+    private final @Nullable TlsSetup tls;
+    /** Null if the brokers of the cluster use TLS among each other. */
+    private final @Nullable BrokerKey brokerKey;
+
+    private final Map<String, InetSocketAddress> addresses = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final List<SaslListener> logins = new CopyOnWriteArrayList<>();
+    private volatile @Nullable ConsoleSecurity firstSecurity;
+    private volatile Supplier<ClusterImage> image = () -> ClusterImage.EMPTY;
+
+    /** @throws IOException if this broker needs the cluster key and does not have it */
+    BrokerListeners(BrokerConfig config) throws IOException {
+        this.config = config;
+        this.tls = config.listeners().stream().anyMatch(ListenerConfig::isTls) ? new TlsSetup(config) : null;
+        this.brokerKey = config.hasTlsBetweenBrokers()
+                ? null
+                : BrokerKey.open(
+                        config.metadataDirectory(),
+                        config.joinKey().map(ClusterSecrets::key),
+                        UpgradableMetadataLog.isCluster(config.metadataDirectory()));
+    }
+
+    /** Reads the users for authentication from this log. Needed before clients are served. */
+    void readUsersFrom(MetadataLog metadata) {
+        image = metadata::image;
+    }
+
+    /** Opens the listeners that are not open yet. */
+    void open(NetworkServer network) throws IOException {
+        for (ListenerConfig listener : config.listeners()) {
+            if (!addresses.containsKey(listener.name())) {
+                TlsListener encrypted = tls != null && listener.isTls() ? tls.listener(listener) : null;
+                SaslListener authenticated =
+                        listener.isSasl() ? SaslSetup.listener(config, listener, tls, () -> image.get()) : null;
+                if (authenticated != null) {
+                    logins.add(authenticated);
+                }
+                if (addresses.isEmpty()) {
+                    firstSecurity = new ConsoleSecurity(encrypted == null ? null : encrypted.clients(), authenticated);
+                }
+                addresses.put(
+                        listener.name(), network.listen(listener.name(), listener.address(), encrypted, authenticated));
+            }
+        }
+    }
+
+    /**
+     * Creates the way for clients' changes of configurations and users, and follows the dynamic key stores from now on.
+     *
+     * @throws IOException if the certificate in the configuration file cannot be used
+     */
+    ChangeSubmitter changes(MetadataLog metadata, int brokerId, Executor blocking) throws IOException {
+        ChangeSubmitter changes = ChangeSubmitter.to(metadata);
+        List<ListenerLogins> ways = new ArrayList<>();
+        for (ListenerConfig listener : config.listeners()) {
+            ways.add(waysToLogIn(listener));
+            if (tls != null && listener.isTls()) {
+                KeyStoreUpdates stores = new KeyStoreUpdates(
+                        tls.clients(listener),
+                        dynamic -> tls.settings(listener, dynamic),
+                        metadata,
+                        brokerId,
+                        blocking,
+                        changes);
+                metadata.subscribe(stores);
+                changes = stores;
+            }
+        }
+        return new LockoutGuard(
+                metadata, new Administrators(AclSettings.of(config.values()).superUsers(), ways), changes);
+    }
+
+    private ListenerLogins waysToLogIn(ListenerConfig listener) {
+        ConfigValues values = ListenerKeys.values(config.properties(), listener.name());
+        return new ListenerLogins(
+                listener.isSasl() ? values.list(BrokerSaslKeys.MECHANISMS) : List.of(),
+                listener.isSasl()
+                        ? ListenerConfigParser.configuredUsers(
+                                listener.name(), config.properties().values())
+                        : ConfiguredUsers.NONE,
+                listener.isTls() ? values.string(BrokerTlsKeys.CLIENT_AUTH) : "none");
+    }
+
+    ConsoleSecurity firstSecurity() {
+        return Objects.requireNonNull(firstSecurity, "the listeners are not open");
+    }
+
+    /** Addresses of the open listeners, by name. */
+    Map<String, InetSocketAddress> addresses() {
+        return addresses;
+    }
+
+    /** Address of the first listener, which other brokers use; empty before it is open. */
+    Optional<InetSocketAddress> firstAddress() {
+        return Optional.ofNullable(addresses.get(config.listeners().getFirst().name()));
+    }
+
+    /** The addresses to advertise, in the order of the configuration. */
+    List<Endpoint> advertised() throws IOException {
+        return AdvertisedEndpoints.of(config, addresses);
+    }
+
+    /** Creates blocking sockets to other brokers. */
+    SocketFactory brokerSockets() {
+        if (brokerKey != null) {
+            return new PlainPeerSockets(brokerKey);
+        }
+        return tls == null ? SocketFactory.getDefault() : tls.brokerSockets();
+    }
+
+    /** Authenticates brokers without TLS. Null if the brokers of the cluster use TLS among each other. */
+    @Nullable
+    BrokerKey brokerKey() {
+        return brokerKey;
+    }
+
+    /** Null if the brokers of the cluster do not use TLS among each other. */
+    @Nullable
+    BrokerTls brokerTls() {
+        return tls != null && config.hasTlsBetweenBrokers() ? tls.brokers() : null;
+    }
+
+    /** See {@link SaslSetup#clientProperties}. */
+    String clientProperties(Endpoint endpoint, String user, String password) throws IOException {
+        return SaslSetup.clientProperties(config, endpoint, tls, user, password);
+    }
+
+    /** Ends the background work of logins. The network server closes the sockets. */
+    @Override
+    public void close() {
+        logins.forEach(SaslListener::close);
+    }
+}

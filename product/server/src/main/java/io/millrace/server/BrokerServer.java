@@ -1,0 +1,101 @@
+package io.millrace.server;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.controller.QuorumState;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+
+/** A running broker. {@link #start} and {@link #close} are called on one thread, the other methods on any. */
+public final class BrokerServer implements AutoCloseable {
+    private final OpenedResources opened;
+    private final BrokerStartup.Started broker;
+
+    private BrokerServer(OpenedResources opened, BrokerStartup.Started broker) {
+        this.opened = opened;
+        this.broker = broker;
+    }
+
+    /**
+     * Starts a broker. Returns when it serves clients.
+     *
+     * @throws IOException if the data cannot be read or is in use, or an address cannot be bound. The message is meant
+     *     for the operator
+     */
+    public static BrokerServer start(BrokerConfig config) throws IOException {
+        OpenedResources opened = new OpenedResources();
+        try {
+            return new BrokerServer(opened, BrokerStartup.start(config, opened));
+        } catch (IOException | RuntimeException e) {
+            opened.close();
+            throw e;
+        }
+    }
+
+    public int brokerId() {
+        return broker.node().identity().brokerId();
+    }
+
+    public Uuid clusterId() {
+        return broker.node().identity().clusterId();
+    }
+
+    /** The cluster metadata as this broker has applied it. */
+    public ClusterImage image() {
+        return broker.node().metadata().image();
+    }
+
+    /** The voters and observers of the metadata quorum. */
+    public CompletableFuture<QuorumState> quorum() {
+        return broker.node().quorum();
+    }
+
+    /** The bound address of each listener, by name, in the order of the configuration. */
+    public Map<String, InetSocketAddress> addresses() {
+        return broker.addresses();
+    }
+
+    /** The bound address of {@code GET /metrics}, if {@code metrics.listen} is set. */
+    public Optional<InetSocketAddress> metricsAddress() {
+        return broker.metricsAddress();
+    }
+
+    /** Completes with the address of the web console, or without one if it is off or its port is taken. */
+    public CompletableFuture<Optional<InetSocketAddress>> consoleAddress() {
+        return broker.console().copy();
+    }
+
+    /**
+     * A file with the properties that Kafka's Java clients need to connect, if this start has created the first user.
+     */
+    public Optional<Path> clientProperties() {
+        return broker.clientProperties();
+    }
+
+    /**
+     * Completes, with the reason, when the broker cannot go on: its metadata or all of its data directories have
+     * failed.
+     */
+    public CompletableFuture<String> broken() {
+        return broker.failure().copy();
+    }
+
+    /**
+     * Moves leadership to other brokers, if there are any, answers the requests in progress, and makes all data
+     * durable.
+     */
+    @Override
+    public void close() {
+        broker.node().shutDownControlled();
+        opened.close();
+    }
+
+    /** As {@link #close}, for a cluster whose brokers all stop: no other broker could take over leadership. */
+    public void closeWithCluster() {
+        opened.close();
+    }
+}

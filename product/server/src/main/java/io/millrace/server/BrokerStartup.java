@@ -1,0 +1,461 @@
+package io.millrace.server;
+
+import io.millrace.broker.access.AccessGuard;
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.LocalRequests;
+import io.millrace.broker.api.RequestDispatcher;
+import io.millrace.broker.api.cluster.ApiVersionsHandler;
+import io.millrace.broker.api.cluster.FeatureGate;
+import io.millrace.broker.api.transactions.ProducerIds;
+import io.millrace.broker.cluster.ClusterNode;
+import io.millrace.broker.cluster.NodeSettings;
+import io.millrace.broker.cluster.join.PeerConnectionRouter;
+import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.broker.memory.BrokerMemory;
+import io.millrace.broker.verification.HangingTransactionAborter;
+import io.millrace.broker.verification.LocalMarkerWriter;
+import io.millrace.broker.verification.TransactionVerifier;
+import io.millrace.console.ConsoleServer;
+import io.millrace.console.view.ConsoleSources;
+import io.millrace.metadata.BrokerRegistration.Endpoint;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand.CreateCluster;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.KeysWithoutEffect;
+import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.BrokerTransactionKeys;
+import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.local.LogDirIds;
+import io.millrace.monitoring.activity.ClusterActivity;
+import io.millrace.monitoring.api.ActivityHandler;
+import io.millrace.monitoring.lag.LeaderLogs;
+import io.millrace.monitoring.telemetry.PushedMetrics;
+import io.millrace.network.NetworkServer;
+import io.millrace.network.peer.BrokerConnections;
+import io.millrace.protocol.BrokerRequests;
+import io.millrace.protocol.state.StateKind;
+import io.millrace.replication.Replication;
+import io.millrace.replication.follower.ReplicationEnvironment;
+import io.millrace.server.settings.AclSettings;
+import io.millrace.server.settings.AuthorizerUpdates;
+import io.millrace.server.settings.ConnectionQuotaUpdates;
+import io.millrace.server.settings.DynamicBrokerConfig;
+import io.millrace.server.settings.HandlerSettings;
+import io.millrace.server.settings.NetworkSettings;
+import io.millrace.server.settings.ReplicationSettings;
+import io.millrace.server.settings.ReplicationUpdates;
+import io.millrace.server.settings.StorageSettings;
+import io.millrace.server.settings.TopicSettingsResolver;
+import io.millrace.storage.LogStore;
+import io.millrace.system.BlockingPool;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts a broker from the disk upwards. Each stage is a record, which the later ones use. Everything that is opened is
+ * added to {@link OpenedResources}, so that it is closed if a later stage fails. Owned by one thread.
+ */
+final class BrokerStartup {
+    /** Such a task may have a record batch in the heap. */
+    private static final int BLOCKING_TASKS_MAX = 32;
+
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerStartup.class);
+
+    private final BrokerConfig config;
+    private final ConfigValues values;
+    private final OpenedResources opened;
+    private final ExecutorService blocking;
+    private final PushedMetrics pushedMetrics = new PushedMetrics();
+
+    /** The identity of this broker, its memory budgets and the cluster metadata. */
+    private record Metadata(ClusterNode node, BrokerMemory memory, EffectiveConfig config) {
+        MetadataLog log() {
+            return memory.metadata();
+        }
+
+        int brokerId() {
+            return node.identity().brokerId();
+        }
+    }
+
+    /** The logs of this broker, and how many connections the limit of open files and the heap leave room for. */
+    private record Storage(LocalLogDirs logDirs, TopicSettingsResolver topicSettings, int connectionsMax) {}
+
+    /**
+     * Replication from other brokers and requests to all brokers, including this one.
+     *
+     * @param localRequests replaces connections to this broker itself, if it could not authenticate at its own listener
+     */
+    private record Brokers(Replication replication, BrokerRequests requests, Optional<LocalRequests> localRequests) {}
+
+    /**
+     * A broker that serves clients.
+     *
+     * @param failure completes, with the reason, when the broker cannot go on
+     * @param clientProperties a file that this start has written for clients
+     * @param console completes with the address of the web console, if there is one
+     */
+    record Started(
+            ClusterNode node,
+            Map<String, InetSocketAddress> addresses,
+            CompletableFuture<String> failure,
+            Optional<InetSocketAddress> metricsAddress,
+            Optional<Path> clientProperties,
+            CompletableFuture<Optional<InetSocketAddress>> console) {}
+
+    private BrokerStartup(BrokerConfig config, OpenedResources opened) {
+        this.config = config;
+        this.values = config.values();
+        this.opened = opened;
+        this.blocking = new BlockingPool("request", BLOCKING_TASKS_MAX);
+        opened.add(blocking::shutdown);
+    }
+
+    /** @throws IOException if the data cannot be read or is in use, or an address cannot be bound */
+    static Started start(BrokerConfig config, OpenedResources opened) throws IOException {
+        return new BrokerStartup(config, opened).start();
+    }
+
+    private Started start() throws IOException {
+        LogDirIds.requireNoLogsWithoutMetadata(config.metadataDirectory(), config.directories());
+        if (config.console().isPresent() && !config.console().get().isLoopback()) {
+            ConsoleServer.limitConnections();
+        }
+        StartingNetwork network = openNetwork();
+        Metadata metadata = openMetadata(network);
+        Storage storage = openStorage(network, metadata);
+        CompletableFuture<String> failure = watch(metadata, storage);
+        KeysWithoutEffect.warning(config.properties().withoutEffect()).ifPresent(LOG::warn);
+        foundClusterIfNew(metadata);
+        Brokers brokers = openBrokers(network, metadata, storage);
+        CoordinatorSetup coordinators = openCoordinators(metadata, storage);
+        ShareGroups shares = coordinators.shares(brokers.requests(), blocking);
+        BrokerServices services = openServices(metadata, storage, brokers, coordinators, shares);
+        opened.add(network.server()); // once more: clients must be disconnected before the services are closed
+        Optional<Path> clientProperties = register(network, metadata, storage);
+        follow(network, metadata, storage, coordinators, services);
+        metadata.log().subscribe(shares.elections(metadata.brokerId()));
+        MonitoringSetup monitoring = new MonitoringSetup(
+                config,
+                services.components(),
+                metadata.memory(),
+                network.server(),
+                brokers.requests(),
+                failure,
+                opened);
+        ClusterActivity activity = monitoring.activity();
+        RequestDispatcher dispatcher = serve(network, metadata, storage, brokers, services, shares, activity);
+        HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);
+        Optional<InetSocketAddress> metricsAddress =
+                monitoring.startMetrics(metadata.node(), aborter, shares, pushedMetrics);
+        return new Started(
+                metadata.node(),
+                network.listeners().addresses(),
+                failure,
+                metricsAddress,
+                clientProperties,
+                startConsole(network, metadata, storage, dispatcher, activity));
+    }
+
+    private StartingNetwork openNetwork() throws IOException {
+        BrokerListeners listeners = opened.add(new BrokerListeners(config));
+        PeerConnectionRouter router = new PeerConnectionRouter(listeners.brokerSockets(), listeners.brokerKey());
+        return new StartingNetwork(
+                listeners,
+                router,
+                NetworkSettings.network(values, !config.hasTlsBetweenBrokers()),
+                settings -> opened.add(new NetworkServer(settings, router, blocking)));
+    }
+
+    private Metadata openMetadata(StartingNetwork network) throws IOException {
+        ClusterNode node = openNode(network);
+        MetadataLog log = opened.add(node.metadata());
+        opened.add(node);
+        network.listeners().readUsersFrom(log);
+        int brokerId = node.identity().brokerId();
+        return new Metadata(
+                node,
+                new BrokerMemory(
+                        Runtime.getRuntime().maxMemory(),
+                        log,
+                        config.listeners().stream().anyMatch(ListenerConfig::isTls)),
+                new EffectiveConfig(
+                        brokerId, config.properties().with(BrokerConfigs.NODE_ID, Integer.toString(brokerId))));
+    }
+
+    private ClusterNode openNode(StartingNetwork network) throws IOException {
+        NodeSettings settings = config.node();
+        if (!settings.isMember()) {
+            return ClusterNode.openStandalone(settings, network.router());
+        }
+        requireUsableByBrokers();
+        network.listeners().open(network.server());
+        return ClusterNode.openMember(
+                settings,
+                network.router(),
+                ClusterNode.address(network.listeners().advertised().getFirst()));
+    }
+
+    /**
+     * Repeats a check of the configuration, which does not know whether this broker has joined a cluster in an earlier
+     * run.
+     */
+    private void requireUsableByBrokers() throws IOException {
+        try {
+            ListenerConfigParser.requireUsableByBrokers(config.listeners().getFirst());
+        } catch (InvalidConfigurationException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private Storage openStorage(StartingNetwork network, Metadata metadata) throws IOException {
+        FileDescriptors descriptors =
+                FileDescriptors.ofProcess(config.directories().size(), network.unopenedEventLoops());
+        TopicSettingsResolver settings = new TopicSettingsResolver(metadata.brokerId(), metadata.config());
+        LocalLogDirs logDirs = LocalLogDirs.open(
+                config,
+                metadata.node().identity(),
+                metadata.log(),
+                settings,
+                descriptors.logFiles(),
+                metadata.memory().budget(StateKind.PRODUCERS));
+        opened.add(logDirs.logs());
+        return new Storage(
+                logDirs,
+                settings,
+                Math.min(descriptors.connections(), metadata.memory().connectionsMax()));
+    }
+
+    private Brokers openBrokers(StartingNetwork network, Metadata metadata, Storage storage) {
+        network.awaitNetty();
+        BrokerConnections connections = opened.add(new BrokerConnections(
+                new BrokerAddresses(metadata.brokerId(), metadata.log()::image, network.listeners()::firstAddress),
+                network.listeners().brokerTls(),
+                network.listeners().brokerKey(),
+                ReplicationSettings.responseMsMax(values)));
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().name("replication-timer").daemon().factory());
+        timer.setRemoveOnCancelPolicy(true);
+        opened.add(timer::shutdownNow);
+        Replication replication = opened.add(new Replication(
+                storage.logDirs().replicas(),
+                new ReplicationEnvironment(connections, timer, System::nanoTime, metadata.log()),
+                ReplicationSettings.replication(values)));
+        if (config.listeners().getFirst().isSasl() && !config.hasTlsBetweenBrokers()) {
+            LocalRequests local = new LocalRequests(blocking);
+            return new Brokers(replication, local, Optional.of(local));
+        }
+        return new Brokers(replication, connections, Optional.empty());
+    }
+
+    private static CompletableFuture<String> watch(Metadata metadata, Storage storage) {
+        CompletableFuture<String> failure = new CompletableFuture<>();
+        storage.logDirs().watch(failure::complete);
+        var _ = metadata.node().mustStop().thenAccept(failure::complete);
+        var _ = metadata.log()
+                .failure()
+                .thenAccept(cause -> failure.complete("the cluster metadata cannot be written: " + cause));
+        return failure;
+    }
+
+    private static void foundClusterIfNew(Metadata metadata) throws IOException {
+        if (metadata.log().image().clusterId().equals(Uuid.ZERO_UUID)) {
+            StartupWait.apply(
+                    metadata.log(), new CreateCluster(metadata.node().identity().clusterId(), FeatureLevel.LATEST));
+        }
+    }
+
+    private CoordinatorSetup openCoordinators(Metadata metadata, Storage storage) {
+        return new CoordinatorSetup(
+                values,
+                metadata.config().brokerValues(metadata.log().image()),
+                metadata.memory(),
+                storage.logDirs().replicas(),
+                storage.topicSettings(),
+                opened);
+    }
+
+    private BrokerServices openServices(
+            Metadata metadata, Storage storage, Brokers brokers, CoordinatorSetup coordinators, ShareGroups shares) {
+        ProducerIds producerIds = new ProducerIds(metadata.brokerId(), metadata.log());
+        BrokerServices services = new BrokerServices(
+                new AdminApis.Components(
+                        metadata.brokerId(),
+                        metadata.log(),
+                        metadata.config(),
+                        storage.logDirs().logs(),
+                        storage.logDirs().replicas(),
+                        coordinators.groups(shares.states())),
+                brokers.replication(),
+                coordinators.transactions(producerIds, brokers.requests()),
+                producerIds,
+                new TransactionVerifier(brokers.requests(), metadata.log()::image));
+        opened.add(services.components().groups());
+        opened.add(services.transactions());
+        return services;
+    }
+
+    /** Registers the broker. Returns the file with client properties, if one has been written for the first user. */
+    private Optional<Path> register(StartingNetwork network, Metadata metadata, Storage storage) throws IOException {
+        if (config.listeners().stream().anyMatch(listener -> listener.port() == 0)) {
+            network.listeners().open(network.server());
+        }
+        List<Endpoint> endpoints = network.listeners().advertised();
+        metadata.node().register(endpoints, storage.logDirs());
+        storage.logDirs().reconcile(metadata.node().isMember());
+        AdminUserBootstrap.Commands commands = command -> StartupWait.apply(metadata.log(), command);
+        if (!config.listeners().stream().allMatch(ListenerConfig::isSasl)) {
+            if (FirstSuperUser.isAnonymous(config.listeners())
+                    && AclSettings.of(values).superUsers().isEmpty()) {
+                FirstSuperUser.createInNewCluster(metadata.log().image(), KafkaPrincipal.ANONYMOUS, commands);
+            }
+            return Optional.empty();
+        }
+        if (SaslSetup.passwordMechanism(config, config.listeners().getFirst().name())
+                .isEmpty()) {
+            return Optional.empty();
+        }
+        return new AdminUserBootstrap(
+                        metadata.log()::image, commands, config.directories().getFirst())
+                .createIfMissing(
+                        config.adminPassword(),
+                        !metadata.node().isMember(),
+                        (user, password) -> network.listeners().clientProperties(endpoints.getFirst(), user, password));
+    }
+
+    /**
+     * Follows the cluster metadata from now on: first the configuration, which says where new logs are created, then
+     * topics.
+     */
+    private void follow(
+            StartingNetwork network,
+            Metadata metadata,
+            Storage storage,
+            CoordinatorSetup coordinators,
+            BrokerServices services) {
+        LogStore logs = storage.logDirs().logs();
+        List<String> listeners =
+                config.listeners().stream().map(ListenerConfig::name).toList();
+        metadata.log()
+                .subscribe(new AuthorizerUpdates(
+                        network.server().authorizer(),
+                        AclSettings.of(values),
+                        metadata.brokerId(),
+                        !config.hasTlsBetweenBrokers(),
+                        blocking));
+        AccessNotice.of(config.listeners(), network.server().authorizer()).forEach(LOG::warn);
+        metadata.log()
+                .subscribe(new DynamicBrokerConfig(
+                        metadata.config(),
+                        List.of(
+                                new ReplicationUpdates(services.replication(), logs.moves()),
+                                changed -> {
+                                    logs.reconfigure(StorageSettings.cleaner(changed));
+                                    logs.expireProducersAfter(
+                                            changed.longValue(BrokerConfigs.PRODUCER_ID_EXPIRATION_MS));
+                                },
+                                coordinators::update,
+                                new ConnectionQuotaUpdates(
+                                        listeners, network.server(), storage.connectionsMax(), blocking))));
+        metadata.log().subscribe(network.server().clientQuotas());
+        services.follow();
+    }
+
+    private RequestDispatcher serve(
+            StartingNetwork network,
+            Metadata metadata,
+            Storage storage,
+            Brokers brokers,
+            BrokerServices services,
+            ShareGroups shares,
+            ClusterActivity activity)
+            throws IOException {
+        HandlerSettings settings = HandlerSettings.of(values);
+        List<ApiHandler<?>> handlers = new ArrayList<>(services.handlers(
+                settings,
+                metadata.memory().budget(StateKind.FETCH_SESSIONS),
+                network.listeners().changes(metadata.log(), metadata.brokerId(), blocking)));
+        handlers.addAll(AdminApis.acls(metadata.log(), network.server().authorizer()));
+        handlers.addAll(DelegationTokenSetup.requests(values, metadata.log()).handlers());
+        handlers.addAll(shares.handlers(services.components().groups()));
+        handlers.addAll(
+                AdminApis.telemetry(metadata.log(), values.intValue(BrokerConfigs.TELEMETRY_MAX_BYTES), pushedMetrics));
+        handlers.addAll(AdminApis.quorum(metadata.log(), metadata.node()::quorum));
+        handlers.add(new ApiVersionsHandler(metadata.brokerId(), List.copyOf(handlers), metadata.log()::image));
+        List<ApiHandler<?>> guarded = AccessGuard.before(
+                FeatureGate.before(handlers, metadata.log()::image),
+                metadata.log()::image,
+                settings.autoCreateTopics());
+        RequestDispatcher dispatcher =
+                new RequestDispatcher(ActivityHandler.before(guarded, activity, metadata.log()::image));
+        brokers.localRequests().ifPresent(local -> local.serve(dispatcher));
+        network.server().serve(dispatcher);
+        network.listeners().open(network.server());
+        metadata.node().serve(storage.logDirs(), network.server()::refuseClients);
+        return dispatcher;
+    }
+
+    private CompletableFuture<Optional<InetSocketAddress>> startConsole(
+            StartingNetwork network,
+            Metadata metadata,
+            Storage storage,
+            RequestDispatcher dispatcher,
+            ClusterActivity activity)
+            throws IOException {
+        if (config.console().isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        ListenerConfig first = config.listeners().getFirst();
+        if (first.isSasl() && SaslSetup.passwordMechanism(config, first.name()).isEmpty()) {
+            LOG.info("The web console is off: its login needs SCRAM or PLAIN in sasl.enabled.mechanisms");
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        ListenerConfig address = config.console().get();
+        LeaderLogs leaders =
+                new LeaderLogs(metadata.log()::image, storage.logDirs().replicas(), activity.requests());
+        ConsoleSources sources = new ConsoleSources(
+                metadata.brokerId(),
+                metadata.log(),
+                network.server(),
+                dispatcher,
+                leaders,
+                activity,
+                metadata.node()::controllerId);
+        ConsoleServer console = opened.add(new ConsoleServer(
+                address.address(),
+                address.host(),
+                sources,
+                network.listeners().firstSecurity(),
+                config.consoleProxy()));
+        console.start();
+        return console.address();
+    }
+
+    private HangingTransactionAborter startBackgroundTasks(
+            Metadata metadata, Storage storage, Brokers brokers, BrokerServices services) {
+        LocalLogDirs logDirs = storage.logDirs();
+        HangingTransactionAborter aborter = opened.add(new HangingTransactionAborter(
+                logDirs.replicas(),
+                metadata.log()::image,
+                brokers.requests(),
+                new LocalMarkerWriter(services.components().groups()),
+                values.intValue(BrokerTransactionKeys.MAX_TIMEOUT_MS)));
+        aborter.start();
+        Thread.ofPlatform().daemon().name("delete-strays").start(logDirs::deleteStrays);
+        return aborter;
+    }
+}

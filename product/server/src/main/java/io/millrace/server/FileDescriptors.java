@@ -1,0 +1,79 @@
+package io.millrace.server;
+
+import io.millrace.storage.OpenFileLimits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Divides the file descriptors that the process may open ({@code ulimit -n}) between logs and connections, so that
+ * connections cannot use up those that logs need.
+ *
+ * @param connections how many connections may be open
+ */
+record FileDescriptors(OpenFileLimits logFiles, int connections) {
+    private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);
+    private static final Path LIMITS = Path.of("/proc/self/limits");
+    private static final Path OPEN = Path.of("/proc/self/fd");
+    private static final String LIMIT = "Max open files";
+    /** Assumed where the operating system does not tell: a JVM usually has at least this many. */
+    private static final long DEFAULT_LIMIT = 10_240;
+
+    /** For event loops, other brokers, metadata, metrics, and files that are open for a moment. */
+    private static final int RESERVED = 64;
+
+    private static final int PER_EVENT_LOOP = 3;
+    private static final int LOG_FILES_MIN = 4;
+    private static final int CONNECTIONS_MIN = 8;
+
+    /**
+     * @param limit how many descriptors the process may have
+     * @param used how many it has already
+     */
+    static FileDescriptors divide(long limit, long used, int directories) {
+        long free = Math.max(0, limit - used - RESERVED);
+        int perLogFile = 1 + 2 * directories; // one for readers, and two in each directory for appends
+        int kept = Math.clamp(free / 3 / perLogFile, LOG_FILES_MIN, OpenFileLimits.DEFAULTS.keptMax());
+        // An eighth remains for log files that are in use beyond those kept open.
+        long eighth = (free - (long) kept * perLogFile) / 8;
+        return new FileDescriptors(
+                new OpenFileLimits(kept, Math.clamp(kept + eighth, 2 * LOG_FILES_MIN, Integer.MAX_VALUE)),
+                Math.clamp(7 * eighth, CONNECTIONS_MIN, Integer.MAX_VALUE));
+    }
+
+    /** Divides the descriptors of this process, which is going to open some more event loops. */
+    static FileDescriptors ofProcess(int directories, int eventLoops) {
+        return divide(limit(), used() + (long) eventLoops * PER_EVENT_LOOP, directories);
+    }
+
+    private static long limit() {
+        if (!Files.exists(LIMITS)) {
+            return DEFAULT_LIMIT;
+        }
+        try (Stream<String> lines = Files.lines(LIMITS)) {
+            return lines.filter(line -> line.startsWith(LIMIT))
+                    .map(line -> line.substring(LIMIT.length()).strip().split(" ", 2)[0])
+                    .mapToLong(soft -> soft.equals("unlimited") ? Integer.MAX_VALUE : Long.parseLong(soft))
+                    .findFirst()
+                    .orElse(DEFAULT_LIMIT);
+        } catch (IOException e) {
+            LOG.warn("Cannot read the limit of open files from {}. Assuming {}", LIMITS, DEFAULT_LIMIT, e);
+            return DEFAULT_LIMIT;
+        }
+    }
+
+    private static long used() {
+        if (!Files.exists(OPEN)) {
+            return RESERVED;
+        }
+        try (Stream<Path> open = Files.list(OPEN)) {
+            return open.count();
+        } catch (IOException e) {
+            LOG.warn("Cannot count the open files in {}. Assuming {}", OPEN, RESERVED, e);
+            return RESERVED;
+        }
+    }
+}

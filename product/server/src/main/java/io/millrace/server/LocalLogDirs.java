@@ -1,0 +1,192 @@
+package io.millrace.server;
+
+import io.millrace.broker.cluster.LogDirStatus;
+import io.millrace.broker.cluster.MissingLogDirs;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.local.LogDirIds;
+import io.millrace.metadata.local.NodeIdentity;
+import io.millrace.metadata.local.RejoinedFile;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.replication.Replicas;
+import io.millrace.server.settings.StorageSettings;
+import io.millrace.server.settings.TopicSettingsResolver;
+import io.millrace.storage.LogDirectories;
+import io.millrace.storage.LogStore;
+import io.millrace.storage.OpenFileLimits;
+import io.millrace.storage.PreviousLogDirs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The log directories of this broker, with the logs and replicas in them. At startup it also handles directories that
+ * are missing since the previous run, or have returned. Safe for any thread.
+ */
+final class LocalLogDirs implements LogDirStatus {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalLogDirs.class);
+    private static final long SET_ASIDE_MINUTES_MAX = 1;
+
+    private final BrokerConfig config;
+    private final MetadataLog metadata;
+    private final LogDirIds ids;
+    private final LogStore logs;
+    private final Replicas replicas;
+    private final Set<Path> failed = ConcurrentHashMap.newKeySet();
+
+    private LocalLogDirs(BrokerConfig config, MetadataLog metadata, LogDirIds ids, LogStore logs, Replicas replicas) {
+        this.config = config;
+        this.metadata = metadata;
+        this.ids = ids;
+        this.logs = logs;
+        this.replicas = replicas;
+    }
+
+    static LocalLogDirs open(
+            BrokerConfig config,
+            NodeIdentity identity,
+            MetadataLog metadata,
+            TopicSettingsResolver settings,
+            OpenFileLimits openFiles,
+            StateBudget producers)
+            throws IOException {
+        ClusterImage image = metadata.image();
+        LogDirIds ids = LogDirIds.find(
+                config.metadataDirectory(),
+                config.directories(),
+                path -> LogDirStatus.derivedId(identity.directoryId(), path),
+                MissingLogDirs.knownIds(image, identity.brokerId()));
+        LogStore logs = LogDirectories.open(
+                StorageSettings.logStore(
+                                config.values(),
+                                config.directories(),
+                                log -> settings.log(metadata.image(), log.topicId()),
+                                openFiles)
+                        .withProducerBudget(producers),
+                new PreviousLogDirs(image::has, ids.missing(), ids.returning()));
+        return new LocalLogDirs(config, metadata, ids, logs, new Replicas(identity.brokerId(), logs, settings));
+    }
+
+    LogStore logs() {
+        return logs;
+    }
+
+    Replicas replicas() {
+        return replicas;
+    }
+
+    /**
+     * Starts to keep track of failed directories.
+     *
+     * @param onBrokerFailure called with the reason if the broker cannot go on without them
+     */
+    void watch(Consumer<String> onBrokerFailure) {
+        Path first = config.directories().getFirst();
+        logs.onOffline(path -> {
+            failed.add(path);
+            if (path.equals(first)) {
+                onBrokerFailure.accept("the data directory " + path + ", which holds the metadata, has failed");
+            } else if (logs.directories().stream().noneMatch(LogStore.Directory::online)) {
+                onBrokerFailure.accept("all data directories have failed");
+            }
+        });
+        logs.directories().stream()
+                .filter(directory -> !directory.online())
+                .forEach(directory -> failed.add(directory.path()));
+    }
+
+    /** Handles missing and returned directories, between the registration of this broker and its first request. */
+    void reconcile(boolean isMember) throws IOException {
+        setAsideUnknownLogs();
+        recordDirectories(isMember);
+    }
+
+    /**
+     * Moves logs of unknown topics out of the way, if this broker had been removed from the cluster or one of its
+     * directories was missing. These logs may be the last ones of their topics: the cluster may have lost its metadata
+     * since, or the directory may belong to another cluster. Usually logs of unknown topics are deleted.
+     */
+    private void setAsideUnknownLogs() throws IOException {
+        if (!RejoinedFile.exists(config.metadataDirectory()) && ids.returning().isEmpty()) {
+            return;
+        }
+        Set<TopicIdPartition> unknown = replicas.strays(metadata.image());
+        try {
+            CompletableFuture.allOf(unknown.stream().map(logs::putAside).toArray(CompletableFuture[]::new))
+                    .get(SET_ASIDE_MINUTES_MAX, TimeUnit.MINUTES);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("Cannot move the logs of unknown topics to 'returned'", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("Interrupted during startup", e);
+        }
+        if (!unknown.isEmpty()) {
+            LOG.warn(
+                    "This broker or one of its data directories has returned with logs of topics that the cluster does"
+                            + " not know: {}. They have been moved to the directory 'returned' of their data directories."
+                            + " Delete them there when they are no longer needed",
+                    unknown);
+        }
+        if (failed.isEmpty()) {
+            RejoinedFile.delete(config.metadataDirectory());
+        }
+    }
+
+    /**
+     * Records the present directories for the next start. A missing one stays on the list until the cluster knows which
+     * replicas were in it. That cannot be determined while another directory has failed. A single broker has no other
+     * one to report to.
+     */
+    private void recordDirectories(boolean isMember) throws IOException {
+        boolean reported = !ids.hasRemoved()
+                || !isMember
+                || (failed.isEmpty() && MissingLogDirs.report(metadata, replicas.brokerId(), logs.stored()));
+        ids.save(failed, reported);
+    }
+
+    /** Deletes the logs of topics that do not exist any more. Reads all directories, so it runs in the background. */
+    void deleteStrays() {
+        var _ = replicas.deleteStrays(metadata.image()).whenComplete((done, failure) -> {
+            if (failure != null) {
+                LOG.warn("Cannot delete the logs of deleted topics. The next start will try again", failure);
+            }
+        });
+    }
+
+    @Override
+    public List<Path> directories() {
+        return config.directories();
+    }
+
+    @Override
+    public Uuid id(Path directory) {
+        return Objects.requireNonNull(ids.ids().get(directory));
+    }
+
+    @Override
+    public Set<Path> failed() {
+        return Set.copyOf(failed);
+    }
+
+    @Override
+    public boolean isOffline(String topic, int partition) {
+        return replicas.isOffline(topic, partition);
+    }
+
+    @Override
+    public Set<TopicIdPartition> stored() {
+        return logs.stored();
+    }
+}

@@ -1,0 +1,119 @@
+package io.millrace.server;
+
+import io.millrace.broker.cluster.ClusterNode;
+import io.millrace.broker.memory.BrokerMemory;
+import io.millrace.broker.verification.HangingTransactionAborter;
+import io.millrace.metadata.config.KeysWithoutEffect;
+import io.millrace.monitoring.activity.ActivityRows;
+import io.millrace.monitoring.activity.ActivityRows.BrokerRow;
+import io.millrace.monitoring.activity.BrokerActivity;
+import io.millrace.monitoring.activity.ClusterActivity;
+import io.millrace.monitoring.activity.MemoryRow;
+import io.millrace.monitoring.lag.ConsumerLag;
+import io.millrace.monitoring.lag.CoordinatedGroups;
+import io.millrace.monitoring.lag.GroupPositionReader;
+import io.millrace.monitoring.lag.LeaderLogs;
+import io.millrace.monitoring.metrics.BrokerHealth;
+import io.millrace.monitoring.metrics.BrokerMetrics;
+import io.millrace.monitoring.metrics.export.MetricsServer;
+import io.millrace.monitoring.metrics.export.OtlpExporter;
+import io.millrace.monitoring.metrics.export.OtlpSettings;
+import io.millrace.monitoring.telemetry.PushedMetrics;
+import io.millrace.network.NetworkServer;
+import io.millrace.protocol.BrokerRequests;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Sets up the activity reports, and the metrics and health pages if they are configured. */
+final class MonitoringSetup {
+    private final BrokerConfig config;
+    private final AdminApis.Components broker;
+    private final NetworkServer network;
+    private final OpenedResources opened;
+    private final BrokerHealth health;
+    private final CoordinatedGroups groups;
+    private final LeaderLogs leaders;
+    private final ClusterActivity activity;
+
+    /** @param failure completes when the broker cannot go on */
+    MonitoringSetup(
+            BrokerConfig config,
+            AdminApis.Components broker,
+            BrokerMemory memory,
+            NetworkServer network,
+            BrokerRequests requests,
+            CompletableFuture<String> failure,
+            OpenedResources opened) {
+        this.config = config;
+        this.broker = broker;
+        this.network = network;
+        this.opened = opened;
+        this.health = new BrokerHealth(broker.metadata(), broker.replicas(), failure);
+        this.groups = new CoordinatedGroups(broker.groups(), new GroupPositionReader(requests, broker.brokerId()));
+        this.leaders = new LeaderLogs(broker.metadata()::image, broker.replicas(), requests);
+        BrokerActivity local = opened.add(new BrokerActivity(
+                broker.metadata(),
+                broker.logs(),
+                broker.replicas(),
+                network,
+                groups,
+                config.directories(),
+                new BrokerActivity.ProcessRows(this::state, () -> memory(memory))));
+        local.start();
+        this.activity = new ClusterActivity(local, requests, new ConsumerLag(leaders));
+    }
+
+    ClusterActivity activity() {
+        return activity;
+    }
+
+    private List<MemoryRow> memory(BrokerMemory memory) {
+        return memory.usage(network.connectionCount()).stream()
+                .map(budget -> MemoryRow.of(broker.brokerId(), budget))
+                .toList();
+    }
+
+    private BrokerRow state() {
+        return new BrokerRow(
+                broker.brokerId(),
+                System.currentTimeMillis(),
+                String.join(". ", health.notReady()),
+                KeysWithoutEffect.warning(config.properties().withoutEffect()).orElse(""),
+                network.certificateExpiryMs().values().stream()
+                        .min(Long::compare)
+                        .orElse(ActivityRows.NONE),
+                broker.logs().corruptBatches());
+    }
+
+    /** Returns the address of the metrics endpoint, if there is one. */
+    Optional<InetSocketAddress> startMetrics(
+            ClusterNode node, HangingTransactionAborter aborter, ShareGroups shares, PushedMetrics pushed)
+            throws IOException {
+        Optional<OtlpSettings> otlp = OtlpSettings.of(config.values());
+        if (config.metrics().isEmpty() && otlp.isEmpty()) {
+            return Optional.empty();
+        }
+        BrokerMetrics metrics = new BrokerMetrics(
+                health,
+                broker.logs(),
+                activity.local(),
+                network,
+                aborter::abortedCount,
+                new BrokerMetrics.Clients(
+                        groups, new ConsumerLag(leaders), shares.requests().partitions(), pushed),
+                node::quorum);
+        if (otlp.isPresent()) {
+            opened.add(new OtlpExporter(
+                            otlp.get(), metrics::collect, node.identity().clusterId() + "-" + broker.brokerId()))
+                    .start();
+        }
+        if (config.metrics().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(opened.add(MetricsServer.start(config.metrics().get().address(), metrics, health))
+                .address());
+    }
+}

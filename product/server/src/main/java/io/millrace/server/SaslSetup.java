@@ -1,0 +1,130 @@
+package io.millrace.server;
+
+import io.millrace.metadata.BrokerRegistration.Endpoint;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.config.ListenerKeys;
+import io.millrace.metadata.config.keys.BrokerBearerTokenKeys;
+import io.millrace.metadata.config.keys.BrokerSaslKeys;
+import io.millrace.metadata.config.keys.ConfigKey;
+import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.network.SaslListener;
+import io.millrace.security.ClusterKey;
+import io.millrace.security.sasl.BearerTokens;
+import io.millrace.security.sasl.SaslExchange;
+import io.millrace.security.sasl.SaslServers;
+import io.millrace.security.sasl.UserCredentials;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sets up SASL authentication. This class is loaded only if a listener uses it. */
+final class SaslSetup {
+    private static final Logger LOG = LoggerFactory.getLogger(SaslSetup.class);
+    private static final String LOGIN_MODULES = "org.apache.kafka.common.security.";
+
+    /**
+     * Used without TLS, when brokers share no secret. It determines the salts that unknown users seem to have, which
+     * then differ between brokers and after a restart.
+     */
+    private static final ClusterKey RANDOM_KEY = ClusterKey.random();
+
+    private SaslSetup() {}
+
+    static SaslListener listener(
+            BrokerConfig config, ListenerConfig listener, @Nullable TlsSetup tls, Supplier<ClusterImage> image) {
+        return new SaslListener(
+                mechanisms(config, listener.name()),
+                sessionMsMax(config),
+                new SaslServers(
+                        new UserCredentials(() -> image.get().users(), tls == null ? RANDOM_KEY : tls.clusterKey()),
+                        ListenerConfigParser.configuredUsers(
+                                listener.name(), config.properties().values()),
+                        bearerTokens(config, listener.name()),
+                        DelegationTokenSetup.secrets(config.values(), image)));
+    }
+
+    private static @Nullable BearerTokens bearerTokens(BrokerConfig config, String listener) {
+        if (!mechanisms(config, listener).contains(SaslExchange.OAUTHBEARER)) {
+            return null;
+        }
+        ConfigValues values = ListenerKeys.values(config.properties(), listener, SaslExchange.OAUTHBEARER);
+        require(values, BrokerBearerTokenKeys.KEYS_URL, "");
+        if (!values.bool(BrokerBearerTokenKeys.ANY_AUDIENCE)) {
+            require(values, BrokerBearerTokenKeys.AUDIENCE, ", or " + BrokerBearerTokenKeys.ANY_AUDIENCE + "=true");
+        }
+        if (!values.bool(BrokerBearerTokenKeys.ANY_ISSUER)) {
+            require(values, BrokerBearerTokenKeys.ISSUER, ", or " + BrokerBearerTokenKeys.ANY_ISSUER + "=true");
+        }
+        if (values.list(BrokerBearerTokenKeys.AUDIENCE).isEmpty()
+                || values.find(BrokerBearerTokenKeys.ISSUER).isEmpty()) {
+            LOG.warn(
+                    "Listener {} can accept tokens that were issued for other services. Set both {} and {}",
+                    listener,
+                    BrokerBearerTokenKeys.AUDIENCE,
+                    BrokerBearerTokenKeys.ISSUER);
+        }
+        return new BearerTokens(bearerTokenSettings(values));
+    }
+
+    /** The values of all keys for OAUTHBEARER that have one. */
+    static Map<String, Object> bearerTokenSettings(ConfigValues values) {
+        Map<String, Object> settings = new HashMap<>();
+        for (ConfigKey key : BrokerBearerTokenKeys.bearerTokens()) {
+            values.find(key.name()).ifPresent(value -> settings.put(key.name(), value));
+        }
+        return settings;
+    }
+
+    private static void require(ConfigValues values, String key, String alternative) {
+        if (values.find(key).filter(value -> !value.equals(List.of())).isEmpty()) {
+            throw new InvalidConfigurationException(
+                    "The mechanism " + SaslExchange.OAUTHBEARER + " needs " + key + alternative);
+        }
+    }
+
+    /** The last mechanism of a listener with which users of the cluster can log in; empty if there is none. */
+    static Optional<String> passwordMechanism(BrokerConfig config, String listener) {
+        return mechanisms(config, listener).stream()
+                .filter(mechanism -> !mechanism.equals(SaslExchange.OAUTHBEARER))
+                .reduce((_, last) -> last);
+    }
+
+    static long sessionMsMax(BrokerConfig config) {
+        return Math.max(0, config.values().longValue(BrokerSaslKeys.SESSION_MS_MAX));
+    }
+
+    static List<String> mechanisms(BrokerConfig config, String listener) {
+        return ListenerKeys.values(config.properties(), listener).list(BrokerSaslKeys.MECHANISMS);
+    }
+
+    /**
+     * The properties with which a Java client authenticates at the first listener. Other clients need the same values.
+     */
+    static String clientProperties(
+            BrokerConfig config, Endpoint endpoint, @Nullable TlsSetup tls, String user, String password)
+            throws IOException {
+        String mechanism = passwordMechanism(config, endpoint.listener()).orElseThrow();
+        String module = mechanism.equals(SaslExchange.PLAIN) ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
+        String properties =
+                "# Authenticates clients: millrace topic list --client-config FILE. Keep this file secret.\n"
+                        + "bootstrap.servers=" + Utils.formatAddress(endpoint.host(), endpoint.port()) + '\n'
+                        + "security.protocol=" + endpoint.protocol().name + '\n'
+                        + "sasl.mechanism=" + mechanism + '\n'
+                        + "sasl.jaas.config=" + LOGIN_MODULES + module + " required username=\"" + user
+                        + "\" password=\""
+                        + password + "\";\n";
+        if (tls == null) {
+            return properties;
+        }
+        String issuer = tls.issuer(config.listeners().getFirst()).replace("\n", "\\n");
+        return properties + "ssl.truststore.type=PEM\nssl.truststore.certificates=" + issuer + '\n';
+    }
+}

@@ -1,0 +1,96 @@
+package io.millrace.server;
+
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.share.AlterShareGroupOffsetsHandler;
+import io.millrace.broker.api.share.DeleteShareGroupOffsetsHandler;
+import io.millrace.broker.api.share.DeleteShareGroupStateHandler;
+import io.millrace.broker.api.share.DescribeShareGroupOffsetsHandler;
+import io.millrace.broker.api.share.InitializeShareGroupStateHandler;
+import io.millrace.broker.api.share.ReadShareGroupStateHandler;
+import io.millrace.broker.api.share.ReadShareGroupStateSummaryHandler;
+import io.millrace.broker.api.share.ShareAcknowledgeHandler;
+import io.millrace.broker.api.share.ShareFetchHandler;
+import io.millrace.broker.api.share.ShareGroupDescribeHandler;
+import io.millrace.broker.api.share.ShareGroupHeartbeatHandler;
+import io.millrace.broker.api.share.ShareGroupOffsets;
+import io.millrace.broker.api.share.ShareRequests;
+import io.millrace.broker.api.share.WriteShareGroupStateHandler;
+import io.millrace.broker.groups.ShardElections;
+import io.millrace.broker.share.LatestOffsets;
+import io.millrace.broker.share.ShareEnvironment;
+import io.millrace.broker.share.SharePartitions;
+import io.millrace.broker.share.ShareSessions;
+import io.millrace.coordinator.group.GroupCoordinator;
+import io.millrace.coordinator.share.ShareCoordinator;
+import io.millrace.coordinator.share.ShareStateStore;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
+import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.replication.Replicas;
+import java.util.List;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * Share groups on this broker (KIP-932).
+ *
+ * @param coordinator stores delivery state, for the shards that this broker leads
+ * @param states the same for all shards, by way of the other brokers
+ * @param requests the members that fetch from this broker
+ * @param latest the ends of partitions, also of those that others lead
+ */
+record ShareGroups(
+        ShareCoordinator coordinator,
+        ShareStateStore states,
+        ShareRequests requests,
+        LatestOffsets latest,
+        int fetchBytesMax) {
+    static ShareGroups create(
+            ConfigValues values,
+            ShareCoordinator coordinator,
+            Replicas replicas,
+            StateBudget sessionBudget,
+            ShareEnvironment environment) {
+        SharePartitions partitions = new SharePartitions(environment, sessionBudget);
+        ShareSessions sessions = new ShareSessions(
+                environment, partitions, values.intValue(BrokerShareGroupKeys.MAX_SESSIONS), sessionBudget);
+        return new ShareGroups(
+                coordinator,
+                environment.states(),
+                new ShareRequests(environment.image(), replicas, partitions, sessions),
+                new LatestOffsets(environment.image(), environment.brokers()),
+                values.intValue(BrokerConfigs.FETCH_MAX_BYTES));
+    }
+
+    List<ApiHandler<?>> handlers(GroupCoordinator groups) {
+        ShareGroupOffsets offsets = new ShareGroupOffsets(groups, states, latest, requests.image());
+        return List.of(
+                new DescribeShareGroupOffsetsHandler(offsets, requests),
+                new AlterShareGroupOffsetsHandler(offsets),
+                new DeleteShareGroupOffsetsHandler(offsets),
+                new ShareGroupHeartbeatHandler(groups),
+                new ShareGroupDescribeHandler(groups),
+                new ShareFetchHandler(requests, fetchBytesMax),
+                new ShareAcknowledgeHandler(requests),
+                new InitializeShareGroupStateHandler(coordinator),
+                new ReadShareGroupStateHandler(coordinator),
+                new WriteShareGroupStateHandler(coordinator),
+                new DeleteShareGroupStateHandler(coordinator),
+                new ReadShareGroupStateSummaryHandler(coordinator));
+    }
+
+    /** Follows the leaders of {@code __share_group_state}, and deletes the state of deleted topics. */
+    MetadataLog.ImageListener elections(int brokerId) {
+        ShardElections elections = new ShardElections(brokerId, Topic.SHARE_GROUP_STATE_TOPIC_NAME, coordinator);
+        return (before, after, delta) -> {
+            elections.changed(before, after, delta);
+            boolean isAnyDeleted = delta.topics().stream()
+                    .map(before.topics()::get)
+                    .anyMatch(topic -> topic != null && !after.topicNames().containsKey(topic.id()));
+            if (isAnyDeleted) {
+                coordinator.onTopicsDeleted();
+            }
+        };
+    }
+}

@@ -1,0 +1,70 @@
+package io.millrace.server.logging;
+
+import ch.qos.logback.classic.AsyncAppender;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.rolling.SizeAndTimeBasedRollingPolicy;
+import ch.qos.logback.core.util.FileSize;
+import io.millrace.broker.audit.AuditLog;
+import io.millrace.server.settings.AuditSettings;
+import java.util.Optional;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the audit log to a file of its own. A thread of its own writes, because event loops must not wait for a disk. With
+ * {@code -Dlogback.configurationFile}, that file decides about the logger {@link AuditLog#LOGGER}.
+ */
+public final class AuditLogging {
+    private static final int FILES = 10;
+
+    private AuditLogging() {}
+
+    /** @param settings empty if there is to be no audit log */
+    public static void start(Optional<AuditSettings> settings) {
+        if (System.getProperty("logback.configurationFile") != null
+                || !(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
+            return;
+        }
+        var logger = context.getLogger(AuditLog.LOGGER);
+        logger.setAdditive(false);
+        logger.detachAndStopAllAppenders();
+        logger.setLevel(settings.map(file -> file.dataAccess() ? Level.DEBUG : Level.INFO)
+                .orElse(Level.OFF));
+        settings.ifPresent(file -> logger.addAppender(async(context, file)));
+    }
+
+    private static AsyncAppender async(LoggerContext context, AuditSettings settings) {
+        var appender = new AsyncAppender();
+        appender.setContext(context);
+        appender.setNeverBlock(true);
+        appender.setDiscardingThreshold(0);
+        appender.addAppender(new AppenderOnFirstEvent(context, () -> file(context, settings)));
+        appender.start();
+        return appender;
+    }
+
+    private static RollingFileAppender<ILoggingEvent> file(LoggerContext context, AuditSettings settings) {
+        var encoder = new PatternLayoutEncoder();
+        encoder.setContext(context);
+        encoder.setPattern("%msg%n");
+        encoder.start();
+        var appender = new RollingFileAppender<ILoggingEvent>();
+        appender.setContext(context);
+        appender.setFile(settings.file().toString());
+        appender.setEncoder(encoder);
+        var rolling = new SizeAndTimeBasedRollingPolicy<ILoggingEvent>();
+        rolling.setContext(context);
+        rolling.setParent(appender);
+        rolling.setFileNamePattern(settings.file() + ".%d{yyyy-MM-dd}.%i");
+        rolling.setMaxFileSize(new FileSize(settings.bytesMax() / FILES));
+        rolling.setTotalSizeCap(new FileSize(settings.bytesMax()));
+        rolling.setMaxHistory(settings.days());
+        rolling.start();
+        appender.setRollingPolicy(rolling);
+        appender.start();
+        return appender;
+    }
+}

@@ -1,0 +1,87 @@
+package io.millrace.server.settings;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.access.AccessImage;
+import io.millrace.metadata.command.AgreedBrokerKey;
+import io.millrace.metadata.config.keys.BrokerAclKeys;
+import io.millrace.security.acl.Authorizer;
+import io.millrace.security.acl.Principals;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the authorizer of a broker up to date with the ACLs and super users in the cluster metadata. Super users are those of the
+ * configuration file and those that were set later, so that a change by a client cannot remove the operator's.
+ *
+ * <p>Called on the metadata log's thread. Indexing many ACLs takes a while, so this happens on another thread, except for the first time.
+ */
+public final class AuthorizerUpdates implements MetadataLog.ImageListener {
+    private final Authorizer authorizer;
+    private final AclSettings file;
+    private final int brokerId;
+    private final boolean plaintextBrokers;
+    private final Executor blocking;
+    /** The ACLs to index next; null if there are none. */
+    private final AtomicReference<@Nullable AccessImage> changed = new AtomicReference<>();
+
+    private boolean initialized;
+
+    /**
+     * @param file settings of the configuration file
+     * @param plaintextBrokers whether the brokers of the cluster connect to each other without TLS
+     */
+    public AuthorizerUpdates(
+            Authorizer authorizer, AclSettings file, int brokerId, boolean plaintextBrokers, Executor blocking) {
+        this.authorizer = authorizer;
+        this.file = file;
+        this.brokerId = brokerId;
+        this.plaintextBrokers = plaintextBrokers;
+        this.blocking = blocking;
+    }
+
+    @Override
+    public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
+        if (!initialized || delta.hasBrokerConfigs() || !delta.brokers().isEmpty()) {
+            authorizer.configure(new Authorizer.Settings(
+                    superUsers(after),
+                    file.allowIfNoAclFound(),
+                    plaintextBrokers
+                            && after.brokers().size() > 1
+                            && AgreedBrokerKey.in(after).isEmpty()));
+        }
+        if (!initialized) {
+            authorizer.update(after.access().acls(), after.access().enforced());
+        } else if ((before.access().enforced() != after.access().enforced()
+                        || !before.access().acls().equals(after.access().acls()))
+                && changed.getAndSet(after.access()) == null) {
+            blocking.execute(this::update);
+        }
+        initialized = true;
+    }
+
+    /** One thread at a time, or an older state could replace a newer one. */
+    private synchronized void update() {
+        AccessImage latest = changed.getAndSet(null);
+        if (latest != null) {
+            authorizer.update(latest.acls(), latest.enforced());
+        }
+    }
+
+    private Set<KafkaPrincipal> superUsers(ClusterImage image) {
+        Set<KafkaPrincipal> superUsers = new HashSet<>(file.superUsers());
+        for (String broker : List.of("", Integer.toString(brokerId))) {
+            String added = image.configs(new ConfigResource(ConfigResource.Type.BROKER, broker))
+                    .getOrDefault(BrokerAclKeys.SUPER_USERS, "");
+            superUsers.addAll(Principals.parseList(added));
+        }
+        return superUsers;
+    }
+}

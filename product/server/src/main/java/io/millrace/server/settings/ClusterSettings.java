@@ -1,0 +1,56 @@
+package io.millrace.server.settings;
+
+import io.millrace.broker.cluster.NodeSettings;
+import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.BrokerTransactionKeys;
+import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.config.keys.TopicConfigs;
+import io.millrace.metadata.controller.ControllerTasks;
+import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
+import io.millrace.metadata.controller.ReplicaRepair;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
+
+/** Settings of the broker as a part of its cluster, and of the active controller. */
+public final class ClusterSettings {
+    private ClusterSettings() {}
+
+    /** @param join HOST:PORT of brokers whose cluster this one joins */
+    public static NodeSettings node(
+            ConfigValues values, Path metaDirectory, List<String> join, Optional<Uuid> newClusterId) {
+        return new NodeSettings(
+                metaDirectory,
+                values.find(BrokerConfigs.NODE_ID)
+                        .map(id -> OptionalInt.of((Integer) id))
+                        .orElse(OptionalInt.empty()),
+                newClusterId,
+                values.find(BrokerConfigs.BROKER_RACK).map(String.class::cast),
+                join,
+                "disk".equals(values.string(TopicConfigs.DURABILITY)),
+                Math.max(1, values.intValue(BrokerConfigs.BROKER_HEARTBEAT_INTERVAL_MS)),
+                values.bool(BrokerConfigs.CONTROLLED_SHUTDOWN_ENABLE),
+                controller(values));
+    }
+
+    private static ControllerTasks.Settings controller(ConfigValues values) {
+        return new ControllerTasks.Settings(
+                TimeUnit.MILLISECONDS.toNanos(Math.max(1, values.intValue(BrokerConfigs.BROKER_SESSION_TIMEOUT_MS))),
+                values.bool(BrokerConfigs.AUTO_LEADER_REBALANCE_ENABLE),
+                TimeUnit.SECONDS.toNanos(values.longValue(BrokerConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS)),
+                replicaRepair(values));
+    }
+
+    private static ReplicaRepair.Settings replicaRepair(ConfigValues values) {
+        return new ReplicaRepair.Settings(
+                values.bool(BrokerConfigs.AUTO_REPLICATION_ENABLE),
+                new Factors(
+                        values.intValue(BrokerConfigs.DEFAULT_REPLICATION_FACTOR),
+                        values.intValue(BrokerConfigs.OFFSETS_TOPIC_REPLICATION_FACTOR),
+                        values.intValue(BrokerTransactionKeys.TOPIC_REPLICATION_FACTOR)),
+                TimeUnit.MILLISECONDS.toNanos(values.longValue(BrokerConfigs.LOST_REPLICA_REPLACE_AFTER_MS)));
+    }
+}

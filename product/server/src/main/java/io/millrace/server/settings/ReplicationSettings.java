@@ -1,0 +1,64 @@
+package io.millrace.server.settings;
+
+import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.BrokerReplicationKeys;
+import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.replication.follower.ReplicationConfig;
+import io.millrace.replication.follower.ReplicationConfig.FetchLimits;
+
+/** Settings of replication. */
+public final class ReplicationSettings {
+    /**
+     * The allocator does not pool larger buffers: the operating system would have to clear new memory for each
+     * response.
+     */
+    private static final int POOLED_BYTES_MAX = (4 << 20) - (256 << 10);
+
+    /**
+     * Longest wait of a fetch if consumers read from followers. Such a consumer sees a record when the next response
+     * tells the follower that all in-sync replicas have it.
+     */
+    private static final int FOLLOWER_READ_WAIT_MS = 50;
+
+    private ReplicationSettings() {}
+
+    public static ReplicationConfig replication(ConfigValues values) {
+        boolean rackAware = values.find(BrokerReplicationKeys.SELECTOR_CLASS)
+                .filter(BrokerReplicationKeys.RACK_AWARE_SELECTOR::equals)
+                .isPresent();
+        int waitMaxMs = values.intValue(BrokerReplicationKeys.FETCH_WAIT_MAX_MS);
+        return new ReplicationConfig(
+                values.longValue(BrokerReplicationKeys.LAG_TIME_MAX_MS),
+                values.intValue(BrokerReplicationKeys.FETCHERS),
+                new FetchLimits(
+                        rackAware ? Math.min(FOLLOWER_READ_WAIT_MS, waitMaxMs) : waitMaxMs,
+                        values.intValue(BrokerReplicationKeys.FETCH_MIN_BYTES),
+                        values.intValue(BrokerReplicationKeys.FETCH_MAX_BYTES),
+                        Math.min(POOLED_BYTES_MAX, values.intValue(BrokerReplicationKeys.FETCH_RESPONSE_MAX_BYTES))),
+                values.intValue(BrokerReplicationKeys.FETCH_BACKOFF_MS),
+                rackAware);
+    }
+
+    /** How long to wait for a response of another broker. */
+    public static int responseMsMax(ConfigValues values) {
+        return values.intValue(BrokerReplicationKeys.SOCKET_TIMEOUT_MS);
+    }
+
+    /**
+     * Limits in bytes per second.
+     *
+     * @param leader for throttled replicas, as sent by leaders: {@code leader.replication.throttled.rate}
+     * @param follower for throttled replicas, as received by followers: {@code follower.replication.throttled.rate}
+     * @param addedReplicas for replicas that are being added: {@code added.replica.max.bytes.per.second}
+     * @param logDirMoves between log directories: {@code replica.alter.log.dirs.io.max.bytes.per.second}
+     */
+    public record Throttles(long leader, long follower, long addedReplicas, long logDirMoves) {
+        public static Throttles of(ConfigValues values) {
+            return new Throttles(
+                    values.longValue(BrokerReplicationKeys.LEADER_THROTTLED_RATE),
+                    values.longValue(BrokerReplicationKeys.FOLLOWER_THROTTLED_RATE),
+                    values.longValue(BrokerReplicationKeys.ADDED_REPLICA_RATE),
+                    values.longValue(BrokerConfigs.REPLICA_ALTER_LOG_DIRS_IO_MAX_BYTES_PER_SECOND));
+        }
+    }
+}

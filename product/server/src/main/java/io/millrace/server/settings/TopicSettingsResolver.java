@@ -1,0 +1,149 @@
+package io.millrace.server.settings;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.config.keys.TopicConfigs;
+import io.millrace.replication.TopicSettingsSource;
+import io.millrace.replication.partition.TopicSettings;
+import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogConfig.Cleanup;
+import io.millrace.storage.LogConfig.Compaction;
+import io.millrace.storage.LogConfig.Durability;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves the settings of topics from their own configuration and from that of the brokers. Most topics have no
+ * configuration of their own, or the same as others. So the results are cached until the configuration of the brokers
+ * changes. Safe for any thread.
+ */
+public final class TopicSettingsResolver implements TopicSettingsSource {
+    private static final int CACHED_MAX = 10_000;
+
+    private final EffectiveConfig effective;
+    private final ConfigResource broker;
+    private final ConfigResource allBrokers = new ConfigResource(ConfigResource.Type.BROKER, "");
+    private volatile Cache cache = new Cache(Map.of(), Map.of(), new ConcurrentHashMap<>());
+
+    public TopicSettingsResolver(int brokerId, EffectiveConfig effective) {
+        this.effective = effective;
+        this.broker = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(brokerId));
+    }
+
+    @Override
+    public TopicSettings settings(ClusterImage image, String topic) {
+        Map<String, String> own = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+        return cache(image)
+                .byTopicConfigs()
+                .computeIfAbsent(
+                        own,
+                        configs -> settings(
+                                effective.topicValues(image, configs), clusterMinInSyncReplicas(image, configs)));
+    }
+
+    /**
+     * The minimum that elections use (decision 0013). A leader must not use a smaller one from its own configuration:
+     * it would commit records that the next leader may lack.
+     */
+    private int clusterMinInSyncReplicas(ClusterImage image, Map<String, String> topicConfigs) {
+        String key = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
+        String value = topicConfigs.getOrDefault(key, image.configs(allBrokers).getOrDefault(key, "1"));
+        return Integer.parseInt(value.trim());
+    }
+
+    private Cache cache(ClusterImage image) {
+        Map<String, String> brokerConfigs = image.configs(broker);
+        Map<String, String> allBrokersConfigs = image.configs(allBrokers);
+        Cache present = cache;
+        if (present.brokerConfigs().equals(brokerConfigs)
+                && present.allBrokersConfigs().equals(allBrokersConfigs)
+                && present.byTopicConfigs().size() < CACHED_MAX) {
+            return present;
+        }
+        Cache fresh = new Cache(brokerConfigs, allBrokersConfigs, new ConcurrentHashMap<>());
+        cache = fresh;
+        return fresh;
+    }
+
+    private static TopicSettings settings(ConfigValues values, int clusterMinInSyncReplicas) {
+        CompressionType compression = compression(values.string(TopicConfig.COMPRESSION_TYPE_CONFIG));
+        return new TopicSettings(
+                log(values),
+                Math.max(clusterMinInSyncReplicas, values.intValue(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)),
+                values.longValue(TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG),
+                values.longValue(TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG),
+                compression,
+                level(compression, values),
+                values.intValue(TopicConfigs.MAX_DECOMPRESSED_BYTES));
+    }
+
+    private static LogConfig log(ConfigValues values) {
+        return new LogConfig(
+                Durability.valueOf(values.string(TopicConfigs.DURABILITY).toUpperCase(Locale.ROOT)),
+                cleanup(values),
+                segmentBytes(values),
+                values.longValue(TopicConfig.SEGMENT_MS_CONFIG),
+                values.longValue(TopicConfig.SEGMENT_JITTER_MS_CONFIG),
+                values.intValue(TopicConfig.SEGMENT_INDEX_BYTES_CONFIG),
+                values.intValue(TopicConfig.INDEX_INTERVAL_BYTES_CONFIG),
+                values.longValue(TopicConfig.RETENTION_MS_CONFIG),
+                values.longValue(TopicConfig.RETENTION_BYTES_CONFIG),
+                values.longValue(TopicConfig.FILE_DELETE_DELAY_MS_CONFIG),
+                values.intValue(TopicConfig.MAX_MESSAGE_BYTES_CONFIG),
+                TimestampType.forName(values.string(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG)));
+    }
+
+    /** Kafka accepts any internal size. No batch fits into one below 1, and none into 1. */
+    private static int segmentBytes(ConfigValues values) {
+        return values.find(TopicConfigs.INTERNAL_SEGMENT_BYTES).isPresent()
+                ? Math.max(1, values.intValue(TopicConfigs.INTERNAL_SEGMENT_BYTES))
+                : values.intValue(TopicConfig.SEGMENT_BYTES_CONFIG);
+    }
+
+    private static Cleanup cleanup(ConfigValues values) {
+        List<String> policies = values.list(TopicConfig.CLEANUP_POLICY_CONFIG);
+        return new Cleanup(
+                policies.contains(TopicConfig.CLEANUP_POLICY_DELETE),
+                policies.contains(TopicConfig.CLEANUP_POLICY_COMPACT),
+                new Compaction(
+                        values.longValue(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG),
+                        values.longValue(TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG),
+                        values.doubleValue(TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG),
+                        values.longValue(TopicConfig.DELETE_RETENTION_MS_CONFIG)));
+    }
+
+    /** Null to keep the producer's compression. */
+    private static @Nullable CompressionType compression(String name) {
+        return switch (name) {
+            case "producer" -> null;
+            case "uncompressed" -> CompressionType.NONE;
+            default -> CompressionType.forName(name);
+        };
+    }
+
+    private static int level(@Nullable CompressionType compression, ConfigValues values) {
+        if (compression == null) {
+            return 0;
+        }
+        return switch (compression) { // a switch with "case null" would cost 50 ms of the broker's start
+            case GZIP -> values.intValue(TopicConfig.COMPRESSION_GZIP_LEVEL_CONFIG);
+            case LZ4 -> values.intValue(TopicConfig.COMPRESSION_LZ4_LEVEL_CONFIG);
+            case ZSTD -> values.intValue(TopicConfig.COMPRESSION_ZSTD_LEVEL_CONFIG);
+            default -> 0;
+        };
+    }
+
+    /** Settings by the topics' own configuration. Valid as long as the configuration of the brokers stays the same. */
+    private record Cache(
+            Map<String, String> brokerConfigs,
+            Map<String, String> allBrokersConfigs,
+            Map<Map<String, String>, TopicSettings> byTopicConfigs) {}
+}

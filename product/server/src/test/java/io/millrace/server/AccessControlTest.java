@@ -1,0 +1,230 @@
+package io.millrace.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.broker.cluster.join.PeerConnections;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Connects administrators, users and clients without a login to a broker in this process. */
+@Timeout(300)
+class AccessControlTest {
+    private static final String PASSWORD = "ann's password";
+    private static final String OPEN = "PLAINTEXT://127.0.0.1:0";
+    private static final String WITH_LOGIN = "SASL_PLAINTEXT://127.0.0.1:0";
+    private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
+
+    @TempDir
+    private Path data;
+
+    private BrokerServer broker;
+
+    @BeforeEach
+    void start() throws Exception {
+        broker = start("data", Map.of("listen", OPEN + "," + WITH_LOGIN));
+        try (Admin administrator = anonymous()) {
+            createAnn(administrator);
+        }
+    }
+
+    private BrokerServer start(String directory, Map<String, String> settings) throws IOException {
+        Map<String, String> all = new HashMap<>(settings);
+        all.put("data.dir", data.resolve(directory).toString());
+        return BrokerServer.start(BrokerConfig.of(Map.of(), Map.of(), all));
+    }
+
+    @AfterEach
+    void close() {
+        broker.close();
+    }
+
+    private String address(String listener) {
+        return "127.0.0.1:" + port(listener);
+    }
+
+    private int port(String listener) {
+        return Objects.requireNonNull(broker.addresses().get(listener)).getPort();
+    }
+
+    private Admin anonymous() {
+        return Admin.create(Map.of("bootstrap.servers", address("PLAINTEXT")));
+    }
+
+    private Admin ann() {
+        return Admin.create(Map.of(
+                "bootstrap.servers",
+                address("SASL_PLAINTEXT"),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "SCRAM-SHA-256",
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"ann\" password=\""
+                        + PASSWORD + "\";"));
+    }
+
+    private static void createAnn(Admin admin) throws ExecutionException, InterruptedException {
+        admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
+                        "ann", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), PASSWORD)))
+                .all()
+                .get();
+    }
+
+    private static void create(Admin admin, String topic) throws ExecutionException, InterruptedException {
+        admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
+    }
+
+    private static AclBinding acl(AclOperation operation, ResourceType type, String name) {
+        return new AclBinding(
+                new ResourcePattern(type, name, PatternType.LITERAL),
+                new AccessControlEntry("User:ann", "*", operation, AclPermissionType.ALLOW));
+    }
+
+    private static void awaitTopics(Admin admin, String... names) {
+        await().pollInterval(Duration.ofMillis(20))
+                .untilAsserted(
+                        () -> assertThat(admin.listTopics().names().get()).containsExactlyInAnyOrder(names));
+    }
+
+    @Test
+    void appliesChangedAclsToOpenConnections() throws Exception {
+        try (Admin administrator = anonymous();
+                Admin ann = ann()) {
+            create(administrator, "orders");
+            create(administrator, "secret");
+            assertThat(ann.listTopics().names().get()).isEmpty();
+            administrator
+                    .createAcls(List.of(acl(AclOperation.DESCRIBE, ResourceType.TOPIC, "orders")))
+                    .all()
+                    .get();
+            awaitTopics(ann, "orders");
+            assertThat(administrator.listTopics().names().get()).containsExactlyInAnyOrder("orders", "secret");
+            administrator.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
+            awaitTopics(ann);
+        }
+    }
+
+    @Test
+    void activityReportsShowOnlyWhatAclsAllow() throws Exception {
+        try (Admin administrator = anonymous();
+                Admin ann = ann()) {
+            create(administrator, "orders");
+            create(administrator, "secret");
+            administrator
+                    .createAcls(List.of(acl(AclOperation.DESCRIBE, ResourceType.TOPIC, "orders")))
+                    .all()
+                    .get();
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> !ann.listTopics().names().get().isEmpty());
+
+            for (String scope : List.of("cluster:", "broker:")) {
+                assertThat(report(ann, scope + "topics:")).contains("orders").doesNotContain("secret");
+                for (String query : List.of(
+                        "topics:secret", "writers:orders", "lag:g", "clients:", "disks:", "changes:0", "brokers:")) {
+                    assertThatThrownBy(() -> report(ann, scope + query))
+                            .hasCauseInstanceOf(AuthorizationException.class);
+                }
+            }
+            assertThat(report(administrator, "cluster:changes:0"))
+                    .contains("secret", "added: User:ann allow describe topic orders");
+            assertThat(report(administrator, "cluster:clients:")).contains("User:ann");
+        }
+    }
+
+    private static String report(Admin admin, String query) throws ExecutionException, InterruptedException {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, "millrace:" + query);
+        return admin.describeConfigs(List.of(resource)).all().get().values().toString();
+    }
+
+    @Test
+    void keepsFullAccessInClusterThatIsInUseUntilItsFirstAcl() throws Exception {
+        broker.close();
+        broker = start("in-use", Map.of("listen", OPEN));
+        try (Admin admin = anonymous()) {
+            createAnn(admin);
+            create(admin, "orders");
+        }
+        broker.close();
+        broker = start("in-use", Map.of("listen", OPEN + "," + WITH_LOGIN));
+        try (Admin admin = anonymous();
+                Admin ann = ann()) {
+            create(ann, "payments");
+            AclBinding others = new AclBinding(
+                    new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL),
+                    new AccessControlEntry("User:*", "*", AclOperation.READ, AclPermissionType.ALLOW));
+            ann.createAcls(List.of(others)).all().get();
+            awaitTopics(admin, "orders");
+            create(ann, "created-by-the-super-user");
+            assertThatThrownBy(() -> create(admin, "other")).hasCauseInstanceOf(Exception.class);
+        }
+    }
+
+    @Test
+    void letsOnlySuperUsersChangeSuperUsers() throws Exception {
+        try (Admin administrator = anonymous();
+                Admin ann = ann()) {
+            administrator
+                    .createAcls(List.of(acl(AclOperation.ALTER_CONFIGS, ResourceType.CLUSTER, "kafka-cluster")))
+                    .all()
+                    .get();
+            await().ignoreExceptions().untilAsserted(() -> set(ann, "log.cleaner.threads", "2"));
+            assertThatThrownBy(() -> set(ann, "super.users", "User:ann"))
+                    .hasCauseInstanceOf(ClusterAuthorizationException.class);
+            set(administrator, "super.users", "User:ann");
+            awaitTopics(administrator);
+            create(ann, "orders");
+        }
+    }
+
+    private static void set(Admin admin, String key, String value) throws ExecutionException, InterruptedException {
+        admin.incrementalAlterConfigs(Map.of(
+                        ALL_BROKERS, List.of(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
+    }
+
+    @Test
+    void refusesBrokersWithoutAuthenticationInClusterWithAcls() throws Exception {
+        broker.close();
+        broker = start("restricted", Map.of("listen", OPEN, "super.users", "User:admin"));
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port("PLAINTEXT"))) {
+            socket.setSoTimeout(60_000);
+            new DataOutputStream(socket.getOutputStream()).writeLong((long) PeerConnections.MAGIC << Integer.SIZE);
+            assertThat(socket.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.millrace.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.broker.cluster.join.PeerConnections;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster with ACLs whose brokers use no TLS among each other. */
+@Timeout(300)
+class PlaintextClusterTest {
+    private static final String LISTENERS = "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0";
+    private static final String PASSWORD = "ann's password";
+
+    @TempDir
+    private Path data;
+
+    private final List<BrokerServer> brokers = new ArrayList<>();
+
+    private BrokerServer start(String name, Map<String, String> settings) throws IOException {
+        Map<String, String> all = new HashMap<>(settings);
+        all.put("listen", LISTENERS);
+        all.put("data.dir", data.resolve(name).toString());
+        BrokerServer broker = BrokerServer.start(BrokerConfig.of(Map.of(), Map.of(), all));
+        brokers.add(broker);
+        return broker;
+    }
+
+    @AfterEach
+    void close() {
+        brokers.forEach(BrokerServer::close);
+    }
+
+    private static String address(BrokerServer broker, String listener) {
+        return "127.0.0.1:"
+                + Objects.requireNonNull(broker.addresses().get(listener)).getPort();
+    }
+
+    /** Makes ann the only super user, so that clients without a login are restricted. */
+    private static void restrict(BrokerServer broker) throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", address(broker, "PLAINTEXT")))) {
+            admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
+                            "ann", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), PASSWORD)))
+                    .all()
+                    .get();
+            admin.incrementalAlterConfigs(Map.of(
+                            new ConfigResource(ConfigResource.Type.BROKER, ""),
+                            List.of(new AlterConfigOp(
+                                    new ConfigEntry("super.users", "User:ann"), AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+        }
+    }
+
+    private static Map<String, Object> ann(BrokerServer broker) {
+        return Map.of(
+                "bootstrap.servers",
+                address(broker, "SASL_PLAINTEXT"),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "SCRAM-SHA-256",
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"ann\" password=\""
+                        + PASSWORD + "\";");
+    }
+
+    private static int firstByteOfAnswer(BrokerServer broker) throws IOException {
+        int port = Objects.requireNonNull(broker.addresses().get("PLAINTEXT")).getPort();
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(60_000);
+            new DataOutputStream(socket.getOutputStream()).writeLong((long) PeerConnections.MAGIC << Integer.SIZE);
+            return socket.getInputStream().read();
+        }
+    }
+
+    @Test
+    void acceptsOnlyBrokersThatKnowTheKey() throws Exception {
+        BrokerServer first = start("first", Map.of());
+        restrict(first);
+        await().untilAsserted(() -> assertThat(firstByteOfAnswer(first)).isEqualTo(-1));
+        Path key = data.resolve("first/meta/broker.key");
+        await().until(() -> Files.exists(key));
+        start("second", Map.of("join", address(first, "PLAINTEXT"), "join.key.file", key.toString()));
+        Map<String, Object> ann = ann(first);
+        try (Admin admin = Admin.create(ann);
+                KafkaProducer<String, String> producer =
+                        new KafkaProducer<>(ann, new StringSerializer(), new StringSerializer())) {
+            admin.createTopics(List.of(new NewTopic("replicated", 2, (short) 2)))
+                    .all()
+                    .get();
+            for (int partition = 0; partition < 2; partition++) {
+                producer.send(new ProducerRecord<>("replicated", partition, "k", "v"))
+                        .get(30, TimeUnit.SECONDS);
+            }
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package io.millrace.server.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.server.BrokerServer;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The console of brokers with TLS, users and ACLs. */
+@Timeout(180)
+class ConsoleAccessTest {
+    private static final String STORE_PASSWORD = "store-password";
+    private static Path store;
+    private static HttpClient http;
+    private static BrokerServer broker;
+    private static ConsoleClient anonymous;
+    private static ConsoleClient admin;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        store = folder.resolve("keys.p12");
+        List<String> keytool = new ArrayList<>(
+                List.of(System.getProperty("java.home") + "/bin/keytool", "-keystore", store.toString()));
+        keytool.addAll(
+                List.of(("-genkeypair -keyalg EC -dname CN=ops -ext san=ip:127.0.0.1 -storepass " + STORE_PASSWORD)
+                        .split(" ", -1)));
+        assertThat(new ProcessBuilder(keytool).start().waitFor()).isZero();
+        http = https(false);
+        broker = startBroker(folder.resolve("data"), Map.of("listen", "SASL_SSL://127.0.0.1:0", "metrics.listen", "0"));
+        anonymous = ConsoleClient.of(http, "https", broker);
+        admin = anonymous.logIn("admin");
+        for (String topic : List.of("open", "hidden")) {
+            admin.createTopic(topic, 1);
+            admin.post("produce", "{'topic':'%s','value':'content'}".formatted(topic));
+            for (String group : List.of("team", "hidden-team")) {
+                String reset = "{'group':'%s','topic':'%s','to':'earliest','apply':true}".formatted(group, topic);
+                await().atMost(ConsoleClient.PATIENCE).untilAsserted(() -> admin.post("reset-offsets", reset));
+            }
+        }
+    }
+
+    private static BrokerServer startBroker(Path data, Map<String, String> settings) throws IOException {
+        Map<String, String> all = new HashMap<>(settings);
+        for (String kind : List.of("ssl.keystore", "ssl.truststore")) {
+            all.putAll(Map.of(
+                    kind + ".location",
+                    store.toString(),
+                    kind + ".type",
+                    "PKCS12",
+                    kind + ".password",
+                    STORE_PASSWORD));
+        }
+        return ConsoleClient.startBroker(data, all);
+    }
+
+    private static HttpClient https(boolean withCertificate) throws Exception {
+        KeyStore keys = KeyStore.getInstance(store.toFile(), STORE_PASSWORD.toCharArray());
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(keys);
+        KeyManagerFactory own = KeyManagerFactory.getInstance("PKIX");
+        own.init(keys, STORE_PASSWORD.toCharArray());
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(withCertificate ? own.getKeyManagers() : null, trust.getTrustManagers(), null);
+        return HttpClient.newBuilder().sslContext(context).build();
+    }
+
+    @AfterAll
+    static void close() {
+        http.shutdownNow();
+        broker.close();
+    }
+
+    private static ConsoleClient newUser(String name) throws Exception {
+        admin.post("set-user", "{'name':'%s','password':'%s'}".formatted(name, ConsoleClient.PASSWORD));
+        return anonymous.logIn(name);
+    }
+
+    @Test
+    void reportsTheExpiryOfItsCertificateAsAMetric() throws Exception {
+        var certificate = (X509Certificate) KeyStore.getInstance(store.toFile(), STORE_PASSWORD.toCharArray())
+                .getCertificate("mykey");
+        double seconds = (double) certificate.getNotAfter().toInstant().getEpochSecond();
+        URI metrics = URI.create(
+                "http://127.0.0.1:" + broker.metricsAddress().orElseThrow().getPort() + "/metrics");
+        assertThat(http.send(HttpRequest.newBuilder(metrics).build(), BodyHandlers.ofString())
+                        .body()
+                        .lines())
+                .contains("millrace_tls_certificate_expiry_timestamp_seconds{listener=\"SASL_SSL\"} " + seconds);
+    }
+
+    @Test
+    void requiresThePasswordOfAUser() throws Exception {
+        assertThat(anonymous.send("topics", "")).startsWith("401");
+        assertThat(anonymous.send("create-topic", "{'name':'x'}")).startsWith("401");
+        assertThat(anonymous.send("login", "{'user':'admin','password':'wrong'}"))
+                .startsWith("401")
+                .isEqualTo(anonymous.send("login", "{'user':'unknown','password':'wrong'}"));
+    }
+
+    @Test
+    void endsSessionAtLogoutPasswordChangeAndDeletion() throws Exception {
+        ConsoleClient first = newUser("temporary");
+        ConsoleClient second = anonymous.logIn("temporary");
+        first.post("logout", "{}");
+        assertThat(first.send("session", "")).startsWith("401");
+        assertThat(second.get("session")).contains("temporary");
+        ConsoleClient third = newUser("temporary");
+        assertThat(second.send("session", "")).startsWith("401");
+        admin.post("delete-user", "{'name':'temporary'}");
+        assertThat(third.send("session", "")).startsWith("401");
+    }
+
+    @Test
+    void refusesEveryPageAndChangeWithoutAcl() throws Exception {
+        ConsoleClient user = newUser("newcomer");
+        for (String page :
+                "cluster moves topic topic-config writers clients changes records group users acls quotas throttled"
+                        .split(" ", -1)) {
+            assertThat(user.send(page + "?topic=open&group=team", "")).as(page).startsWith("403");
+        }
+        String body = """
+            {'topic':'open','confirm':'open','target':'open','records':'0:0','name':'new','partitions':2,'group':'team',
+             'to':'latest','key':'retention.ms','value':'1','password':'p','broker':%d,'entity':{'user':'newcomer'},
+             'principal':'User:newcomer','type':'TOPIC','operation':'ALL','apply':true}""".formatted(broker.brokerId());
+        String changes = "produce send-again create-topic add-partitions configure-topic purge-topic delete-topic"
+                + " reset-offsets rebalance drain uncordon cancel-moves set-user delete-user add-acl remove-acl set-quota";
+        for (String change : changes.split(" ", -1)) {
+            assertThat(user.send(change, body)).as(change).startsWith("403");
+        }
+        assertThat(user.get("overview")).contains("'topics':0", "'traffic':null");
+    }
+
+    @Test
+    void showsOnlyWhatAclsAllow() throws Exception {
+        ConsoleClient reader = newUser("reader");
+        String read = "{'principal':'User:reader','type':'TOPIC','name':'open','operation':'READ'}";
+        admin.post("add-acl", read);
+        admin.post("add-acl", "{'principal':'User:reader','type':'GROUP','name':'team','operation':'DESCRIBE'}");
+        reader.awaitText("group?group=team", "'lag':1");
+        reader.awaitText("records?topic=open", "content");
+        for (String page : List.of("topics", "topic-names", "topic?topic=open", "groups", "group?group=team")) {
+            admin.awaitText(page, "hidden");
+            assertThat(reader.get(page)).contains("open").doesNotContain("hidden");
+        }
+        assertThat(reader.send("send-again", "{'topic':'open','target':'open','records':'0:0'}"))
+                .startsWith("403")
+                .contains("WRITE");
+        assertThat(reader.send("reset-offsets", "{'topic':'open','group':'team','to':'latest'}"))
+                .startsWith("403");
+        admin.post("remove-acl", read);
+        await().atMost(ConsoleClient.PATIENCE)
+                .until(() -> reader.send("records?topic=open", "").startsWith("403"));
+    }
+
+    @Test
+    void recordsChangesUnderTheNameOfTheUser() {
+        admin.awaitText("changes?search=hidden", "'principal':'User:admin','clientId':'console'");
+    }
+
+    @Test
+    void identifiesUserByClientCertificate(@TempDir Path data) throws Exception {
+        try (BrokerServer mutual =
+                        startBroker(data, Map.of("listen", "SSL://127.0.0.1:0", "ssl.client.auth", "required"));
+                HttpClient certified = https(true)) {
+            assertThat(ConsoleClient.of(certified, "https", mutual).get("session"))
+                    .contains("'user':'CN=ops'");
+            assertThatThrownBy(() -> ConsoleClient.of(http, "https", mutual).get("session"))
+                    .isInstanceOf(IOException.class);
+        }
+    }
+}

@@ -1,0 +1,179 @@
+package io.millrace.server.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.server.BrokerServer;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Sends the requests of the pages to a broker. */
+@Timeout(120)
+class ConsoleServerTest {
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static BrokerServer broker;
+    private static ConsoleClient console;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        broker = ConsoleClient.startBroker(data, Map.of());
+        console = ConsoleClient.of(HTTP, "http", broker);
+    }
+
+    @AfterAll
+    static void close() {
+        broker.close();
+        HTTP.close();
+    }
+
+    @Test
+    void servesPagesThatRunNoForeignScripts() throws Exception {
+        HttpResponse<String> page =
+                HTTP.send(HttpRequest.newBuilder(console.root()).build(), BodyHandlers.ofString());
+        assertThat(page.statusCode()).isEqualTo(200);
+        assertThat(page.body()).contains("<title>Millrace</title>").doesNotContain("<script>");
+        assertThat(page.headers().firstValue("Content-Security-Policy").orElseThrow())
+                .contains("default-src 'none'", "script-src 'self'", "frame-ancestors 'none'")
+                .doesNotContain("unsafe");
+    }
+
+    @Test
+    void findsProducedRecord() throws Exception {
+        console.createTopic("orders", 3);
+        console.post("produce", "{'topic':'orders','key':'k','value':'other'}");
+        console.post("produce", "{'topic':'orders','key':null,'value':'<b>Order 17</b>','headers':{'trace':'x'}}");
+        assertThat(console.get("records?topic=orders&from=oldest&text=ORDER+17"))
+                .contains("'text':'<b>Order 17</b>'", "'scanned':2", "'left':0")
+                .doesNotContain("other");
+        assertThat(console.get("records?topic=orders&from=time&value=" + (System.currentTimeMillis() + 60_000)))
+                .contains("'records':[]");
+        assertThat(console.get("topics?search=ORD&sort=size")).contains("'total':1", "'name':'orders','partitions':3");
+        assertThat(console.get("overview")).contains("'running':1");
+    }
+
+    @Test
+    void resetsOffsetsAfterPreview() throws Exception {
+        console.createTopic("read", 1);
+        for (int i = 0; i < 3; i++) {
+            console.post("produce", "{'topic':'read','value':'v'}");
+        }
+        String reset = "{'group':'<i>g</i>','topic':'read','to':'offset','value':1,'apply':%s}";
+        // The first request for a group creates the topic __consumer_offsets.
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(console.post("reset-offsets", reset.formatted(false)))
+                        .contains("'before':null,'after':1,'lag':2"));
+        assertThat(console.get("groups")).doesNotContain("<i>g</i>");
+        await().atMost(ConsoleClient.PATIENCE)
+                .untilAsserted(() -> console.post("reset-offsets", reset.formatted(true)));
+        assertThat(console.get("group?group=" + URLEncoder.encode("<i>g</i>", StandardCharsets.UTF_8)))
+                .contains("'committed':1,'end':3,'lag':2");
+        assertThat(console.get("topic?topic=read")).contains("'group':'<i>g</i>','lag':2");
+    }
+
+    @Test
+    void countsAssignedPartitionsThatTheLagLeavesOut() throws Exception {
+        console.createTopic("assigned", 1);
+        console.post("produce", "{'topic':'assigned','value':'v'}");
+        Map<String, Object> config = Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + broker.addresses().values().iterator().next().getPort(),
+                "group.id",
+                "starting",
+                "group.protocol",
+                "consumer",
+                "enable.auto.commit",
+                false);
+        try (var member = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of("assigned"));
+            await().atMost(ConsoleClient.PATIENCE)
+                    .until(() -> member.poll(Duration.ofMillis(50)).isEmpty()
+                            && !member.assignment().isEmpty());
+            for (String page : List.of("groups?search=starting", "topic?topic=assigned", "group?group=starting")) {
+                console.awaitText(page, "'lag':0,'behindMs':0,'uncommitted':1");
+            }
+            assertThat(console.get("group?group=starting"))
+                    .contains("no offset in 1 of")
+                    .doesNotContain("were deleted");
+        }
+    }
+
+    @Test
+    void changesTopic() throws Exception {
+        console.createTopic("changed", 1);
+        console.post("add-partitions", "{'topic':'changed','partitions':2}");
+        console.post("configure-topic", "{'topic':'changed','key':'retention.ms','value':'5000'}");
+        assertThat(console.get("topic?topic=changed")).contains("'partition':1").doesNotContain("'partition':2");
+        assertThat(console.get("topic-config?topic=changed")).contains("'retention.ms','value':'5000','own':true");
+        console.post("configure-topic", "{'topic':'changed','key':'retention.ms','value':''}");
+        assertThat(console.get("topic-config?topic=changed")).doesNotContain("'own':true");
+        String invalid = "{'topic':'changed','key':'retention.ms','value':'soon'}";
+        assertThat(console.send("configure-topic", invalid)).contains("retention.ms");
+    }
+
+    @Test
+    void deletesTopicOnlyWithItsName() throws Exception {
+        console.post("create-topic", "{'name':'old'}");
+        assertThat(console.send("delete-topic", "{'topic':'old','confirm':'odl'}"))
+                .startsWith("400");
+        assertThat(console.get("topics")).contains("'old'");
+        console.post("delete-topic", "{'topic':'old','confirm':'old'}");
+        assertThat(console.get("topics")).doesNotContain("'old'");
+    }
+
+    @Test
+    void rejectsChangesFromOtherSites() throws Exception {
+        String rejected = console.send("create-topic", "{'name':'foreign'}", "http://other.example");
+        assertThat(rejected).startsWith("403");
+        assertThat(console.get("topics")).doesNotContain("foreign");
+    }
+
+    @Test
+    void continuesFilteredSearchAtItsCursorAndStopsAtItsFirstEnd() throws Exception {
+        console.createTopic("numbers", 1);
+        for (int i = 0; i < 5; i++) {
+            console.post("produce", "{'topic':'numbers','value':'[" + i + "]'}");
+        }
+        String search = "records?topic=numbers&from=oldest&filter="
+                + URLEncoder.encode("value[0] % 2 == 1", StandardCharsets.UTF_8);
+        assertThat(console.get(search + "&limit=1"))
+                .contains("'[1]'", "'at':'0:2:5'", "'left':3")
+                .doesNotContain("[0]");
+        console.post("produce", "{'topic':'numbers','value':'[5]'}");
+        assertThat(console.get(search + "&at=0:2:5"))
+                .contains("'[3]'", "'left':0")
+                .doesNotContain("[1]", "[5]");
+        assertThat(console.get(search + "&until=1")).contains("'records':[]");
+        assertThat(console.send(search + "+x", "")).startsWith("400").contains("Invalid filter");
+    }
+
+    @Test
+    void reportsHowManyRecordsWereSentAgainBeforeFailure() throws Exception {
+        console.createTopic("again", 1);
+        console.post("produce", "{'topic':'again','value':'v'}");
+        assertThat(console.post("send-again", "{'topic':'again','target':'again','records':'0:0,0:9,0:0'}"))
+                .contains("'sent':1", "no record at offset 9");
+        assertThat(console.get("topic?topic=again")).contains("'end':2");
+    }
+
+    @Test
+    void explainsInvalidRequests() throws Exception {
+        assertThat(console.send("produce", "{'topic':'missing'}")).contains("There is no topic missing");
+        assertThat(console.send("produce", "{")).startsWith("400");
+        assertThat(console.send("unknown", "{}")).startsWith("404");
+    }
+}

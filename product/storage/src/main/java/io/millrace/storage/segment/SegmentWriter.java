@@ -1,0 +1,469 @@
+package io.millrace.storage.segment;
+
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.storage.LogConfig.Durability;
+import io.millrace.storage.disk.BlockFile;
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.DiskFault;
+import io.millrace.storage.disk.PatientDisk;
+import io.millrace.storage.disk.Preallocator;
+import io.millrace.storage.disk.Reads;
+import io.millrace.storage.disk.Writes;
+import io.millrace.system.OsError;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Appends batches to a segment. One thread at a time writes. The flusher thread calls {@link #force}, and {@link #close} when the
+ * segment is finished and flushed.
+ */
+public final class SegmentWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentWriter.class);
+    private static final long UNKNOWN = -1;
+
+    private final Disk disk;
+    private final Segment segment;
+    private final long createdMs;
+    private final long stableHash;
+    private volatile @Nullable FileChannel channel;
+    private final List<AbortedTransaction> aborted = new ArrayList<>();
+    private final PreallocatedTail tail = new PreallocatedTail();
+    private final WriteBuffer buffer;
+
+    /** Only while there is a tail. */
+    private volatile @Nullable DirectWriter direct;
+
+    private int position;
+    private long firstTimestampMs = UNKNOWN;
+    private volatile boolean dirty;
+    private volatile boolean recentlyUsed;
+
+    /** Held while the file is flushed or closed, so that a flush never meets a closed file. */
+    private final ReentrantLock forcing = new ReentrantLock();
+
+    /**
+     * The first failed flush. Linux then drops the unwritten pages, so a second flush could succeed without having written them.
+     * Guarded by the lock.
+     */
+    private @Nullable IOException failure;
+
+    /** State of the indexes before the first staged batch, null if no batch is staged. */
+    private @Nullable Mark beforeStaged;
+
+    private record Mark(SegmentIndexes.Mark indexes, int transactions) {}
+
+    private SegmentWriter(Disk disk, Segment segment, long createdMs) {
+        this.disk = disk;
+        this.segment = segment;
+        this.buffer = new WriteBuffer(disk, segment.log());
+        this.createdMs = createdMs;
+        this.stableHash = hashOf(segment);
+        this.position = segment.sizeInBytes();
+    }
+
+    /** Creates a new segment. Its file is created at once, because the file's name records the end offset of the log. */
+    public static SegmentWriter create(Disk disk, Segment segment, long nowMs) throws IOException {
+        SegmentWriter writer = new SegmentWriter(disk, segment, nowMs);
+        segment.indexes().startEmpty();
+        segment.markCheckedFrom(0);
+        writer.open();
+        writer.dirty = true;
+        return writer;
+    }
+
+    /** Continues at the end of a recovered segment. The first write opens the file. */
+    public static SegmentWriter resume(Disk disk, Segment segment, long createdMs) {
+        return new SegmentWriter(disk, segment, createdMs);
+    }
+
+    public Segment segment() {
+        return segment;
+    }
+
+    /** Size of the segment with the staged batches. */
+    public int position() {
+        return position;
+    }
+
+    public boolean isEmpty() {
+        return position == 0;
+    }
+
+    /** Whether the distance to the base offset fits into an index entry. */
+    public boolean canHold(long offset) {
+        return offset - segment.baseOffset() <= Integer.MAX_VALUE;
+    }
+
+    public boolean isIndexFull(int maxIndexBytes) throws IOException {
+        return segment.indexes().isFull(maxIndexBytes);
+    }
+
+    /** Returns a hash that stays the same for this segment and differs between logs with equal base offsets. */
+    public long stableHash() {
+        return stableHash;
+    }
+
+    private static long hashOf(Segment segment) {
+        long mixed = segment.baseOffset() * 31
+                + String.valueOf(segment.directory().getFileName()).hashCode();
+        mixed = (mixed ^ (mixed >>> 33)) * 0xff51afd7ed558ccdL;
+        mixed = (mixed ^ (mixed >>> 33)) * 0xc4ceb9fe1a85ec53L;
+        return mixed ^ (mixed >>> 33);
+    }
+
+    /** Returns the age in ms: the time between the first and the given record timestamp, or since the creation without timestamps. */
+    public long ageMs(long nowMs, long timestampMs) throws IOException {
+        if (firstTimestampMs == UNKNOWN && position > 0) {
+            firstTimestampMs = readFirstTimestamp();
+        }
+        return firstTimestampMs >= 0 ? timestampMs - firstTimestampMs : nowMs - createdMs;
+    }
+
+    private long readFirstTimestamp() throws IOException {
+        if (segment.sizeInBytes() == 0) {
+            return UNKNOWN;
+        }
+        return segment.log().using(file -> {
+            BatchCursor cursor = new BatchCursor(file, 0, segment.sizeInBytes(), 0);
+            return cursor.next() ? cursor.maxTimestamp() : UNKNOWN;
+        });
+    }
+
+    /** Adds a batch to the indexes. The next {@link #write} has to write it behind all others. */
+    public void stage(ByteBuffer batches, int at) throws IOException {
+        if (beforeStaged == null) {
+            beforeStaged =
+                    new Mark(segment.indexes().mark(), segment.transactions().entries());
+        }
+        int bytes = RecordBatchFormat.sizeInBytes(batches, at);
+        long timestamp = RecordBatchFormat.maxTimestamp(batches, at);
+        if (position == 0) {
+            firstTimestampMs = timestamp;
+        }
+        segment.indexes()
+                .add(
+                        position,
+                        bytes,
+                        RecordBatchFormat.lastOffset(batches, at),
+                        timestamp,
+                        segment.indexIntervalBytes());
+        position += bytes;
+    }
+
+    /** Adds an aborted transaction whose marker is among the staged batches. */
+    public void stageAborted(AbortedTransaction transaction) {
+        aborted.add(transaction);
+    }
+
+    /** Writes the staged batches. They can be read when this returns. */
+    public void write(ByteBuffer[] buffers, int count) throws IOException {
+        finishBuffering();
+        FileChannel file = openChannel();
+        tail.prepareWrite(file, segment.sizeInBytes(), position);
+        Writes.fully(file, buffers, count, segment.sizeInBytes());
+        finishWrite();
+    }
+
+    /** As {@link #write}, but small batches may stay in memory until they are read or flushed. Only if the file has the space for them. */
+    public void writeBuffered(ByteBuffer[] buffers, int count, WriteBufferPool pool) throws IOException {
+        var append = new WriteBuffer.Append(Arrays.asList(buffers).subList(0, count), segment.sizeInBytes(), position);
+        // A failed write of the transaction index could not take the batches back.
+        if (aborted.isEmpty()
+                && tail.reaches(position)
+                && buffer.tryToAdd(openChannel(), append, pool, tail.largeWriteBytes())) {
+            finishWrite();
+        } else {
+            write(buffers, count);
+        }
+    }
+
+    /** Writes the batches that are only in memory. Called by the writing thread. */
+    public void finishBuffering() throws IOException {
+        if (buffer.isInUse()) {
+            buffer.writeTo(openChannel());
+            buffer.discard();
+        }
+    }
+
+    /** Whether the preallocated tail has room for the staged batches, which {@link #writeDirectly} needs. */
+    public boolean canWriteDirectly() {
+        // With the zeros of the last block, the size of the file must still be an int.
+        return tail.reaches(position) && position <= Integer.MAX_VALUE - BlockFile.BLOCK_BYTES_MAX;
+    }
+
+    /** As {@link #write}, but without the page cache. Waits for the disk. */
+    public void writeDirectly(ByteBuffer[] buffers, int count) throws IOException {
+        finishBuffering();
+        DirectWriter writer = direct;
+        if (writer == null) {
+            writer = new DirectWriter(disk.openToWriteBlocks(segment.log().path()));
+            direct = writer;
+        }
+        writer.write(openChannel(), buffers, count, segment.sizeInBytes());
+        finishWrite();
+    }
+
+    private void closeDirectWriter() throws IOException {
+        DirectWriter writer = direct;
+        if (writer != null) {
+            direct = null;
+            writer.close();
+        }
+    }
+
+    private void finishWrite() throws IOException {
+        if (!aborted.isEmpty()) {
+            writeAborted();
+        }
+        dirty = true; // after the writes, so that a flush that sees it flushes all of them
+        beforeStaged = null;
+        recentlyUsed = true;
+        segment.resizeTo(position);
+        writeLongIndexTails();
+    }
+
+    /** End of the preallocated tail, 0 without one. Safe for any thread. */
+    public long preallocatedEnd() {
+        return tail.end();
+    }
+
+    /** Extends the file with zeros, if it is open. They are removed by {@link #trim}, or by the flush of the sealed segment. */
+    public void preallocate(Preallocator preallocator, long to, Durability durability) {
+        if (channel != null) {
+            tail.extend(preallocator, segment.log().path(), segment.sizeInBytes(), to, durability);
+        }
+    }
+
+    /** Removes the preallocated tail. Called by the writing thread until the segment is sealed. */
+    public void trim() throws IOException {
+        finishBuffering();
+        if (tail.end() > 0) {
+            closeDirectWriter();
+            openChannel().truncate(segment.sizeInBytes());
+            tail.removed();
+        }
+    }
+
+    private void writeAborted() throws IOException {
+        for (AbortedTransaction transaction : aborted) {
+            segment.transactions().add(disk, transaction);
+        }
+        aborted.clear();
+    }
+
+    /**
+     * Reverts a write that failed because the disk is full. Truncates the file and flushes it, because the appends are reported as
+     * failed, and removes the staged index entries.
+     */
+    public void undoWrite() throws IOException {
+        try {
+            truncateToLastWrite();
+        } catch (IOException e) {
+            throw new IOException(
+                    "Cannot truncate " + segment.log().path() + " after a write that found no space left", e);
+        }
+        position = segment.sizeInBytes();
+        if (position == 0) {
+            firstTimestampMs = UNKNOWN;
+        }
+        if (beforeStaged != null) {
+            segment.indexes().revertTo(beforeStaged.indexes);
+            beforeStaged = null;
+        }
+        aborted.clear();
+    }
+
+    private void truncateToLastWrite() throws IOException {
+        boolean interrupted = Thread.interrupted(); // an interrupt would close the file
+        try {
+            closeDirectWriter();
+            if (channel != null) {
+                FileChannel file = openChannel();
+                SegmentRecovery.truncateDurably(file, segment.sizeInBytes());
+                tail.removed();
+            }
+            if (beforeStaged != null) {
+                segment.transactions().revertTo(beforeStaged.transactions);
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Returns the open file. Opens it again if an interrupt has closed it. */
+    private synchronized FileChannel openChannel() throws IOException {
+        FileChannel file = channel;
+        return file != null && file.isOpen() ? file : open();
+    }
+
+    private FileChannel open() throws IOException {
+        FileChannel opened =
+                disk.openToWrite(SegmentName.path(segment.directory(), segment.baseOffset(), SegmentName.LOG));
+        channel = opened;
+        return opened;
+    }
+
+    /**
+     * Writes the index entries to the files if there are so many in memory that recovery would take long to create them again. They
+     * stay in memory if the disk is full.
+     */
+    public void writeLongIndexTails() throws IOException {
+        if (segment.indexes().hasLongTail()) {
+            try {
+                finishBuffering();
+                segment.indexes().writeTails(disk);
+            } catch (IOException e) {
+                if (!DiskFault.mayPass(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Offset up to which the index files have all entries, flushed or not. Returns -1 if they are empty. */
+    public long indexedOffset() {
+        return segment.indexes().indexedOffset();
+    }
+
+    /** Largest timestamp, with the staged batches. */
+    public MaxTimestamp latest() {
+        return segment.indexes().latestAdded();
+    }
+
+    /** Completes the indexes. No more batches may be written. */
+    public void seal() throws IOException {
+        finishBuffering();
+        segment.indexes().addTimeEntry();
+        segment.indexes().writeTails(disk);
+        segment.seal();
+    }
+
+    /** Fills a buffer with written bytes, from a position on. */
+    public void read(ByteBuffer into, int from) throws IOException {
+        FileChannel file = channel;
+        if (file == null || !Reads.fully(file, buffer.read(into, from), from)) {
+            throw new EOFException(segment.log().path() + " is shorter than the " + segment.sizeInBytes()
+                    + " bytes that were written");
+        }
+    }
+
+    /** Whether something was written since the last {@link #force}. */
+    public boolean isDirty() {
+        return dirty;
+    }
+
+    /** Flushes everything that was written before the call. */
+    public void force() throws IOException {
+        flushIfDirty(file -> {
+            dirty = false;
+            buffer.writeTo(file);
+            file.force(false);
+            segment.transactions().force();
+        });
+    }
+
+    /** Flushes some written bytes ahead of the next {@link #force}. */
+    public void forceRange(long from, long bytes) throws IOException {
+        flushIfDirty(file -> disk.forceRange(file, from, bytes));
+    }
+
+    private interface Flush {
+        void run(FileChannel file) throws IOException;
+    }
+
+    private void flushIfDirty(Flush flush) throws IOException {
+        forcing.lock();
+        try {
+            if (failure != null) {
+                throw new IOException("An earlier flush of " + segment.log().path() + " has failed", failure);
+            }
+            if (dirty && channel != null) {
+                flush.run(OsError.whenFilesCanBeOpened(this::openChannel));
+            }
+        } catch (IOException e) {
+            failure = failure == null ? e : failure;
+            throw e;
+        } finally {
+            forcing.unlock();
+        }
+    }
+
+    public boolean isOpen() {
+        return channel != null;
+    }
+
+    /** Whether something was written since the last call. */
+    public boolean takeRecentlyUsed() {
+        boolean wasUsed = recentlyUsed;
+        recentlyUsed = false;
+        return wasUsed;
+    }
+
+    /**
+     * Closes the file if everything in it is flushed and it has no preallocated tail. The next {@link #write} opens it again. Called by the
+     * writing thread.
+     */
+    public boolean closeIfFlushed() throws IOException {
+        if (dirty || tail.end() > 0 || !forcing.tryLock()) {
+            return false;
+        }
+        try {
+            close();
+            return true;
+        } finally {
+            forcing.unlock();
+        }
+    }
+
+    /** Whether the transaction index was created since the last call. The caller then has to flush the directory. */
+    public boolean takeNewName() {
+        return segment.transactions().takeNewName();
+    }
+
+    /**
+     * Flushes what a sealed segment needs besides its batches: its indexes, and the size of its file. Recovery trusts that size, which a
+     * preallocated tail may have changed, also in an earlier process.
+     */
+    public void forceSealed() throws IOException {
+        trim();
+        try (FileChannel file = new PatientDisk(disk).openToRead(segment.log().path())) {
+            file.force(false);
+        } catch (NoSuchFileException e) {
+            LOG.debug("{} was deleted before it was flushed", segment.log().path(), e);
+        }
+        forceIndexes();
+    }
+
+    /** Flushes the index files. The caller makes their names durable. */
+    public void forceIndexes() throws IOException {
+        segment.indexes().force(new PatientDisk(disk));
+    }
+
+    public void close() throws IOException {
+        forcing.lock();
+        try {
+            FileChannel file = channel;
+            if (file != null) {
+                buffer.discard(); // has unwritten batches only if the directory is offline
+                channel = null;
+                file.close();
+            }
+        } finally {
+            forcing.unlock();
+        }
+        closeDirectWriter();
+        segment.transactions().close();
+    }
+}

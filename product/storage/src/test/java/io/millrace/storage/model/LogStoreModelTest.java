@@ -1,0 +1,57 @@
+package io.millrace.storage.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
+
+import io.millrace.storage.sim.SimulatedCrash;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Compares a store with models of its logs through random {@link ModelAction}s. {@code -Dseeds=N} sets the number of seeds,
+ * {@code -Dfirst=F} the first one, and {@code -Dseed=S} runs a single one.
+ */
+class LogStoreModelTest {
+    private static final long FIRST_SEED = Long.getLong("first", 1);
+    private static final int ACTIONS = 120;
+    private static final long MAX_SECONDS = 45;
+
+    @Test
+    void behavesLikeItsModel() {
+        Long singleSeed = Long.getLong("seed");
+        if (singleSeed != null) {
+            run(singleSeed);
+            return;
+        }
+        Integer requested = Integer.getInteger("seeds");
+        int seeds = requested == null ? 1_500 : requested;
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(MAX_SECONDS);
+        int compacted = 0;
+        int runs = 0;
+        for (long seed = FIRST_SEED;
+                seed < FIRST_SEED + seeds && (requested != null || System.nanoTime() < deadline);
+                seed++) {
+            compacted += run(seed);
+            runs++;
+        }
+        assertThat(compacted)
+                .as("records that compaction has removed, over all seeds")
+                .isGreaterThan(runs);
+    }
+
+    /** Runs a seed, and returns how many records compaction has removed. */
+    private static int run(long seed) {
+        ModelRun run = null;
+        try {
+            run = new ModelRun(seed, ACTIONS);
+            run.run();
+            return run.compactedRecords();
+        } catch (Exception | AssertionError | SimulatedCrash e) {
+            return fail(
+                    "Failed. Run it again with: mvn -pl product/storage -am test -Dtest=LogStoreModelTest"
+                            + " -Dsurefire.failIfNoSpecifiedTests=false -Dseed=" + seed + "\nLast actions: "
+                            + (run == null ? "none" : run.trace()),
+                    e);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** What several modules need from the operating system: threads that may block, file permissions, and the meaning of its errors. */
+@NullMarked
+package io.millrace.system;
+
+import org.jspecify.annotations.NullMarked;

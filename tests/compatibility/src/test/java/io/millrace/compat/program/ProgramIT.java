@@ -1,0 +1,120 @@
+package io.millrace.compat.program;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.compat.Checkout;
+import io.millrace.compat.ForkedCommand;
+import io.millrace.compat.FreePort;
+import io.millrace.compat.Prerequisite;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the command of the source tree and that of the package. */
+class ProgramIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    /** The first command of an installation creates the AOT caches, which takes minutes while other tests use the processors. */
+    private static final Duration FIRST_COMMAND_TIMEOUT = Duration.ofMinutes(8);
+
+    private static final String LINE = "hello\n";
+
+    /** The server socket stands for a broker that accepts connections but never answers. */
+    @Test
+    void produceReportsUnwrittenLinesWhenStoppedBeforeTheBrokerAnswers() throws IOException {
+        try (var unresponsive = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            unresponsive.setSoTimeout(Math.toIntExact(TIMEOUT.toMillis()));
+            var producing = ForkedCommand.of(
+                            Checkout.root().resolve("millrace").toString(),
+                            "produce",
+                            "greetings",
+                            "--bootstrap",
+                            "127.0.0.1:" + unresponsive.getLocalPort())
+                    .input(LINE)
+                    .start();
+            try (var connection = unresponsive.accept()) {
+                assertThat(connection.isConnected()).isTrue();
+                await().atMost(TIMEOUT)
+                        .until(() -> stdinPosition(producing.process().pid()) == LINE.length());
+                assertThat(producing.process().toHandle().destroy()).isTrue();
+                var result = producing.result(TIMEOUT);
+                assertThat(result.exitCode()).isEqualTo(1);
+                assertThat(result.err()).contains("0 records").contains("Line 1 was not written");
+            }
+        }
+    }
+
+    @Test
+    void archiveRunsFromAnyDirectory(@TempDir Path directory) {
+        Path archive = archive();
+        Prerequisite.file(archive, "the package (build it with: mvn package -DskipTests)");
+        ForkedCommand.of("tar", "-xzf", archive.toString(), "-C", directory.toString())
+                .run()
+                .assertSucceeded();
+        String millrace = onlyFolder(directory).resolve("bin/millrace").toString();
+        ForkedCommand.of(millrace, "--version")
+                .timeout(FIRST_COMMAND_TIMEOUT)
+                .run()
+                .assertSucceeded();
+        String address = "127.0.0.1:" + FreePort.next();
+        var broker = ForkedCommand.of(
+                        millrace,
+                        "start",
+                        "--listen",
+                        address,
+                        "--data",
+                        directory.resolve("data").toString())
+                .start();
+        try {
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            !broker.process().isAlive() || broker.outSoFar().contains(address));
+            ForkedCommand.of(millrace, "produce", "greetings", "--bootstrap", address)
+                    .input("hello\n")
+                    .run()
+                    .assertSucceeded();
+            var consumed = ForkedCommand.of(millrace, "consume", "greetings", "--count", "1", "--bootstrap", address)
+                    .run()
+                    .assertSucceeded();
+            assertThat(consumed.lines()).isEqualTo(List.of("hello"));
+            assertThat(broker.process().toHandle().destroy()).isTrue();
+            broker.result(TIMEOUT).assertSucceeded();
+        } finally {
+            broker.process().destroyForcibly();
+        }
+    }
+
+    /** Returns the position of a process in its standard input, which is a file. */
+    private static long stdinPosition(long pid) throws IOException {
+        return Files.readAllLines(Path.of("/proc/" + pid + "/fdinfo/0")).stream()
+                .filter(line -> line.startsWith("pos:"))
+                .mapToLong(line -> Long.parseLong(line.substring(4).strip()))
+                .sum();
+    }
+
+    private static Path archive() {
+        return list(Checkout.root().resolve("packages/distribution/target")).stream()
+                .filter(file -> file.toString().endsWith(".tar.gz"))
+                .findFirst()
+                .orElse(Path.of("packages/distribution/target/millrace.tar.gz"));
+    }
+
+    private static Path onlyFolder(Path directory) {
+        return list(directory).getFirst();
+    }
+
+    private static List<Path> list(Path directory) {
+        try (var files = Files.list(directory)) {
+            return files.toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -645,6 +645,12 @@
       <!-- Runs the tests of a finished build, without compiling or checking it again. check uses it. -->
       <id>built</id>
       <properties>
+        <archive.skip>true</archive.skip>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <exec.skip>true</exec.skip>
+        <license.skipAddThirdParty>true</license.skipAddThirdParty>
+        <maven.clean.skip>true</maven.clean.skip>
+        <maven.resources.skip>true</maven.resources.skip>
         <spotless.check.skip>true</spotless.check.skip>
         <checkstyle.skip>true</checkstyle.skip>
         <enforcer.skip>true</enforcer.skip>

@@ -88,12 +88,14 @@ class LauncherTest {
     }
 
     @Test
-    void missingMavenIsReportedWithInstallCommand(@TempDir Path bare) throws Exception {
+    void buildsWithTheMavenWrapperIfMavenIsMissing(@TempDir Path bare) throws Exception {
         var withoutMaven = new Sandbox(bare.toRealPath());
+        withoutMaven.withMavenAt(withoutMaven.clone.resolve("mvnw"));
+
         Finished finished = withoutMaven.run(withoutMaven.clone.resolve("millrace"), "start");
 
-        assertThat(finished.exitCode()).isEqualTo(1);
-        assertThat(finished.err().lines()).singleElement().asString().contains("apt install maven");
+        assertThat(finished.exitCode()).as(finished.err()).isZero();
+        assertThat(withoutMaven.callCount("mvn")).isEqualTo(1);
     }
 
     @Test

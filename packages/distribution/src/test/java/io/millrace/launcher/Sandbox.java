@@ -33,7 +33,7 @@ final class Sandbox {
         path = Files.createDirectories(root.resolve("path"));
         jdk = fakeJdk("jdk", "25.0.1");
         Files.createDirectories(clone.resolve("bin"));
-        for (String script : List.of("millrace", "bin/find-jdk")) {
+        for (String script : List.of("millrace", "bin/find-jdk", "bin/maven")) {
             Files.copy(REPOSITORY.resolve(script), clone.resolve(script));
         }
         write("pom.xml", "<project/>");
@@ -49,9 +49,13 @@ final class Sandbox {
         environment.put("MILLRACE_AOT", "never");
     }
 
+    Sandbox withMaven() {
+        return withMavenAt(path.resolve("mvn"));
+    }
+
     /** Adds a Maven that creates jars, or fails if the file {@code broken} exists. */
-    Sandbox withMaven() throws IOException {
-        script(path.resolve("mvn"), """
+    Sandbox withMavenAt(Path program) {
+        script(program, """
             echo "$@" >> %1$s/mvn.calls
             if [ -e %1$s/broken ]; then
               echo '[ERROR] Broker.java:[1,7] not a statement'

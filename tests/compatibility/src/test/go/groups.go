@@ -25,6 +25,10 @@ func member(o operation) {
 		if err := group.Consume(stopping, []string{o.Topic}, handler{o, client}); err != nil {
 			log.Print(err)
 			time.Sleep(200 * time.Millisecond)
+			// After a failed connection, Consume would try the same coordinator again.
+			if err := client.RefreshCoordinator(o.Group); err != nil {
+				log.Print(err)
+			}
 		}
 	}
 	check(group.Close())

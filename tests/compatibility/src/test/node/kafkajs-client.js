@@ -38,20 +38,12 @@ export function errorCode (failure) {
   return inner.code ?? (inner.cause && errorCode(inner.cause))
 }
 
-// Ignores commits that fail after a rebalance, which kafkajs also starts when a leader or the coordinator moves. The next owner of the
-// partition reads the records again.
-function ignoreAfterRebalance (failure) {
-  const late = ['ILLEGAL_GENERATION', 'REBALANCE_IN_PROGRESS', 'UNKNOWN_MEMBER_ID', 'NOT_COORDINATOR_FOR_GROUP']
-  if (!late.includes(failure.cause?.type)) throw failure
-  console.error(failure)
-}
-
 const text = data => (data === null || data === undefined ? null : data.toString())
 const textOfEach = headers => Object.fromEntries(Object.entries(headers ?? {}).map(([k, v]) => [k, text(v)]))
 
 export class Client {
   constructor (bootstrap, login) {
-    const base = { brokers: bootstrap.split(','), logLevel: logLevel.NOTHING, connectionTimeout: 30000 }
+    const base = { brokers: bootstrap.split(','), logLevel: logLevel.WARN, connectionTimeout: 30000 }
     if (login) {
       const { username, password, ca } = login
       Object.assign(base, { ssl: { ca }, sasl: { mechanism: 'scram-sha-512', username, password } })
@@ -155,11 +147,13 @@ export class Client {
     await consumer.subscribe({ topic, fromBeginning: true })
     await consumer.run({
       autoCommit: false,
-      eachBatch: async ({ batch: { partition, messages } }) => {
+      eachBatch: async ({ batch: { partition, messages }, commitOffsetsIfNecessary }) => {
         const offset = String(Number(messages.at(-1).offset) + 1)
         const values = messages.map(m => text(m.value))
         emit({ received: values })
-        await consumer.commitOffsets([{ topic, partition, offset }]).catch(ignoreAfterRebalance)
+        // A failure must reach kafkajs, which then joins the group again. Only a completed join tells it where to send commits.
+        // consumer.commitOffsets() would wrap the failure in one that ends the consumer.
+        await commitOffsetsIfNecessary({ topics: [{ topic, partitions: [{ partition, offset }] }] })
         emit({ committed: values })
       }
     })

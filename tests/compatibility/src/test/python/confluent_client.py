@@ -1,5 +1,6 @@
 """confluent-kafka, a Python client based on librdkafka."""
 import functools
+import sys
 import time
 
 import confluent_kafka
@@ -174,6 +175,7 @@ class Client:
                 consumer.commit(asynchronous=False)
                 return
             except confluent_kafka.KafkaException as failure:
+                print(failure, file=sys.stderr)
                 if error_code(failure) in late:
                     return
                 if not self.is_temporary(failure.args[0]):

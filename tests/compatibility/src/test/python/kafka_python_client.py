@@ -1,4 +1,6 @@
 """kafka-python, a client in pure Python."""
+import sys
+
 import kafka
 from kafka.admin import ConfigResource, ConfigResourceType, NewPartitions, NewTopic
 from kafka.errors import BrokerResponseError as BrokerError
@@ -35,7 +37,10 @@ class Client:
 
     def sender(self, topic):
         """Returns a function that produces pairs of partition and value, and waits for their acknowledgements."""
-        producer = kafka.KafkaProducer(**self.connection, acks="all", retries=1000, compression_type="gzip")
+        # Whatever the retries, a record expires if its partition has no reachable leader for request_timeout_ms.
+        producer = kafka.KafkaProducer(
+            **self.connection, acks="all", retries=1000, request_timeout_ms=120_000, compression_type="gzip"
+        )
 
         def send(records):
             for sent in [producer.send(topic, value.encode(), partition=partition) for partition, value in records]:
@@ -129,8 +134,8 @@ class Client:
         """Ignores commits that fail after a rebalance. The next owner of the partition reads the records again."""
         try:
             consumer.commit()
-        except kafka.errors.CommitFailedError:
-            pass
+        except kafka.errors.CommitFailedError as failure:
+            print(failure, file=sys.stderr)
 
     def committed(self, group, topic, partitions):
         offsets = self.admin().list_consumer_group_offsets(group)

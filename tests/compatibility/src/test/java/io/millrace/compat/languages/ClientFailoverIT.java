@@ -17,13 +17,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -80,6 +79,9 @@ final class ClientFailoverIT {
                 restartBrokersInTurn(cluster);
                 killBootstrapBroker(cluster);
                 loads.forEach((name, load) -> assertStoredAndCommitted(cluster, name, load));
+            } catch (RuntimeException | AssertionError e) {
+                throw new AssertionError(
+                        e + "\n" + describeClients() + cluster.brokers().recentLogs(), e);
             } finally {
                 loads.values().forEach(Load::close);
             }
@@ -167,23 +169,24 @@ final class ClientFailoverIT {
         if (!cluster.brokers().broker(BOOTSTRAP_BROKER).isAlive()) {
             waiting.remove("kafkajs"); // if its consumer restarts itself, it forgets the other brokers
         }
-        try {
-            Awaitility.await("progress after " + fault)
-                    .atMost(STUCK_AFTER)
-                    .pollInterval(Duration.ofMillis(300))
-                    .until(() -> {
-                        loads.values().forEach(load -> load.processes().forEach(Driver.Member::assertRunning));
-                        waiting.entrySet().removeIf(each -> hasDelivered(each.getKey(), each.getValue()));
-                        return waiting.isEmpty();
-                    });
-        } catch (ConditionTimeoutException e) {
-            var clients = new StringBuilder();
-            waiting.forEach((name, count) -> clients.append(describe(name, count)));
-            throw new AssertionError(
-                    "Clients are stuck or miss records after " + fault + ":\n" + clients
-                            + cluster.brokers().recentLogs(),
-                    e);
-        }
+        await("progress after " + fault).untilAsserted(() -> {
+            waiting.entrySet().removeIf(each -> hasDelivered(each.getKey(), each.getValue()));
+            assertThat(waiting)
+                    .as("clients, and the records that they have to deliver")
+                    .isEmpty();
+        });
+    }
+
+    /** Returns a wait that fails as soon as a client has ended. */
+    private ConditionFactory await(String condition) {
+        return Awaitility.await(condition)
+                .atMost(STUCK_AFTER)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(300))
+                .failFast(() -> loads.forEach(
+                        (name, load) -> assertThat(load.processes().stream().allMatch(Driver.Member::isRunning))
+                                .as("%s is running", name)
+                                .isTrue()));
     }
 
     private boolean hasDelivered(String name, int count) {
@@ -193,19 +196,19 @@ final class ClientFailoverIT {
                 && without(acknowledged.subList(0, count), load.received()).isEmpty();
     }
 
-    private String describe(String name, int count) {
-        var load = JavaClients.at(loads, name);
-        var missing = without(load.acknowledged(), load.received());
-        return "%s: %d records are acknowledged, at least %d were expected. The consumer lacks %d, beginning with %s.\n%s\n"
-                .formatted(
-                        name,
-                        load.acknowledged().size(),
-                        count,
-                        missing.size(),
-                        missing.stream().limit(10).toList(),
-                        load.processes().stream()
-                                .map(Driver.Member::recentErrors)
-                                .collect(Collectors.joining("\n")));
+    private String describeClients() {
+        var text = new StringBuilder();
+        loads.forEach((name, load) -> {
+            var missing = without(load.acknowledged(), load.received());
+            text.append("--- %s: %d records are acknowledged. The consumer lacks %d, beginning with %s.\n"
+                    .formatted(
+                            name,
+                            load.acknowledged().size(),
+                            missing.size(),
+                            missing.stream().limit(10).toList()));
+            load.processes().forEach(each -> text.append(each.recentErrors()).append('\n'));
+        });
+        return text.toString();
     }
 
     private static List<String> without(List<String> values, List<String> others) {
@@ -213,10 +216,9 @@ final class ClientFailoverIT {
         return values.stream().filter(value -> !known.contains(value)).toList();
     }
 
-    private static void assertStoredAndCommitted(SecuredCluster cluster, String name, Load load) {
+    private void assertStoredAndCommitted(SecuredCluster cluster, String name, Load load) {
         var acknowledged = load.acknowledged();
-        Awaitility.await(name + " receives all acknowledged records")
-                .atMost(STUCK_AFTER)
+        await(name + " receives all acknowledged records")
                 .untilAsserted(
                         () -> assertThat(without(acknowledged, load.received())).isEmpty());
         var stored = cluster.clients().readAll(name, Load.PARTITIONS).stream()
@@ -228,8 +230,7 @@ final class ClientFailoverIT {
         if (IDEMPOTENT.contains(name)) {
             assertThat(stored).as("records of %s", name).doesNotHaveDuplicates();
         }
-        Awaitility.await(name + " commits its offsets")
-                .atMost(STUCK_AFTER)
+        await(name + " commits its offsets")
                 .untilAsserted(() -> assertThat(committedRecords(cluster, name)).isGreaterThanOrEqualTo(stored.size()));
     }
 

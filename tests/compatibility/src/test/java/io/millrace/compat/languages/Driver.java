@@ -140,9 +140,13 @@ record Driver(List<String> command, Path directory, String bootstrap) {
                     .failFast(this::assertRunning);
         }
 
+        boolean isRunning() {
+            return running.process().isAlive();
+        }
+
         /** Fails with the member's output if it has ended. */
-        void assertRunning() {
-            if (!running.process().isAlive()) {
+        private void assertRunning() {
+            if (!isRunning()) {
                 var result = running.result(Duration.ofSeconds(1));
                 throw new AssertionError("the member ended: " + result.describe());
             }
@@ -151,7 +155,7 @@ record Driver(List<String> command, Path directory, String bootstrap) {
         /** The last lines of the error output. */
         String recentErrors() {
             var lines = running.errSoFar().lines().toList();
-            return String.join("\n", lines.subList(Math.max(0, lines.size() - 15), lines.size()));
+            return String.join("\n", lines.subList(Math.max(0, lines.size() - 30), lines.size()));
         }
 
         /** Stops the member with SIGTERM, so that it leaves the group. */
@@ -167,7 +171,7 @@ record Driver(List<String> command, Path directory, String bootstrap) {
 
         @Override
         public void close() {
-            if (running.process().isAlive()) {
+            if (isRunning()) {
                 running.process().destroyForcibly();
                 running.result(Duration.ofSeconds(10));
             }

@@ -54,49 +54,9 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>picocli</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <!-- Maven itself may run on an older Java -->
-              <executable>bash</executable>
-              <arguments>
-                <argument>-c</argument>
-                <argument>exec "$(../../bin/find-jdk)/bin/java" "$0" "$@"</argument>
-                <argument>-classpath</argument>
-                <classpath/>
-                <argument>io.millrace.build.ClassFileUpgrade</argument>
-                <argument>picocli.CommandLine</argument>
-                <argument>${project.build.directory}/picocli-${picocli.version}-upgraded.jar</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
         <version>3.7.1</version>
         <executions>
-          <execution>
-            <id>ratis-thirdparty</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <descriptors>
-                <descriptor>src/main/assembly/ratis-thirdparty.xml</descriptor>
-              </descriptors>
-              <finalName>ratis-thirdparty</finalName>
-              <attach>false</attach>
-            </configuration>
-          </execution>
           <execution>
             <id>program</id>
             <phase>package</phase>

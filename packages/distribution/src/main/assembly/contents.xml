@@ -7,12 +7,6 @@
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
-      <excludes>
-        <!-- see ratis-thirdparty.xml -->
-        <exclude>org.apache.ratis:ratis-thirdparty-misc</exclude>
-        <!-- see ClassFileUpgrade -->
-        <exclude>info.picocli:picocli</exclude>
-      </excludes>
     </dependencySet>
     <!-- Netty and JNA would copy their libraries to temporary files at each start. -->
     <dependencySet>
@@ -39,14 +33,6 @@
     </fileSet>
   </fileSets>
   <files>
-    <file>
-      <source>${project.build.directory}/picocli-${picocli.version}-upgraded.jar</source>
-      <outputDirectory>lib</outputDirectory>
-    </file>
-    <file>
-      <source>${project.build.directory}/ratis-thirdparty-trimmed.jar</source>
-      <outputDirectory>lib</outputDirectory>
-    </file>
     <file>
       <source>${project.basedir}/../../millrace</source>
       <outputDirectory>bin</outputDirectory>

@@ -52,7 +52,6 @@ class LayersTest {
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(location -> !location.contains("/io/millrace/build/"))
             .importPackages("io.millrace");
 
     static Stream<String> modules() {

@@ -76,13 +76,12 @@ class CommandsIT {
 
     /** Classes from jars would add a third to the time of a short command. */
     @Test
-    void topicListLoadsItsLibrariesFromTheAotCache() {
+    void topicListLoadsTheKafkaClientFromTheAotCache() {
         var loaded = ForkedCommand.of(commandLine("topic", "list"))
                 .environment("MILLRACE_JAVA_OPTS", "-Xlog:class+load")
                 .run()
                 .assertSucceeded();
         assertThat(loaded.out())
-                .contains(" picocli.CommandLine source: shared objects file")
                 .contains(" org.apache.kafka.clients.admin.KafkaAdminClient source: shared objects file");
     }
 

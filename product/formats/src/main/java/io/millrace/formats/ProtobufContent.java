@@ -1,27 +1,21 @@
 package io.millrace.formats;
 
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /** Reads a Protobuf message without its schema. Fields are named by number, and those of fixed width count as floating point. */
 final class ProtobufContent {
     private static final int DEPTH_MAX = 12;
     /** Higher numbers are valid, but more likely come from another format. */
     private static final int FIELD_NUMBER_MAX = 2_047;
-
-    private static final int TYPE_BITS = 3;
-    private static final int VARINT = 0;
-    private static final int FIXED_64 = 1;
-    private static final int DELIMITED = 2;
-    private static final int FIXED_32 = 5;
 
     private ProtobufContent() {}
 
@@ -30,19 +24,17 @@ final class ProtobufContent {
     }
 
     private static Optional<Object> read(byte[] bytes, int depth) {
-        ByteBuffer input = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+        CodedInputStream input = CodedInputStream.newInstance(bytes);
         Map<Integer, List<Object>> fields = new TreeMap<>();
         try {
-            while (input.hasRemaining()) {
-                int tag = ByteUtils.readUnsignedVarint(input);
-                int number = tag >>> TYPE_BITS;
-                if (number == 0 || number > FIELD_NUMBER_MAX || depth > DEPTH_MAX) {
+            for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+                int number = WireFormat.getTagFieldNumber(tag);
+                if (number > FIELD_NUMBER_MAX || depth > DEPTH_MAX) {
                     return Optional.empty();
                 }
-                fields.computeIfAbsent(number, _ -> new ArrayList<>())
-                        .add(value(tag - (number << TYPE_BITS), input, depth));
+                fields.computeIfAbsent(number, _ -> new ArrayList<>()).add(value(tag, input, depth));
             }
-        } catch (BufferUnderflowException | IllegalArgumentException otherFormat) {
+        } catch (IOException otherFormat) {
             return Optional.empty();
         }
         Map<String, Object> message = new LinkedHashMap<>();
@@ -51,27 +43,17 @@ final class ProtobufContent {
         return Optional.of(message);
     }
 
-    private static Object value(int type, ByteBuffer input, int depth) {
-        return switch (type) {
-            case VARINT -> {
-                long zigzag = ByteUtils.readVarlong(input);
-                yield Long.valueOf(
-                        (zigzag << 1) ^ (zigzag >> (Long.SIZE - 1))); // int32 and int64 have no zigzag encoding
-            }
-            case FIXED_64 -> input.getDouble();
-            case FIXED_32 -> Double.valueOf(input.getFloat());
-            case DELIMITED -> delimited(input, depth);
-            default -> throw new IllegalArgumentException("Unknown wire type " + type);
+    private static Object value(int tag, CodedInputStream input, int depth) throws IOException {
+        return switch (WireFormat.getTagWireType(tag)) {
+            case WireFormat.WIRETYPE_VARINT -> input.readInt64();
+            case WireFormat.WIRETYPE_FIXED64 -> input.readDouble();
+            case WireFormat.WIRETYPE_FIXED32 -> Double.valueOf(input.readFloat());
+            case WireFormat.WIRETYPE_LENGTH_DELIMITED -> delimited(input.readByteArray(), depth);
+            default -> throw new InvalidProtocolBufferException("Unsupported wire type in the tag " + tag);
         };
     }
 
-    private static Object delimited(ByteBuffer input, int depth) {
-        int length = ByteUtils.readUnsignedVarint(input);
-        if (length < 0 || length > input.remaining()) {
-            throw new BufferUnderflowException();
-        }
-        byte[] bytes = new byte[length];
-        input.get(bytes);
+    private static Object delimited(byte[] bytes, int depth) {
         return TextContent.printable(bytes)
                 .map(Object.class::cast)
                 .or(() -> read(bytes, depth + 1))

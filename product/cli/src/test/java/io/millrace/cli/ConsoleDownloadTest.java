@@ -11,6 +11,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.server.BrokerConfig;
 import io.millrace.server.BrokerServer;
+import java.io.StringWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -80,7 +81,9 @@ class ConsoleDownloadTest {
             assertThat(json.nextFieldName()).isEqualTo("records");
             json.nextToken();
             while (json.nextToken() == JsonToken.START_OBJECT) {
-                records.add(JsonText.write(line -> line.copyCurrentStructure(json)));
+                var record = new StringWriter();
+                JsonText.write(record, line -> line.copyCurrentStructure(json));
+                records.add(record.toString());
             }
         }
         return records;

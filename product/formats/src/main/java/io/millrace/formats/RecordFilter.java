@@ -158,6 +158,7 @@ public final class RecordFilter {
         return switch (content) {
             case null -> NullValue.NULL_VALUE;
             case byte[] bytes -> CelByteString.of(bytes);
+            case Integer small -> small.longValue();
             case BigInteger large -> large.doubleValue();
             case List<?> list -> list.stream().map(RecordFilter::celValue).toList();
             case Map<?, ?> map -> {

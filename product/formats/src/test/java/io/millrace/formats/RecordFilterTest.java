@@ -85,6 +85,11 @@ class RecordFilterTest {
             value = {
                 "83a26964cd0100a16e93ffc0d1fc18a166cb3ff8000000000000; MessagePack; value == {'id': 256, 'n': [-1, null, -1000], 'f': 1.5}",
                 "08960112037465611a020801; Protobuf; value == {'1': 150, '2': 'tea', '3': {'1': 1}}",
+                "08ffffffffffffffffff010d0000c03f080209000000000000d0bf; Protobuf; value == {'1': [-1, 1.5, 2, -0.25]}",
+                "0b08010c; text; size(value) == 4",
+                "80800101; binary; size(value) == 4",
+                "0affffffff07; binary; size(value) == 6",
+                "5b312c393232333337323033363835343737353830385d; JSON; value[0] + 1 == 2 && value[1] > 9e18",
                 "000000000700089601; Protobuf, schema 7; value['1'] == 150",
                 "00000000072206746561; Avro, schema 7; value == [17, 'tea']",
                 "c30101020304050607080674656101; Avro; value == ['tea', -1]",
@@ -96,6 +101,17 @@ class RecordFilterTest {
         byte[] bytes = HexFormat.of().parseHex(hex);
         assertThat(DecodedBytes.guess(ByteBuffer.wrap(bytes)).format()).isEqualTo(format);
         assertThat(RecordFilter.compile(condition).matches(withValue(bytes))).isTrue();
+    }
+
+    @Test
+    void leavesDeeplyNestedProtobufMessagesAsBytes() {
+        String hex = "0801";
+        for (int depth = 0; depth < 13; depth++) {
+            hex = "0a%02x%s".formatted(hex.length() / 2, hex);
+        }
+        assertThat(RecordFilter.compile("value" + "['1']".repeat(13) + " == b'\\x08\\x01'")
+                        .matches(withValue(HexFormat.of().parseHex(hex))))
+                .isTrue();
     }
 
     @Test

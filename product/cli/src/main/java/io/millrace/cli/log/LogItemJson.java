@@ -1,10 +1,12 @@
 package io.millrace.cli.log;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.millrace.cli.decode.Decoded;
 import io.millrace.cli.decode.RecordDecoder;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.record.ByteText;
 import io.millrace.storage.inspect.LogItem;
+import java.io.IOException;
 import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -19,19 +21,24 @@ final class LogItemJson {
     private LogItemJson() {}
 
     static String of(LogItem item) {
-        return JsonText.of(toJson(item, RecordDecoder.NONE));
+        return JsonText.of(toJson(item));
     }
 
-    /** Writes one record at a time, because the text of a batch takes several times its size. */
     static void write(LogItem item, RecordDecoder decoder, Writer out) {
-        JsonText.write(out, json -> JsonText.writeValue(json, toJson(item, decoder)));
+        JsonText.write(out, json -> {
+            if (item instanceof LogItem.Batch batch && batch.bytes() != null) {
+                writeWithRecords(batch, decoder, json);
+            } else {
+                json.writePOJO(toJson(item));
+            }
+        });
     }
 
-    private static Map<String, @Nullable Object> toJson(LogItem item, RecordDecoder decoder) {
+    private static Map<String, @Nullable Object> toJson(LogItem item) {
         return switch (item) {
             case LogItem.File file ->
                 JsonText.object("type", "file", "path", file.path().toString(), "size", file.sizeInBytes());
-            case LogItem.Batch batch -> batch(batch, decoder);
+            case LogItem.Batch batch -> batch(batch);
             case LogItem.OffsetEntry entry ->
                 JsonText.object("type", "offsetEntry", "offset", entry.offset(), "position", entry.position());
             case LogItem.TimeEntry entry ->
@@ -75,21 +82,28 @@ final class LogItemJson {
         };
     }
 
-    /** The field "records" is the number of records, or the records themselves if they were read. */
-    private static Map<String, @Nullable Object> batch(LogItem.Batch batch, RecordDecoder decoder) {
+    private static Map<String, @Nullable Object> batch(LogItem.Batch batch) {
         Map<String, @Nullable Object> fields = JsonText.object("type", "batch");
         fields.putAll(BatchContents.headerFields(batch));
-        if (batch.bytes() != null) {
-            fields.put("recordCount", fields.remove("records"));
-            JsonText.Content records = json -> {
-                json.writeStartArray();
-                BatchContents.forEachRecord(
-                        batch, record -> JsonText.writeValue(json, record(record, decoder.decode(record))));
-                json.writeEndArray();
-            };
-            fields.put("records", records);
-        }
         return fields;
+    }
+
+    /**
+     * Puts the records into the field "records", which otherwise has their number. Writes one at a time, because the text of a batch takes
+     * several times its size.
+     */
+    private static void writeWithRecords(LogItem.Batch batch, RecordDecoder decoder, JsonGenerator json)
+            throws IOException {
+        Map<String, @Nullable Object> fields = batch(batch);
+        fields.put("recordCount", fields.remove("records"));
+        json.writeStartObject();
+        for (var field : fields.entrySet()) {
+            json.writePOJOField(field.getKey(), field.getValue());
+        }
+        json.writeArrayFieldStart("records");
+        BatchContents.forEachRecord(batch, record -> json.writePOJO(record(record, decoder.decode(record))));
+        json.writeEndArray();
+        json.writeEndObject();
     }
 
     private static Map<String, @Nullable Object> record(Record record, Decoded decoded) {

@@ -1,8 +1,11 @@
 package io.millrace.cli.output;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringWriter;
@@ -14,10 +17,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes JSON in one line. */
 public final class JsonText {
-    private static final JsonFactory FACTORY = JsonFactory.builder()
+    private static final JsonMapper MAPPER = JsonMapper.builder()
             .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
             .disable(StreamWriteFeature.AUTO_CLOSE_CONTENT)
             .disable(StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
+            .addModule(new SimpleModule().addSerializer(Reader.class, new JsonSerializer<>() {
+                @Override
+                public void serialize(Reader text, JsonGenerator json, SerializerProvider provider) throws IOException {
+                    json.writeString(text, -1);
+                }
+            }))
             .build();
 
     private JsonText() {}
@@ -31,49 +40,19 @@ public final class JsonText {
         return object;
     }
 
-    /** Maps become objects, lists arrays, readers strings and bytes base64. A {@link Content} writes itself. */
+    /** Maps become objects, lists arrays, readers strings and bytes base64. */
     public static String of(@Nullable Object value) {
-        return write(json -> writeValue(json, value));
-    }
-
-    /** For output that is too frequent to build maps for it. */
-    public static String write(Content content) {
         var text = new StringWriter();
-        write(text, content);
+        write(text, json -> json.writePOJO(value));
         return text.toString();
     }
 
     /** For output that is too large to hold in memory. */
     public static void write(Writer out, Content content) {
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+        try (JsonGenerator json = MAPPER.createGenerator(out)) {
             content.write(json);
         } catch (IOException e) {
             throw new UncheckedIOException("writing JSON", e);
-        }
-    }
-
-    public static void writeValue(JsonGenerator json, @Nullable Object value) throws IOException {
-        switch (value) {
-            case null -> json.writeNull();
-            case Map<?, ?> map -> {
-                json.writeStartObject();
-                for (Map.Entry<?, ?> field : map.entrySet()) {
-                    json.writeFieldName(String.valueOf(field.getKey()));
-                    writeValue(json, field.getValue());
-                }
-                json.writeEndObject();
-            }
-            case Iterable<?> list -> {
-                json.writeStartArray();
-                for (Object element : list) {
-                    writeValue(json, element);
-                }
-                json.writeEndArray();
-            }
-            case byte[] bytes -> json.writeBinary(bytes);
-            case Reader text -> json.writeString(text, -1);
-            case Content content -> content.write(json);
-            default -> json.writePOJO(value);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.monitoring.activity;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.Comparator;
 
 /** The rows of the reports. Their component names are JSON fields. Rates are averages of the last 30 to 60 seconds. */
@@ -127,6 +128,7 @@ public final class ActivityRows {
             String type,
             boolean uncommitted) {
         /** Whether the partition may have records that no lag counts. */
+        @JsonIgnore
         public boolean isLeftOut() {
             return uncommitted && lag != 0;
         }

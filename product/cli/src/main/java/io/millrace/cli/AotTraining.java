@@ -33,7 +33,6 @@ final class AotTraining {
     /** @param args the command that starts the broker */
     public static void main(String[] args) throws IOException, InterruptedException {
         var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
-        ServiceProviders.preselect(System.getProperties());
         var _ = UnknownEnvironmentVariables.warnings(System.getenv());
         Process broker =
                 new ProcessBuilder(args).redirectError(Redirect.INHERIT).start();

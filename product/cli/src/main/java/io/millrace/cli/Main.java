@@ -15,7 +15,6 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        ServiceProviders.preselect(System.getProperties());
         AddressCache.shorten();
         PrintWriter err = writer(new FileOutputStream(FileDescriptor.err));
         printMessages(UnknownEnvironmentVariables.warnings(System.getenv()), err);
@@ -26,15 +25,7 @@ public final class Main {
             printMessages(List.of(lostOutput), err);
             exitCode = ExitCode.FAILED;
         }
-        // Only if necessary, because System.exit opens every jar in its search for a logger.
-        if (exitCode != ExitCode.DONE || otherThreadKeepsJvmAlive()) {
-            System.exit(exitCode);
-        }
-    }
-
-    private static boolean otherThreadKeepsJvmAlive() {
-        return Thread.getAllStackTraces().keySet().stream()
-                .anyMatch(thread -> !thread.isDaemon() && !thread.equals(Thread.currentThread()));
+        System.exit(exitCode);
     }
 
     /** Runs a command and returns its exit code. Output is UTF-8 in every locale. */

@@ -81,7 +81,6 @@ final class StartCommand {
     /** Starts a broker and prints the line that says it is ready. */
     private BrokerServer startBroker(StartOptions options) {
         System.setProperty(ConsoleLogging.LEVEL_PROPERTY, options.logLevel());
-        EarlyInitialization.start();
         BrokerConfig config = config(options);
         try {
             BrokerServer broker = BrokerServer.start(config);

@@ -119,12 +119,6 @@ public final class NetworkServer implements AutoCloseable {
                 this::checkConnections, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
     }
 
-    /** Does the slow part of the first constructor call ahead. */
-    public static void loadTransport() {
-        var _ = Epoll.isAvailable();
-        var _ = PooledByteBufAllocator.DEFAULT;
-    }
-
     /** Serves clients from now on. Until then their connections are closed, as if the broker did not run yet. */
     public void serve(RequestDispatcher dispatcher) {
         service = new RequestService(dispatcher);

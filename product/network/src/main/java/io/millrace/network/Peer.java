@@ -1,7 +1,6 @@
 package io.millrace.network;
 
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The other end of a connection, as far as it has been identified.
@@ -18,15 +17,4 @@ record Peer(KafkaPrincipal principal, boolean mayBeBroker) {
 
     /** The other end of a connection that still has to authenticate. */
     static final Peer UNAUTHENTICATED = new Peer(KafkaPrincipal.ANONYMOUS, false);
-
-    /** Written out, because the generated method would delay the first connection. */
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof Peer peer && mayBeBroker == peer.mayBeBroker && principal.equals(peer.principal);
-    }
-
-    @Override
-    public int hashCode() {
-        return principal.hashCode();
-    }
 }

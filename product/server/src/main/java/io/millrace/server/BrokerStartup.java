@@ -31,6 +31,7 @@ import io.millrace.monitoring.activity.ClusterActivity;
 import io.millrace.monitoring.api.ActivityHandler;
 import io.millrace.monitoring.lag.LeaderLogs;
 import io.millrace.monitoring.telemetry.PushedMetrics;
+import io.millrace.network.NetworkConfig;
 import io.millrace.network.NetworkServer;
 import io.millrace.network.peer.BrokerConnections;
 import io.millrace.protocol.BrokerRequests;
@@ -92,6 +93,9 @@ final class BrokerStartup {
         }
     }
 
+    /** The client port. Its listeners are opened when their addresses are needed. */
+    private record Network(BrokerListeners listeners, PeerConnectionRouter router, NetworkServer server) {}
+
     /** The logs of this broker, and how many connections the limit of open files and the heap leave room for. */
     private record Storage(LocalLogDirs logDirs, TopicSettingsResolver topicSettings, int connectionsMax) {}
 
@@ -135,9 +139,9 @@ final class BrokerStartup {
         if (config.console().isPresent() && !config.console().get().isLoopback()) {
             ConsoleServer.limitConnections();
         }
-        StartingNetwork network = openNetwork();
+        Network network = openNetwork();
         Metadata metadata = openMetadata(network);
-        Storage storage = openStorage(network, metadata);
+        Storage storage = openStorage(metadata);
         CompletableFuture<String> failure = watch(metadata, storage);
         KeysWithoutEffect.warning(config.properties().withoutEffect()).ifPresent(LOG::warn);
         foundClusterIfNew(metadata);
@@ -171,17 +175,14 @@ final class BrokerStartup {
                 startConsole(network, metadata, storage, dispatcher, activity));
     }
 
-    private StartingNetwork openNetwork() throws IOException {
+    private Network openNetwork() throws IOException {
         BrokerListeners listeners = opened.add(new BrokerListeners(config));
         PeerConnectionRouter router = new PeerConnectionRouter(listeners.brokerSockets(), listeners.brokerKey());
-        return new StartingNetwork(
-                listeners,
-                router,
-                NetworkSettings.network(values, !config.hasTlsBetweenBrokers()),
-                settings -> opened.add(new NetworkServer(settings, router, blocking)));
+        NetworkConfig settings = NetworkSettings.network(values, !config.hasTlsBetweenBrokers());
+        return new Network(listeners, router, opened.add(new NetworkServer(settings, router, blocking)));
     }
 
-    private Metadata openMetadata(StartingNetwork network) throws IOException {
+    private Metadata openMetadata(Network network) throws IOException {
         ClusterNode node = openNode(network);
         MetadataLog log = opened.add(node.metadata());
         opened.add(node);
@@ -197,7 +198,7 @@ final class BrokerStartup {
                         brokerId, config.properties().with(BrokerConfigs.NODE_ID, Integer.toString(brokerId))));
     }
 
-    private ClusterNode openNode(StartingNetwork network) throws IOException {
+    private ClusterNode openNode(Network network) throws IOException {
         NodeSettings settings = config.node();
         if (!settings.isMember()) {
             return ClusterNode.openStandalone(settings, network.router());
@@ -222,9 +223,9 @@ final class BrokerStartup {
         }
     }
 
-    private Storage openStorage(StartingNetwork network, Metadata metadata) throws IOException {
+    private Storage openStorage(Metadata metadata) throws IOException {
         FileDescriptors descriptors =
-                FileDescriptors.ofProcess(config.directories().size(), network.unopenedEventLoops());
+                FileDescriptors.ofProcess(config.directories().size());
         TopicSettingsResolver settings = new TopicSettingsResolver(metadata.brokerId(), metadata.config());
         LocalLogDirs logDirs = LocalLogDirs.open(
                 config,
@@ -240,8 +241,7 @@ final class BrokerStartup {
                 Math.min(descriptors.connections(), metadata.memory().connectionsMax()));
     }
 
-    private Brokers openBrokers(StartingNetwork network, Metadata metadata, Storage storage) {
-        network.awaitNetty();
+    private Brokers openBrokers(Network network, Metadata metadata, Storage storage) {
         BrokerConnections connections = opened.add(new BrokerConnections(
                 new BrokerAddresses(metadata.brokerId(), metadata.log()::image, network.listeners()::firstAddress),
                 network.listeners().brokerTls(),
@@ -310,7 +310,7 @@ final class BrokerStartup {
     }
 
     /** Registers the broker. Returns the file with client properties, if one has been written for the first user. */
-    private Optional<Path> register(StartingNetwork network, Metadata metadata, Storage storage) throws IOException {
+    private Optional<Path> register(Network network, Metadata metadata, Storage storage) throws IOException {
         if (config.listeners().stream().anyMatch(listener -> listener.port() == 0)) {
             network.listeners().open(network.server());
         }
@@ -342,7 +342,7 @@ final class BrokerStartup {
      * topics.
      */
     private void follow(
-            StartingNetwork network,
+            Network network,
             Metadata metadata,
             Storage storage,
             CoordinatorSetup coordinators,
@@ -376,7 +376,7 @@ final class BrokerStartup {
     }
 
     private RequestDispatcher serve(
-            StartingNetwork network,
+            Network network,
             Metadata metadata,
             Storage storage,
             Brokers brokers,
@@ -410,11 +410,7 @@ final class BrokerStartup {
     }
 
     private CompletableFuture<Optional<InetSocketAddress>> startConsole(
-            StartingNetwork network,
-            Metadata metadata,
-            Storage storage,
-            RequestDispatcher dispatcher,
-            ClusterActivity activity)
+            Network network, Metadata metadata, Storage storage, RequestDispatcher dispatcher, ClusterActivity activity)
             throws IOException {
         if (config.console().isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());

@@ -25,7 +25,6 @@ record FileDescriptors(OpenFileLimits logFiles, int connections) {
     /** For event loops, other brokers, metadata, metrics, and files that are open for a moment. */
     private static final int RESERVED = 64;
 
-    private static final int PER_EVENT_LOOP = 3;
     private static final int LOG_FILES_MIN = 4;
     private static final int CONNECTIONS_MIN = 8;
 
@@ -44,9 +43,9 @@ record FileDescriptors(OpenFileLimits logFiles, int connections) {
                 Math.clamp(7 * eighth, CONNECTIONS_MIN, Integer.MAX_VALUE));
     }
 
-    /** Divides the descriptors of this process, which is going to open some more event loops. */
-    static FileDescriptors ofProcess(int directories, int eventLoops) {
-        return divide(limit(), used() + (long) eventLoops * PER_EVENT_LOOP, directories);
+    /** Divides the descriptors of this process. Its event loops must be open already. */
+    static FileDescriptors ofProcess(int directories) {
+        return divide(limit(), used(), directories);
     }
 
     private static long limit() {

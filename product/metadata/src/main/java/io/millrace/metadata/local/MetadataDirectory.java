@@ -9,6 +9,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -60,17 +61,11 @@ record MetadataDirectory(Path path) {
     }
 
     Path commands(long baseVersion) {
-        return path.resolve("commands-" + padded(baseVersion) + ".log");
+        return path.resolve(String.format(Locale.ROOT, "commands-%020d.log", baseVersion));
     }
 
     Path snapshot(long version) {
-        return path.resolve("snapshot-" + padded(version) + ".image");
-    }
-
-    /** A formatter would load locale data during startup. */
-    private static String padded(long version) {
-        String digits = Long.toString(version);
-        return "0".repeat(20 - digits.length()) + digits;
+        return path.resolve(String.format(Locale.ROOT, "snapshot-%020d.image", version));
     }
 
     Path identity() {

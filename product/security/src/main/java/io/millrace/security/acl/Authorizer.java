@@ -40,13 +40,6 @@ public final class Authorizer {
         public Settings {
             superUsers = Set.copyOf(superUsers);
         }
-
-        /** As {@code equals}, whose first call for a record would cost 30 ms of the broker's start. */
-        private boolean isSameAs(Settings other) {
-            return superUsers.equals(other.superUsers)
-                    && allowIfNoAclFound == other.allowIfNoAclFound
-                    && areBrokersAnonymous == other.areBrokersAnonymous;
-        }
     }
 
     /** Guarded by this object. */
@@ -105,7 +98,7 @@ public final class Authorizer {
 
     /** Uses these settings from now on. */
     public synchronized void configure(Settings settings) {
-        if (!settings.isSameAs(state.settings)) {
+        if (!settings.equals(state.settings)) {
             state = new State(state.acls, isEnforcedByCluster, settings);
         }
     }

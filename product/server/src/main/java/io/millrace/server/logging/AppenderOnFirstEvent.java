@@ -7,7 +7,10 @@ import ch.qos.logback.core.AppenderBase;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Creates another appender when the first event arrives. Time zones and rolling files are slow to load, and the broker's start needs neither. */
+/**
+ * Creates another appender when the first event arrives. The broker already serves clients when the audit log starts, so its logger must
+ * accept events without waiting for the file.
+ */
 final class AppenderOnFirstEvent extends AppenderBase<ILoggingEvent> {
     private final Supplier<Appender<ILoggingEvent>> factory;
     private @Nullable Appender<ILoggingEvent> created;

@@ -2,11 +2,10 @@ package io.millrace.server.logging;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.PatternLayout;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
-import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.Locale;
 import java.util.Optional;
@@ -41,18 +40,14 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
             // broker once.
             context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
         }
-        root.addAppender(new AppenderOnFirstEvent(context, () -> stderrAppender(context)));
+        root.addAppender(stderrAppender(context));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
     private static ConsoleAppender<ILoggingEvent> stderrAppender(LoggerContext context) {
-        var layout = new PatternLayout();
-        layout.setContext(context);
-        layout.setPattern(PATTERN);
-        layout.start();
-        var encoder = new LayoutWrappingEncoder<ILoggingEvent>();
+        var encoder = new PatternLayoutEncoder();
         encoder.setContext(context);
-        encoder.setLayout(layout);
+        encoder.setPattern(PATTERN);
         encoder.start();
         var appender = new ConsoleAppender<ILoggingEvent>();
         appender.setContext(context);

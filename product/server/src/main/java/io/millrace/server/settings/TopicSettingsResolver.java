@@ -130,14 +130,11 @@ public final class TopicSettingsResolver implements TopicSettingsSource {
     }
 
     private static int level(@Nullable CompressionType compression, ConfigValues values) {
-        if (compression == null) {
-            return 0;
-        }
-        return switch (compression) { // a switch with "case null" would cost 50 ms of the broker's start
+        return switch (compression) {
             case GZIP -> values.intValue(TopicConfig.COMPRESSION_GZIP_LEVEL_CONFIG);
             case LZ4 -> values.intValue(TopicConfig.COMPRESSION_LZ4_LEVEL_CONFIG);
             case ZSTD -> values.intValue(TopicConfig.COMPRESSION_ZSTD_LEVEL_CONFIG);
-            default -> 0;
+            case null, default -> 0;
         };
     }
 

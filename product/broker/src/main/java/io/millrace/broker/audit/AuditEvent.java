@@ -1,12 +1,20 @@
 package io.millrace.broker.audit;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** Builds the line of one event as a JSON object. Not thread-safe. */
 final class AuditEvent {
-    private static final char FIRST_PRINTABLE = ' ';
+    /** Not an ObjectMapper: the first event may come from an event loop, which would wait for its setup. */
+    private static final JsonFactory JSON = new JsonFactory();
 
-    private final StringBuilder fields = new StringBuilder();
+    private final Map<String, String> fields = new LinkedHashMap<>();
 
     /** @param principal empty if it is not known */
     AuditEvent(String event, String principal, String address) {
@@ -18,29 +26,31 @@ final class AuditEvent {
     }
 
     AuditEvent with(String name, String value) {
-        fields.append(",\"").append(name).append("\":\"");
-        value.chars().forEach(each -> appendEscaped((char) each));
-        fields.append('"');
+        fields.put(name, value);
         return this;
     }
 
-    private void appendEscaped(char character) {
-        if (character == '"' || character == '\\') {
-            fields.append('\\').append(character);
-        } else if (character < FIRST_PRINTABLE) {
-            fields.append("\\u%04x".formatted((int) character));
-        } else {
-            fields.append(character);
-        }
-    }
-
-    /** The event without its time, which is the same for a repetition. */
+    /** The event at a fixed time, so that a repetition has the same text. */
     String text() {
-        return fields.toString();
+        return line(Instant.EPOCH, 0);
     }
 
     /** @param suppressed number of events before this one that have no line of their own */
     String line(Instant time, int suppressed) {
-        return "{\"time\":\"" + time + '"' + fields + (suppressed == 0 ? "" : ",\"suppressed\":" + suppressed) + '}';
+        var line = new StringWriter();
+        try (JsonGenerator json = JSON.createGenerator(line)) {
+            json.writeStartObject();
+            json.writeStringField("time", time.toString());
+            for (var field : fields.entrySet()) {
+                json.writeStringField(field.getKey(), field.getValue());
+            }
+            if (suppressed != 0) {
+                json.writeNumberField("suppressed", suppressed);
+            }
+            json.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot write an audit event as JSON", e);
+        }
+        return line.toString();
     }
 }

@@ -17,7 +17,7 @@ class AuditEventTest {
         AuditEvent event = new AuditEvent("denied", "User:a\"b\\", "10.0.0.1").with("resource", "topic x\n{");
         assertThat(event.line(Instant.EPOCH, 2))
                 .isEqualTo("{\"time\":\"1970-01-01T00:00:00Z\",\"event\":\"denied\",\"principal\":\"User:a\\\"b\\\\\","
-                        + "\"address\":\"10.0.0.1\",\"resource\":\"topic x\\u000a{\",\"suppressed\":2}");
+                        + "\"address\":\"10.0.0.1\",\"resource\":\"topic x\\n{\",\"suppressed\":2}");
     }
 
     @Test

@@ -1,8 +1,6 @@
 package io.millrace.cli;
 
 import io.millrace.cli.acl.AclCommand;
-import io.millrace.cli.backup.BackupCommand;
-import io.millrace.cli.backup.RestoreCommand;
 import io.millrace.cli.bench.BenchCommand;
 import io.millrace.cli.cluster.ClusterCommand;
 import io.millrace.cli.command.CommandGroup;
@@ -12,7 +10,9 @@ import io.millrace.cli.context.ContextCommand;
 import io.millrace.cli.doctor.DoctorCommand;
 import io.millrace.cli.group.GroupCommand;
 import io.millrace.cli.log.LogCommand;
-import io.millrace.cli.migrate.MigrateCommand;
+import io.millrace.cli.migration.BackupCommand;
+import io.millrace.cli.migration.MigrateCommand;
+import io.millrace.cli.migration.RestoreCommand;
 import io.millrace.cli.quota.QuotaCommand;
 import io.millrace.cli.record.ConsumeCommand;
 import io.millrace.cli.record.ProduceCommand;

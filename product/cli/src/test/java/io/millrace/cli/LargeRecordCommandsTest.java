@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.transfer.records.LocalCluster;
+import io.millrace.cli.migration.LocalCluster;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-/** Copies topics, groups and policies between clusters, and to and from backups. */
+/** Copies topics, groups and policies between clusters, and to and from backups. This package has what all parts tell their caller. */
 @NullMarked
 package io.millrace.migration;
 

@@ -1,6 +1,7 @@
 package io.millrace.cli.acl;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.migration.admin.SuperUsers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

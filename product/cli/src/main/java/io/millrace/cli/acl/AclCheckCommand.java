@@ -2,6 +2,7 @@ package io.millrace.cli.acl;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
+import io.millrace.migration.admin.SuperUsers;
 import io.millrace.security.acl.AclDecision;
 import io.millrace.security.acl.Authorizer;
 import io.millrace.security.acl.Principals;

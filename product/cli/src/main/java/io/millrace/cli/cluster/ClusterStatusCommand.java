@@ -1,11 +1,11 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.cli.acl.SuperUsers;
 import io.millrace.cli.cluster.ClusterDescription.Broker;
 import io.millrace.cli.cluster.ClusterDescription.QuorumRole;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
+import io.millrace.migration.admin.SuperUsers;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

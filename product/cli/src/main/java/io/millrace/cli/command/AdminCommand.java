@@ -1,11 +1,9 @@
 package io.millrace.cli.command;
 
 import io.millrace.metadata.config.KeysWithoutEffect;
-import java.util.Objects;
+import io.millrace.migration.admin.AdminResponses;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
@@ -33,23 +31,9 @@ public abstract class AdminCommand extends ResultCommand {
                 .ifPresent(warning -> err().println("millrace: " + warning));
     }
 
-    /**
-     * Waits for a response and throws its failure without the {@link ExecutionException} around it.
-     *
-     * @param future null, as the client's maps return it, for a key that was not requested
-     */
+    /** See {@link AdminResponses#await}. */
     public static <T> T await(@Nullable KafkaFuture<T> future) {
-        try {
-            return Objects.requireNonNull(future, "not requested").get();
-        } catch (ExecutionException e) {
-            if (CommandErrors.unwrapped(e) instanceof RuntimeException cause) {
-                throw cause;
-            }
-            throw new KafkaException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new KafkaException("interrupted while waiting for the broker", e);
-        }
+        return AdminResponses.await(future);
     }
 
     /** Like {@link #await(KafkaFuture)}, but throws {@code replacement} for a failure of type {@code notFound}. */

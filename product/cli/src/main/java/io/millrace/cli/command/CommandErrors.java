@@ -1,7 +1,7 @@
 package io.millrace.cli.command;
 
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
+import io.millrace.migration.MigrationException;
+import io.millrace.migration.admin.AdminResponses;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
@@ -18,10 +18,11 @@ public final class CommandErrors {
     private CommandErrors() {}
 
     public static CliException explain(Throwable failure) {
-        Throwable cause = unwrapped(failure);
+        Throwable cause = AdminResponses.unwrapped(failure);
         String message = message(cause);
         return switch (cause) {
             case CliException explained -> explained;
+            case MigrationException e -> failure(exitCode(e.kind()), e, String.valueOf(e.getMessage()));
             case TimeoutException e ->
                 failure(
                         ExitCode.UNREACHABLE,
@@ -87,13 +88,12 @@ public final class CommandErrors {
         };
     }
 
-    /** Removes the exceptions in which futures and constructors of clients wrap the cause. */
-    public static Throwable unwrapped(Throwable failure) {
-        Throwable cause = failure.getCause();
-        boolean isWrapper = failure instanceof ExecutionException
-                || failure instanceof CompletionException
-                || failure.getClass() == KafkaException.class;
-        return isWrapper && cause != null ? unwrapped(cause) : failure;
+    private static int exitCode(MigrationException.Kind kind) {
+        return switch (kind) {
+            case FAILED -> ExitCode.FAILED;
+            case INVALID_ARGUMENT -> ExitCode.USAGE;
+            case NOT_FOUND -> ExitCode.NOT_FOUND;
+        };
     }
 
     private static Throwable rootCause(Throwable failure) {

@@ -6,6 +6,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Terminal;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.ProgressLine;
+import io.millrace.migration.admin.AdminResponses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.CharacterCodingException;
@@ -199,7 +200,7 @@ final class ProduceRun {
     }
 
     private CliException explain(Exception error, long lineNumber) {
-        Throwable cause = CommandErrors.unwrapped(error);
+        Throwable cause = AdminResponses.unwrapped(error);
         // For a partition that the topic lacks, the text begins with "Partition".
         if (cause instanceof TimeoutException
                 && String.valueOf(cause.getMessage()).startsWith("Partition ")) {

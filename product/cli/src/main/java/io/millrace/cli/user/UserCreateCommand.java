@@ -1,9 +1,9 @@
 package io.millrace.cli.user;
 
-import io.millrace.cli.acl.SuperUsers;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.migration.admin.SuperUsers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,0 +1,138 @@
+package io.millrace.cli.migration;
+
+import static io.millrace.cli.command.AdminCommand.await;
+
+import io.millrace.cli.command.BootstrapServers;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.OAuthLocations;
+import io.millrace.cli.command.PropertiesFile;
+import io.millrace.cli.command.StopSignal;
+import io.millrace.migration.live.MigrationRun;
+import io.millrace.migration.records.ClusterLogs;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code millrace migrate}. */
+@Command(
+        name = "migrate",
+        header = "Copy a running Kafka cluster, with the same offsets.",
+        description = """
+        Copies topics with their configuration, records with their offsets and timestamps, and the offsets of groups.
+        Without --topic it also copies ACLs, quotas, dynamic configuration, and the users in --passwords. It follows the
+        source until Ctrl-C, and continues where it stopped when you run it again. It changes nothing in the source.
+
+        To switch over, stop the clients and this command, and run it with --once. When it reports "Ready to switch",
+        start the clients with the new address.\
+        """,
+        footer = OmissionOption.HELP + """
+
+        Examples:
+          millrace migrate --from old:9092 --bootstrap new:9092
+          millrace migrate --from old:9092 --bootstrap new:9092 --once --verify
+          millrace migrate --from old:9093 --from-config old.properties --topic 'a*'\
+        """)
+public final class MigrateCommand extends TransferCommand {
+    @Option(
+            names = "--from",
+            paramLabel = "HOST:PORT",
+            required = true,
+            description = "Address of a broker of the source. --bootstrap is the target.")
+    String from = "";
+
+    @Option(
+            names = "--from-config",
+            paramLabel = "FILE",
+            description = "Properties file for Kafka's Java clients, with the login for the source.")
+    @Nullable
+    Path fromConfig;
+
+    @Option(names = "--once", description = "Copy what the source has now, verify it, and exit.")
+    boolean once;
+
+    @Mixin
+    TopicOptions topics = new TopicOptions();
+
+    @Mixin
+    TargetOptions options = new TargetOptions();
+
+    @Mixin
+    OmissionOption omissions = new OmissionOption();
+
+    @Mixin
+    ClientOptions client = new ClientOptions();
+
+    @Override
+    public Integer call() {
+        if (options.verifyAll && !once) {
+            throw new CliException(ExitCode.USAGE, "--verify compares the records when the copy ends: add --once.");
+        }
+        var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
+        int exitCode = ExitCode.FAILED;
+        try (var target = connect(client);
+                var source = new ClusterLogs(sourceProperties())) {
+            requireTwoClusters(source, target);
+            var migration =
+                    new MigrationRun(source, target, topics.selection(), options.settings(), omissions.allowed, this);
+            signal.onSignal(migration::stop);
+            int reported = printReport(once ? migration.once() : migration.follow());
+            exitCode = once && migration.isStopped() ? ExitCode.FAILED : reported;
+        } finally {
+            signal.finished(exitCode);
+        }
+        return exitCode;
+    }
+
+    /** Takes nothing from the target's properties: the source must not get that login. */
+    private Map<String, Object> sourceProperties() {
+        Map<String, Object> properties = new HashMap<>(Map.of(
+                CommonClientConfigs.CLIENT_ID_CONFIG,
+                "millrace-migrate",
+                CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG,
+                client.timeoutMs(),
+                CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG,
+                client.timeoutMs(),
+                CommonClientConfigs.METRIC_REPORTER_CLASSES_CONFIG,
+                ""));
+        if (fromConfig != null) {
+            properties.putAll(PropertiesFile.read("--from-config", fromConfig));
+        }
+        OAuthLocations.allow(properties);
+        properties.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, from);
+        new BootstrapServers(from).connectionError().ifPresent(error -> {
+            throw new CliException(
+                    ExitCode.UNREACHABLE, "Cannot connect to the source " + from + ": " + error + ". Check --from.");
+        });
+        return properties;
+    }
+
+    private void requireTwoClusters(ClusterLogs source, ClusterLogs target) {
+        Set<Node> sourceBrokers;
+        try {
+            sourceBrokers = Set.copyOf(await(source.admin().describeCluster().nodes()));
+        } catch (AuthenticationException | TimeoutException e) {
+            throw new CliException(
+                    e instanceof TimeoutException ? ExitCode.UNREACHABLE : ExitCode.FAILED,
+                    "Cannot use the source " + from + " (" + e.getMessage()
+                            + "). Put its security.protocol and login into a file for --from-config.",
+                    e);
+        }
+        if (await(target.admin().describeCluster().nodes()).stream().anyMatch(sourceBrokers::contains)) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "--from " + from + " and --bootstrap " + client.bootstrap()
+                            + " are the same cluster. Give the address of the new cluster with --bootstrap.");
+        }
+    }
+}

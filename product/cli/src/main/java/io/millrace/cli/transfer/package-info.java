@@ -1,8 +1,0 @@
-/**
- * The common part of migrate, backup and restore. {@code SnapshotReader} describes a cluster as a {@code ClusterSnapshot}.
- * {@code ClusterCopy} brings a target to that state: topics, then records, then group offsets, then policies.
- */
-@NullMarked
-package io.millrace.cli.transfer;
-
-import org.jspecify.annotations.NullMarked;

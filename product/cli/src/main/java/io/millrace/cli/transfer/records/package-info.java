@@ -1,8 +1,0 @@
-/**
- * Copies record batches with their offsets. A {@code BatchSource}, which is a cluster or a backup, provides them.
- * {@code PartitionCopy} appends them to the target, and {@code LogComparison} verifies the result.
- */
-@NullMarked
-package io.millrace.cli.transfer.records;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,41 @@
+package io.millrace.migration.admin;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.ToIntFunction;
+
+/** Divides many items into requests. Brokers limit the size of a request and of a metadata change, and each request has a timeout. */
+public final class Pieces {
+    private static final int ITEMS_MAX = 1_000;
+
+    /** With up to three bytes for a character, a piece is below the default of message.max.bytes. */
+    private static final int CHARACTERS_MAX = 250_000;
+
+    private Pieces() {}
+
+    /** For items of a small, limited size. */
+    public static <T> List<List<T>> of(Collection<T> items) {
+        return of(items, _ -> 0);
+    }
+
+    /** @param characters the length of the texts in an item */
+    public static <T> List<List<T>> of(Collection<T> items, ToIntFunction<T> characters) {
+        return of(items, characters, ITEMS_MAX);
+    }
+
+    public static <T> List<List<T>> of(Collection<T> items, ToIntFunction<T> characters, int itemsMax) {
+        List<List<T>> pieces = new ArrayList<>();
+        long used = 0;
+        for (T item : items) {
+            int size = characters.applyAsInt(item);
+            if (pieces.isEmpty() || pieces.getLast().size() == itemsMax || used + size > CHARACTERS_MAX) {
+                pieces.add(new ArrayList<>());
+                used = 0;
+            }
+            pieces.getLast().add(item);
+            used += size;
+        }
+        return pieces;
+    }
+}

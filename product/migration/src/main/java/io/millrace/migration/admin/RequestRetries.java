@@ -1,0 +1,34 @@
+package io.millrace.migration.admin;
+
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.RetriableException;
+
+/** Repeats requests while leaders change, brokers restart or metadata propagates. */
+public final class RequestRetries {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final long FIRST_BACKOFF_MS = 20;
+    private static final long BACKOFF_MS_MAX = 1000;
+
+    private RequestRetries() {}
+
+    /** Returns the first result of the request, or throws its last failure after a minute. */
+    public static <T> T call(Supplier<T> request) {
+        long startNanos = System.nanoTime();
+        for (long backoffMs = FIRST_BACKOFF_MS; ; backoffMs = Math.min(2 * backoffMs, BACKOFF_MS_MAX)) {
+            try {
+                return request.get();
+            } catch (RetriableException e) {
+                if (System.nanoTime() - startNanos > LIMIT.toNanos()) {
+                    throw e;
+                }
+            }
+            try {
+                Thread.sleep(backoffMs);
+            } catch (InterruptedException e) {
+                throw new InterruptException(e);
+            }
+        }
+    }
+}

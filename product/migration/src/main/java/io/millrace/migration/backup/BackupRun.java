@@ -1,0 +1,66 @@
+package io.millrace.migration.backup;
+
+import static io.millrace.migration.admin.AdminResponses.await;
+
+import io.millrace.migration.TransferListener;
+import io.millrace.migration.cluster.ClusterPolicies;
+import io.millrace.migration.cluster.ClusterSnapshot;
+import io.millrace.migration.cluster.PolicyReader;
+import io.millrace.migration.cluster.SnapshotReader;
+import io.millrace.migration.cluster.TopicDefinition;
+import io.millrace.migration.cluster.TopicSelection;
+import io.millrace.migration.cluster.TransferReport;
+import io.millrace.migration.cluster.TransferWarnings;
+import io.millrace.migration.records.BatchCounts;
+import io.millrace.migration.records.ClusterLogs;
+import io.millrace.migration.records.PartitionWorkers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Saves a running cluster in a file. Any thread may stop it. */
+public final class BackupRun {
+    private final Path file;
+    private final PartitionWorkers workers;
+    private final TransferWarnings warnings;
+
+    /** @param path a new file, or a directory, in which the file is named by the time */
+    public BackupRun(String path, TransferListener listener) {
+        file = BackupPaths.toWrite(path);
+        workers = new PartitionWorkers(listener);
+        warnings = new TransferWarnings(listener);
+    }
+
+    /** Makes {@link #save} end with a {@link java.util.concurrent.CancellationException}, and without a file. */
+    public void stop() {
+        workers.stop();
+    }
+
+    public TransferReport save(ClusterLogs source, TopicSelection selection, boolean allowIncomplete) {
+        try (var writer = new BackupWriter(file)) {
+            ClusterSnapshot snapshot = snapshot(source, selection);
+            var saved = new BatchCounts();
+            workers.run(
+                    "Saving",
+                    snapshot.ranges(),
+                    (range, progress) -> writer.save(source, range, saved.andThen(progress)));
+            writer.finish(snapshot);
+            var report = new TransferReport("Saved", saved, snapshot, warnings, allowIncomplete);
+            report.add("The backup is in " + file);
+            report.put("file", file.toString());
+            return report;
+        } catch (IOException | UncheckedIOException e) {
+            throw BackupPaths.failure("write", file, e);
+        }
+    }
+
+    private ClusterSnapshot snapshot(ClusterLogs source, TopicSelection selection) {
+        var reader = new SnapshotReader(source, warnings);
+        await(source.admin().describeCluster().nodes()); // reports a wrong security protocol without retries
+        List<TopicDefinition> topics = reader.topics(selection);
+        ClusterPolicies policies = new PolicyReader(source.admin(), "cluster", selection.isWholeCluster(), warnings)
+                .read(ClusterPolicies.NONE);
+        return ConsistentSnapshot.take(source.admin(), () -> reader.snapshot(topics, policies), warnings);
+    }
+}

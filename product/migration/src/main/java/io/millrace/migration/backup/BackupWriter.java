@@ -1,0 +1,110 @@
+package io.millrace.migration.backup;
+
+import io.millrace.migration.cluster.ClusterSnapshot;
+import io.millrace.migration.records.BatchProgress;
+import io.millrace.migration.records.BatchSource;
+import io.millrace.migration.records.PartitionRange;
+import io.millrace.migration.records.RawBatches;
+import io.millrace.protocol.RecordBatchFormat;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Utils;
+
+/** Writes a backup file. The file gets its name when it is complete and on disk. Only its owner can read it. Safe for any thread. */
+final class BackupWriter implements AutoCloseable {
+    private final Path file;
+    private final Path directory;
+    private final Path partial;
+    private final FileChannel channel;
+    private final List<BackupCatalogueV1.Chunk> chunks = new ArrayList<>();
+    private final Map<TopicPartition, PartitionRange> ranges = new ConcurrentHashMap<>();
+
+    BackupWriter(Path file) throws IOException {
+        this.file = file;
+        this.directory = Files.createDirectories(
+                Objects.requireNonNull(file.toAbsolutePath().getParent()));
+        this.partial = Files.createTempFile(directory, file.getFileName() + ".", ".partial");
+        this.channel = FileChannel.open(partial, StandardOpenOption.WRITE).position(BackupFormatV1.HEADER_SIZE);
+    }
+
+    /** Saves a partition, with an abort marker for each transaction that is open at its end. No coordinator would end those after a restore. */
+    void save(BatchSource source, PartitionRange range, BatchProgress progress) {
+        Map<Long, Short> openTransactions = new TreeMap<>();
+        long offset = range.start();
+        while (offset < range.end()) {
+            List<ByteBuffer> batches = source.read(range.from(offset));
+            if (batches.isEmpty()) {
+                break;
+            }
+            batches.forEach(batch -> track(batch, openTransactions));
+            writeChunk(range.partition(), batches);
+            long end = RawBatches.endOffset(batches.getLast());
+            progress.advanced(end - offset, batches);
+            offset = end;
+        }
+        long end = Math.max(offset, range.end());
+        for (Map.Entry<Long, Short> open : openTransactions.entrySet()) {
+            writeChunk(range.partition(), List.of(RawBatches.abortMarker(end++, open.getKey(), open.getValue())));
+        }
+        // Retention may have overtaken the reads. The saved range must not contain that gap.
+        ranges.put(
+                range.partition(),
+                range.from(source.startOffset(range.partition())).until(end));
+    }
+
+    private static void track(ByteBuffer batch, Map<Long, Short> openTransactions) {
+        if (RecordBatchFormat.isControl(batch, 0)) {
+            openTransactions.remove(RecordBatchFormat.producerId(batch, 0));
+        } else if (RecordBatchFormat.isTransactional(batch, 0)) {
+            openTransactions.put(RecordBatchFormat.producerId(batch, 0), RecordBatchFormat.producerEpoch(batch, 0));
+        }
+    }
+
+    private synchronized void writeChunk(TopicPartition partition, List<ByteBuffer> batches) {
+        ByteBuffer bytes = RawBatches.join(batches);
+        try {
+            chunks.add(new BackupCatalogueV1.Chunk(
+                    partition,
+                    RawBatches.endOffset(batches.getLast()),
+                    channel.position(),
+                    bytes.remaining(),
+                    BackupFormatV1.crc(bytes)));
+            for (int at = 0; at < bytes.limit(); at += BackupFormatV1.IO_BYTES_MAX) {
+                Utils.writeFully(channel, bytes.slice(at, Math.min(bytes.limit() - at, BackupFormatV1.IO_BYTES_MAX)));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Completes the file after all partitions of the snapshot are saved. */
+    synchronized void finish(ClusterSnapshot snapshot) throws IOException {
+        var saved = new ClusterSnapshot(
+                snapshot.topics(), List.copyOf(ranges.values()), snapshot.groups(), snapshot.policies());
+        ByteBuffer catalogue = new BackupCatalogueV1(saved, chunks).encode();
+        ByteBuffer header = BackupFormatV1.header(channel.position(), catalogue);
+        Utils.writeFully(channel, catalogue);
+        Utils.writeFully(channel.position(0), header);
+        channel.force(true);
+        Files.move(partial, file);
+        Utils.flushDir(directory);
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+        Files.deleteIfExists(partial);
+    }
+}

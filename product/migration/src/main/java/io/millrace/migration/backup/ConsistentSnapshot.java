@@ -1,0 +1,72 @@
+package io.millrace.migration.backup;
+
+import static io.millrace.migration.admin.AdminResponses.await;
+
+import io.millrace.migration.admin.Pieces;
+import io.millrace.migration.cluster.ClusterSnapshot;
+import io.millrace.migration.cluster.TransferWarnings;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/**
+ * Takes a snapshot that divides no committed transaction. The markers of a transaction reach its partitions one by one. So
+ * the offsets count only if the coordinators show that no transaction has committed while they were read.
+ */
+final class ConsistentSnapshot {
+    private static final Duration LIMIT = Duration.ofSeconds(15);
+    private static final String RISK = "The backup may have the last transactions in only some of their partitions: ";
+
+    private ConsistentSnapshot() {}
+
+    /** The fields of a transaction's description, of which a commit changes at least one. */
+    private record Stage(TransactionState state, long producerId, int epoch, OptionalLong startTimeMs) {}
+
+    static ClusterSnapshot take(Admin admin, Supplier<ClusterSnapshot> read, TransferWarnings warnings) {
+        long startNanos = System.nanoTime();
+        try {
+            Map<String, Stage> before = stages(admin);
+            do {
+                ClusterSnapshot snapshot = read.get();
+                Map<String, Stage> after = stages(admin);
+                if (after.equals(before)
+                        && after.values().stream()
+                                .noneMatch(stage -> stage.state() == TransactionState.PREPARE_COMMIT)) {
+                    return snapshot;
+                }
+                before = after;
+            } while (System.nanoTime() - startNanos < LIMIT.toNanos());
+            warnings.add(RISK + "they committed without a pause for " + LIMIT.toSeconds()
+                    + " s. Pause the transactional producers while a backup starts.");
+        } catch (UnsupportedVersionException | TransactionalIdNotFoundException e) {
+            warnings.add(RISK + e.getMessage());
+        }
+        return read.get();
+    }
+
+    private static Map<String, Stage> stages(Admin admin) {
+        List<String> ids = await(admin.listTransactions().all()).stream()
+                .map(TransactionListing::transactionalId)
+                .toList();
+        Map<String, Stage> stages = new HashMap<>();
+        for (List<String> piece : Pieces.of(ids)) {
+            await(admin.describeTransactions(piece).all())
+                    .forEach((id, each) -> stages.put(
+                            id,
+                            new Stage(
+                                    each.state(),
+                                    each.producerId(),
+                                    each.producerEpoch(),
+                                    each.transactionStartTimeMs())));
+        }
+        return stages;
+    }
+}

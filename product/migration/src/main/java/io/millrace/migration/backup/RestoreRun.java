@@ -1,0 +1,63 @@
+package io.millrace.migration.backup;
+
+import io.millrace.metadata.config.keys.TopicConfigs;
+import io.millrace.migration.TransferListener;
+import io.millrace.migration.cluster.ClusterCopy;
+import io.millrace.migration.cluster.ClusterPolicies;
+import io.millrace.migration.cluster.ClusterSnapshot;
+import io.millrace.migration.cluster.CopySettings;
+import io.millrace.migration.cluster.TopicSelection;
+import io.millrace.migration.cluster.TransferReport;
+import io.millrace.migration.cluster.TransferWarnings;
+import io.millrace.migration.records.ClusterLogs;
+import io.millrace.migration.records.PartitionWorkers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Copies a backup into a running cluster. */
+public final class RestoreRun {
+    private final Path path;
+    private final Path file;
+    private final TransferListener listener;
+
+    /** @param path a backup file, or a directory, whose latest backup is used */
+    public RestoreRun(Path path, TransferListener listener) {
+        this.path = path;
+        this.listener = listener;
+        try {
+            file = BackupPaths.toRead(path);
+        } catch (IOException | UncheckedIOException e) {
+            throw BackupPaths.failure("read", path, e);
+        }
+    }
+
+    /** @param topicConfig replaces the saved configuration of each topic */
+    public TransferReport restore(
+            ClusterLogs target,
+            TopicSelection selection,
+            Map<String, String> topicConfig,
+            CopySettings settings,
+            boolean allowIncomplete) {
+        topicConfig.forEach(TopicConfigs.catalogue()::parse);
+        try (FileChannel channel = FileChannel.open(file)) {
+            var backup = new BackupReader(file, channel);
+            ClusterSnapshot all = backup.snapshot().withTopicConfig(topicConfig);
+            ClusterSnapshot chosen = all.only(selection.select(all.topicNames()))
+                    .with(selection.isWholeCluster() ? all.policies() : ClusterPolicies.NONE);
+            var warnings = new TransferWarnings(listener);
+            var copy = new ClusterCopy(backup, target, settings, new PartitionWorkers(listener), warnings);
+            copy.copy(chosen);
+            copy.warnOfExpiredRecords(chosen, System.currentTimeMillis());
+            var report = new TransferReport("Restored", copy.copied(), chosen, warnings, allowIncomplete);
+            report.addVerification(copy.verify(chosen), settings.verifiesAll());
+            report.add("The backup was " + file);
+            report.put("file", file.toString());
+            return report;
+        } catch (IOException | UncheckedIOException e) {
+            throw BackupPaths.failure("read", path, e);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.millrace.migration.cluster;
+
+import io.millrace.migration.records.PartitionRange;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The state of a source at one time, without the records themselves.
+ *
+ * @param ranges from log start offset to high watermark, for each partition of the topics
+ */
+public record ClusterSnapshot(
+        List<TopicDefinition> topics,
+        List<PartitionRange> ranges,
+        List<GroupPositions> groups,
+        ClusterPolicies policies) {
+    /** Keeps some topics, and the offsets of groups in their partitions. */
+    public ClusterSnapshot only(Set<String> names) {
+        List<PartitionRange> kept = ranges.stream()
+                .filter(range -> names.contains(range.partition().topic()))
+                .toList();
+        Set<TopicPartition> partitions =
+                kept.stream().map(PartitionRange::partition).collect(Collectors.toSet());
+        return new ClusterSnapshot(
+                topics.stream().filter(topic -> names.contains(topic.name())).toList(),
+                kept,
+                groups.stream()
+                        .map(group -> group.only(partitions::contains))
+                        .filter(group -> !group.offsets().isEmpty())
+                        .toList(),
+                policies);
+    }
+
+    public ClusterSnapshot with(ClusterPolicies others) {
+        return new ClusterSnapshot(topics, ranges, groups, others);
+    }
+
+    /** Sets configuration values for all topics. */
+    public ClusterSnapshot withTopicConfig(Map<String, String> values) {
+        return new ClusterSnapshot(
+                topics.stream().map(topic -> topic.with(values)).toList(), ranges, groups, policies);
+    }
+
+    public Set<String> topicNames() {
+        return topics.stream().map(TopicDefinition::name).collect(Collectors.toSet());
+    }
+
+    public List<TopicPartition> partitions() {
+        return ranges.stream().map(PartitionRange::partition).toList();
+    }
+}

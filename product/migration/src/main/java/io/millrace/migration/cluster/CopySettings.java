@@ -1,0 +1,19 @@
+package io.millrace.migration.cluster;
+
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The choices for a copy into a cluster.
+ *
+ * @param replicas of each new partition; empty for the target's default
+ * @param passwords of the SCRAM users to copy, by user
+ * @param verifiesAll whether the verification compares all records, or the last batch of each partition
+ */
+public record CopySettings(Optional<Short> replicas, Map<String, String> passwords, boolean verifiesAll) {
+    @Override
+    public String toString() {
+        return "CopySettings[replicas=" + replicas + ", users=" + passwords.keySet() + ", verifiesAll=" + verifiesAll
+                + ']';
+    }
+}

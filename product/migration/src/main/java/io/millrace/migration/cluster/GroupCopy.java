@@ -1,0 +1,117 @@
+package io.millrace.migration.cluster;
+
+import static io.millrace.migration.admin.AdminResponses.await;
+
+import io.millrace.migration.admin.Pieces;
+import io.millrace.migration.admin.RequestRetries;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.InvalidCommitOffsetSizeException;
+import org.apache.kafka.common.errors.InvalidGroupIdException;
+import org.apache.kafka.common.errors.OffsetMetadataTooLarge;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
+
+/** Copies the offsets of groups. A group that has moved to the target keeps the progress that it has made there. */
+final class GroupCopy {
+    private final Admin admin;
+    private final TransferWarnings warnings;
+    private final Map<String, GroupPositions> copied = new HashMap<>();
+
+    GroupCopy(Admin admin, TransferWarnings warnings) {
+        this.admin = admin;
+        this.warnings = warnings;
+    }
+
+    void copy(List<GroupPositions> groups) {
+        for (GroupPositions group : groups) {
+            if (!group.equals(copied.get(group.group())) && RequestRetries.call(() -> copyGroup(group))) {
+                copied.put(group.group(), group);
+                warnings.resolve(subject(group));
+            }
+        }
+    }
+
+    /** Whether the target has these offsets, or later ones. */
+    boolean hasCopied(List<GroupPositions> groups) {
+        return groups.stream().allMatch(group -> group.equals(copied.get(group.group())));
+    }
+
+    private boolean copyGroup(GroupPositions group) {
+        try {
+            for (var piece : Pieces.of(
+                    changes(group).entrySet(),
+                    change -> change.getKey().topic().length()
+                            + group.group().length()
+                            + change.getValue().metadata().length())) {
+                commit(group, piece);
+            }
+            return true;
+        } catch (UnknownMemberIdException | GroupNotEmptyException | RebalanceInProgressException e) {
+            warnings.addOmission(
+                    subject(group),
+                    subject(group)
+                            + " has members in the target, so its latest offsets are not copied. They may read some records again. To copy the offsets, stop the members.");
+            return false;
+        } catch (GroupAuthorizationException
+                | GroupIdNotFoundException
+                | InvalidGroupIdException
+                | OffsetMetadataTooLarge
+                | InvalidCommitOffsetSizeException e) {
+            warnings.addOmission(
+                    subject(group), "The target rejects the offsets of group " + group.group() + ": " + e.getMessage());
+            return false;
+        }
+    }
+
+    private static String subject(GroupPositions group) {
+        return "Group " + group.group();
+    }
+
+    private void commit(GroupPositions group, List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets) {
+        if (group.share()) {
+            await(admin.alterShareGroupOffsets(
+                            group.group(),
+                            offsets.stream()
+                                    .collect(Collectors.toMap(
+                                            Map.Entry::getKey,
+                                            start -> start.getValue().offset())))
+                    .all());
+        } else {
+            await(admin.alterConsumerGroupOffsets(
+                            group.group(),
+                            offsets.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)))
+                    .all());
+        }
+    }
+
+    private Map<TopicPartition, OffsetAndMetadata> changes(GroupPositions group) {
+        Map<TopicPartition, OffsetAndMetadata> changes = new HashMap<>(group.offsets());
+        Map<TopicPartition, OffsetAndMetadata> before =
+                copied.getOrDefault(group.group(), group).offsets();
+        GroupPositions.read(admin, List.of(group.group()), group.share())
+                .getFirst()
+                .offsets()
+                .forEach((partition, present) -> {
+                    changes.remove(partition, present);
+                    OffsetAndMetadata wanted = changes.get(partition);
+                    if (wanted != null
+                            && present.offset() > wanted.offset()
+                            && !present.equals(before.get(partition))) {
+                        changes.remove(partition);
+                        warnings.add(
+                                "Group " + group.group()
+                                        + " is further in the target than in the source, and keeps those offsets. 'millrace group reset' changes them.");
+                    }
+                });
+        return changes;
+    }
+}

@@ -1,0 +1,134 @@
+package io.millrace.migration.cluster;
+
+import static io.millrace.migration.admin.AdminResponses.await;
+
+import io.millrace.migration.admin.Pieces;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.internals.Topic;
+
+/** Reads the positions of all groups of a running cluster. */
+final class GroupReader {
+    private static final String OFFSETS_TOPIC = Topic.GROUP_METADATA_TOPIC_NAME;
+
+    private final Admin admin;
+    private final TransferWarnings warnings;
+
+    GroupReader(Admin admin, TransferWarnings warnings) {
+        this.admin = admin;
+        this.warnings = warnings;
+    }
+
+    /** @param partitions the partitions that are copied */
+    List<GroupPositions> read(List<TopicPartition> partitions) {
+        List<GroupPositions> groups = new ArrayList<>();
+        list().stream()
+                .collect(Collectors.groupingBy(
+                        group -> group.type().equals(Optional.of(GroupType.SHARE)),
+                        Collectors.mapping(GroupListing::groupId, Collectors.toCollection(TreeSet::new))))
+                .forEach((share, ids) -> Pieces.of(ids)
+                        .forEach(piece -> groups.addAll(
+                                share ? shareGroups(piece, partitions) : GroupPositions.read(admin, piece, false))));
+        return groups;
+    }
+
+    /** ListGroups reports no error for the groups whose coordinator is offline or moves meanwhile. It leaves them out. */
+    private List<GroupListing> list() {
+        List<Node> before = coordinators();
+        List<GroupListing> groups = List.copyOf(await(admin.listGroups().all()));
+        if (!before.equals(coordinators())) {
+            throw new CoordinatorNotAvailableException("The group coordinators keep changing. Run the command again");
+        }
+        return groups;
+    }
+
+    private List<Node> coordinators() {
+        try {
+            return await(admin.describeTopics(List.of(OFFSETS_TOPIC))
+                            .topicNameValues()
+                            .get(OFFSETS_TOPIC))
+                    .partitions()
+                    .stream()
+                    .map(GroupReader::coordinator)
+                    .toList();
+        } catch (UnknownTopicOrPartitionException noGroupsYet) {
+            return List.of();
+        } catch (TopicAuthorizationException e) {
+            warnings.add(
+                    "Groups are left out if their coordinator is offline. To detect that, the user needs Describe on the topic "
+                            + OFFSETS_TOPIC + '.');
+            return List.of();
+        }
+    }
+
+    static Node coordinator(TopicPartitionInfo partition) {
+        if (partition.leader() == null || partition.leader().isEmpty()) {
+            throw new CoordinatorNotAvailableException("Cannot read all groups: " + OFFSETS_TOPIC + '-'
+                    + partition.partition() + " has no leader. Start the brokers with its replicas: "
+                    + partition.replicas().stream().map(Node::idString).collect(Collectors.joining(", ")));
+        }
+        return partition.leader();
+    }
+
+    private List<GroupPositions> shareGroups(List<String> groups, List<TopicPartition> partitions) {
+        Map<TopicPartition, ListOffsetsResultInfo> ends = new HashMap<>();
+        for (List<TopicPartition> piece : Pieces.of(partitions)) {
+            ends.putAll(await(admin.listOffsets(
+                            piece.stream().collect(Collectors.toMap(each -> each, _ -> OffsetSpec.latest())),
+                            new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
+                    .all()));
+        }
+        var states = GroupPositions.listShareOffsets(admin, groups);
+        List<GroupPositions> positions = new ArrayList<>();
+        for (String group : groups) {
+            Map<TopicPartition, OffsetAndMetadata> starts = new HashMap<>();
+            await(states.partitionsToOffsetInfo(group)).forEach((partition, state) -> {
+                var end = ends.get(partition);
+                if (state != null && end != null) {
+                    starts.put(partition, new OffsetAndMetadata(shareStart(group, state, end.offset(), warnings)));
+                }
+            });
+            positions.add(new GroupPositions(group, true, starts));
+        }
+        return positions;
+    }
+
+    /**
+     * Returns the offset at which a share group continues. The start offset that Kafka reports stays behind the last
+     * acknowledgements. The lag includes them, but does not tell their offsets.
+     *
+     * @param earlierEnd the last stable offset, read before the state so that the lag covers all records below it
+     */
+    static long shareStart(String group, SharePartitionOffsetInfo state, long earlierEnd, TransferWarnings warnings) {
+        long lag = state.lag().orElse(Long.MAX_VALUE);
+        if (lag == 0) {
+            return Math.max(state.startOffset(), earlierEnd);
+        }
+        if (lag < earlierEnd - state.startOffset()) {
+            warnings.add(
+                    "Share group " + group
+                            + " gets some acknowledged records again from this copy. To avoid that, let it read to the end before the last copy.");
+        }
+        return state.startOffset();
+    }
+}

@@ -1,0 +1,212 @@
+package io.millrace.migration.cluster;
+
+import static io.millrace.migration.admin.AdminResponses.await;
+
+import io.millrace.migration.admin.Pieces;
+import io.millrace.migration.admin.SuperUsers;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Copies ACLs, quotas, users and dynamic configuration. Removes ACLs and quotas only if it has seen the source remove them,
+ * and replaces neither passwords nor configuration that the target had before.
+ */
+final class PolicyCopy {
+    /** Broker keys that concern the source's own listeners, administrators or reassignments. */
+    private static final Pattern LOCAL_KEYS =
+            Pattern.compile("super\\.users|(listener|ssl|sasl)\\..*|.*\\.throttled\\.rate");
+
+    private static final String MISSING_USERS = "These users are not copied, because brokers do not reveal passwords: ";
+
+    /** High, because brokers index all their ACLs again after each request. */
+    private static final int ACLS_PER_REQUEST = 10_000;
+
+    private final Admin admin;
+    private final Map<String, String> passwords;
+    private final TransferWarnings warnings;
+    private final PolicyChanges changes;
+    private ClusterPolicies copied = ClusterPolicies.NONE;
+
+    PolicyCopy(Admin admin, Map<String, String> passwords, TransferWarnings warnings) {
+        this.admin = admin;
+        this.passwords = passwords;
+        this.warnings = warnings;
+        this.changes = new PolicyChanges(warnings);
+    }
+
+    void copy(ClusterPolicies source) {
+        if (source.equals(copied)) {
+            return;
+        }
+        ClusterPolicies target = new PolicyReader(admin, "target", false, warnings).read(ClusterPolicies.NONE);
+        copyUsers(source, target);
+        source.configs()
+                .forEach((resource, values) ->
+                        copyConfig(resource, values, target.configs().getOrDefault(resource, Map.of())));
+        copyQuotas(source);
+        copyAcls(source.acls(), target.acls());
+        if (source.acls().isEmpty()
+                && target.acls().isEmpty()
+                && !source.users().isEmpty()) {
+            warnOfUsersWithoutAccess(source.users().keySet());
+        }
+        copied = source;
+    }
+
+    /** Kafka without an authorizer gives all users full access. A new Millrace cluster with logins gives them none. */
+    private void warnOfUsersWithoutAccess(Set<String> users) {
+        Set<String> superUsers;
+        try {
+            superUsers = SuperUsers.of(admin);
+        } catch (AuthorizationException e) {
+            warnings.add("Cannot read the super users of the target: " + e.getMessage());
+            return;
+        }
+        List<String> others = users.stream()
+                .filter(user -> !superUsers.contains("User:" + user))
+                .sorted()
+                .toList();
+        if (!superUsers.isEmpty() && !others.isEmpty()) {
+            warnings.add(
+                    "The target enforces ACLs, and the source has none to copy. These users need 'millrace acl add', unless the target has allow.everyone.if.no.acl.found=true: "
+                            + String.join(", ", others) + '.');
+        }
+    }
+
+    private void copyUsers(ClusterPolicies source, ClusterPolicies target) {
+        Set<String> missing = new TreeSet<>(source.users().keySet());
+        missing.removeAll(target.users().keySet());
+        List<UserScramCredentialUpsertion> credentials = new ArrayList<>();
+        passwords.forEach((user, password) -> {
+            if (missing.remove(user)) {
+                for (ScramCredentialInfo info : source.users().getOrDefault(user, List.of())) {
+                    credentials.add(new UserScramCredentialUpsertion(user, info, password));
+                }
+            }
+        });
+        // A request may name each user only once, and the client hashes all its passwords before it sends it.
+        changes.send(
+                "users",
+                credentials.stream()
+                        .map(List::<UserScramCredentialAlteration>of)
+                        .toList(),
+                one -> admin.alterUserScramCredentials(one).values(),
+                user -> user);
+        warnings.resolve(MISSING_USERS);
+        if (missing.isEmpty()) {
+            return;
+        }
+        String warning = MISSING_USERS + String.join(", ", missing)
+                + ". Give their passwords with --passwords FILE, or use 'millrace user create'.";
+        if (passwords.isEmpty()) {
+            warnings.add(warning);
+        } else {
+            warnings.addOmission(MISSING_USERS, warning);
+        }
+    }
+
+    private void copyConfig(ConfigResource resource, Map<String, String> values, Map<String, String> present) {
+        String owner = resource.type() == ConfigResource.Type.BROKER ? "all brokers" : resource.name();
+        Map<String, String> before = copied.configs().getOrDefault(resource, Map.of());
+        values.forEach((key, value) -> {
+            String existing = present.get(key);
+            if (value.equals(existing)) {
+                return;
+            }
+            String setting = key + '=' + value + " for " + owner;
+            if (LOCAL_KEYS.matcher(key).matches() || (existing != null && !existing.equals(before.get(key)))) {
+                warnings.add(
+                        "The target keeps its own value instead of " + setting + ". 'millrace config set' changes it.");
+            } else {
+                changes.send(
+                        "settings",
+                        List.of(List.of(TopicCopy.set(key, value))),
+                        one -> admin.incrementalAlterConfigs(Map.of(resource, one))
+                                .values(),
+                        _ -> setting);
+            }
+        });
+    }
+
+    private void copyQuotas(ClusterPolicies source) {
+        List<ClientQuotaAlteration> quotas = new ArrayList<>();
+        for (ClientQuotaEntity entity : allKeys(source.quotas(), copied.quotas())) {
+            Map<String, Double> values = source.quotas().getOrDefault(entity, Map.of());
+            Map<String, Double> before = copied.quotas().getOrDefault(entity, Map.of());
+            if (!values.equals(before)) {
+                quotas.add(new ClientQuotaAlteration(
+                        entity,
+                        allKeys(values, before).stream()
+                                .map(key -> new ClientQuotaAlteration.Op(key, values.get(key)))
+                                .toList()));
+            }
+        }
+        changes.send(
+                "quotas",
+                Pieces.of(quotas, quota -> quota.entity().toString().length()),
+                piece -> admin.alterClientQuotas(piece).values(),
+                entity -> entity.entries().toString());
+    }
+
+    private static <K> Set<K> allKeys(Map<K, ?> first, Map<K, ?> second) {
+        Set<K> keys = new HashSet<>(first.keySet());
+        keys.addAll(second.keySet());
+        return keys;
+    }
+
+    private void copyAcls(Set<AclBinding> source, Set<AclBinding> target) {
+        List<AclBinding> missing = source.stream()
+                .filter(acl -> !target.contains(acl))
+                .sorted(firstBy(AclPermissionType.DENY))
+                .toList();
+        changes.send(
+                "ACLs",
+                Pieces.of(missing, PolicyCopy::length, ACLS_PER_REQUEST),
+                piece -> admin.createAcls(piece).values(),
+                AclBinding::toString);
+        List<AclBinding> removed = copied.acls().stream()
+                .filter(acl -> !source.contains(acl))
+                .sorted(firstBy(AclPermissionType.ALLOW))
+                .toList();
+        for (List<AclBinding> piece : Pieces.of(removed, PolicyCopy::length)) {
+            await(admin.deleteAcls(piece.stream().map(AclBinding::toFilter).toList())
+                    .all());
+        }
+        if (target.stream()
+                .anyMatch(acl -> !source.contains(acl) && !copied.acls().contains(acl))) {
+            warnings.add("The target keeps ACLs that the source does not have. Review them with 'millrace acl list'.");
+        }
+    }
+
+    /**
+     * Orders changes so that an unfinished copy does not allow what the source denies. ACLs for the cluster come last,
+     * because they can take the right to change ACLs from the command's user.
+     */
+    private static Comparator<AclBinding> firstBy(AclPermissionType permission) {
+        return Comparator.comparing((AclBinding acl) -> acl.pattern().resourceType() == ResourceType.CLUSTER)
+                .thenComparing(acl -> acl.entry().permissionType() != permission);
+    }
+
+    private static int length(AclBinding acl) {
+        return acl.pattern().name().length()
+                + acl.entry().principal().length()
+                + acl.entry().host().length();
+    }
+}

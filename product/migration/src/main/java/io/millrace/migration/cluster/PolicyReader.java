@@ -1,0 +1,129 @@
+package io.millrace.migration.cluster;
+
+import static io.millrace.migration.admin.AdminResponses.await;
+
+import io.millrace.migration.admin.Pieces;
+import io.millrace.migration.admin.RequestRetries;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+
+/** Reads the {@link ClusterPolicies} of a running cluster, as far as its version and the user's permissions allow. */
+public final class PolicyReader {
+    private static final Set<ConfigEntry.ConfigSource> OWN_SOURCES = Set.of(
+            ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG, ConfigEntry.ConfigSource.DYNAMIC_CLIENT_METRICS_CONFIG);
+
+    private final Admin admin;
+    private final String cluster;
+    private final TransferWarnings warnings;
+    private final boolean required;
+
+    /**
+     * @param cluster its name in warnings
+     * @param required whether a part that cannot be read is an omission
+     */
+    public PolicyReader(Admin admin, String cluster, boolean required, TransferWarnings warnings) {
+        this.admin = admin;
+        this.cluster = cluster;
+        this.required = required;
+        this.warnings = warnings;
+    }
+
+    /** @param fallback provides the parts that cannot be read */
+    public ClusterPolicies read(ClusterPolicies fallback) {
+        return new ClusterPolicies(
+                readOr("ACLs", this::acls, fallback.acls()),
+                readOr(
+                        "quotas",
+                        () -> await(admin.describeClientQuotas(ClientQuotaFilter.all())
+                                .entities()),
+                        fallback.quotas()),
+                readOr("users", this::users, fallback.users()),
+                readOr("dynamic configuration", this::configs, fallback.configs()));
+    }
+
+    private <T> T readOr(String subject, Supplier<T> read, T fallback) {
+        String problem = "Cannot read the " + subject + " of the " + cluster;
+        try {
+            T part = RequestRetries.call(read);
+            warnings.resolve(problem);
+            return part;
+        } catch (AuthorizationException | UnsupportedVersionException | InvalidRequestException e) {
+            if (required) {
+                warnings.addOmission(problem, problem + ": " + e.getMessage());
+            } else {
+                warnings.add(problem + ": " + e.getMessage());
+            }
+            return fallback;
+        }
+    }
+
+    private Set<AclBinding> acls() {
+        try {
+            return Set.copyOf(await(admin.describeAcls(AclBindingFilter.ANY).values()));
+        } catch (SecurityDisabledException noAuthorizer) {
+            return Set.of();
+        }
+    }
+
+    private Map<String, List<ScramCredentialInfo>> users() {
+        Map<String, List<ScramCredentialInfo>> users = new TreeMap<>();
+        await(admin.describeUserScramCredentials().all())
+                .forEach((name, user) -> users.put(name, user.credentialInfos()));
+        return users;
+    }
+
+    private Map<ConfigResource, Map<String, String>> configs() {
+        List<ConfigResource> resources = new ArrayList<>(configuredResources());
+        resources.add(new ConfigResource(ConfigResource.Type.BROKER, ""));
+        Map<ConfigResource, Map<String, String>> configs = new HashMap<>();
+        for (List<ConfigResource> piece : Pieces.of(resources)) {
+            await(admin.describeConfigs(piece).all())
+                    .forEach((resource, config) -> configs.put(resource, dynamicValues(resource, config)));
+        }
+        configs.values().removeIf(Map::isEmpty);
+        return configs;
+    }
+
+    private Map<String, String> dynamicValues(ConfigResource resource, Config config) {
+        Map<String, String> values = new HashMap<>();
+        for (ConfigEntry entry : config.entries()) {
+            boolean isDynamic = resource.type() == ConfigResource.Type.BROKER || OWN_SOURCES.contains(entry.source());
+            if (isDynamic && entry.value() != null) {
+                values.put(entry.name(), entry.value());
+            } else if (isDynamic && required) {
+                warnings.add("The " + cluster + " hides the value of " + entry.name() + ", so it is not copied.");
+            }
+        }
+        return values;
+    }
+
+    private Collection<ConfigResource> configuredResources() {
+        try {
+            return await(admin.listConfigResources(
+                            Set.of(ConfigResource.Type.GROUP, ConfigResource.Type.CLIENT_METRICS),
+                            new ListConfigResourcesOptions())
+                    .all());
+        } catch (UnsupportedVersionException beforeKafka41) {
+            return List.of();
+        }
+    }
+}

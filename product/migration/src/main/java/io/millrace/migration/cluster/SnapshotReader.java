@@ -1,0 +1,105 @@
+package io.millrace.migration.cluster;
+
+import static io.millrace.migration.admin.AdminResponses.await;
+
+import io.millrace.migration.admin.Pieces;
+import io.millrace.migration.admin.RequestRetries;
+import io.millrace.migration.records.ClusterLogs;
+import io.millrace.migration.records.PartitionRange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/** Reads the topics and offsets of a running cluster. Changes nothing there. */
+public final class SnapshotReader {
+    private final ClusterLogs cluster;
+    private final Admin admin;
+    private final GroupReader groupReader;
+    private final TransferWarnings warnings;
+
+    public SnapshotReader(ClusterLogs cluster, TransferWarnings warnings) {
+        this.cluster = cluster;
+        this.admin = cluster.admin();
+        this.warnings = warnings;
+        this.groupReader = new GroupReader(admin, warnings);
+    }
+
+    public List<TopicDefinition> topics(TopicSelection selection) {
+        return RequestRetries.call(() -> {
+            // Most topics inherit the same values, and share one map of them.
+            Map<Map<String, String>, Map<String, String>> shared = new HashMap<>();
+            return Pieces.of(selection.select(await(admin.listTopics().names()))).stream()
+                    .flatMap(piece -> describe(piece, shared).stream())
+                    .toList();
+        });
+    }
+
+    /** Leaves out the topics that have been deleted. */
+    public List<TopicDefinition> stillExisting(List<TopicDefinition> topics) {
+        Set<String> names = await(admin.listTopics().names());
+        return topics.stream().filter(topic -> names.contains(topic.name())).toList();
+    }
+
+    private List<TopicDefinition> describe(List<String> names, Map<Map<String, String>, Map<String, String>> shared) {
+        var descriptions = admin.describeTopics(names).topicNameValues();
+        var configs = admin.describeConfigs(
+                        names.stream().map(TopicCopy::resource).toList())
+                .values();
+        return names.stream()
+                .map(name ->
+                        definition(await(descriptions.get(name)), await(configs.get(TopicCopy.resource(name))), shared))
+                .toList();
+    }
+
+    private TopicDefinition definition(
+            TopicDescription topic, Config config, Map<Map<String, String>, Map<String, String>> shared) {
+        Map<String, String> own = new TreeMap<>();
+        Map<String, String> defaults = new TreeMap<>();
+        for (ConfigEntry entry : config.entries()) {
+            boolean isOwn = entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
+            if (entry.value() != null) {
+                (isOwn ? own : defaults).put(entry.name(), entry.value());
+            } else if (isOwn) {
+                warnings.add("Topic " + topic.name() + " is copied without " + entry.name()
+                        + ": the source hides its value.");
+            }
+        }
+        return new TopicDefinition(
+                topic.name(),
+                Objects.requireNonNullElse(topic.topicId(), Uuid.ZERO_UUID),
+                topic.partitions().size(),
+                own,
+                shared.computeIfAbsent(InheritedSettings.of(own, defaults), values -> values));
+    }
+
+    /** Reads the offsets of groups before those of the logs, so that no group is ahead of the records in the snapshot. */
+    public ClusterSnapshot snapshot(List<TopicDefinition> topics, ClusterPolicies policies) {
+        List<TopicPartition> partitions =
+                topics.stream().flatMap(TopicDefinition::topicPartitions).toList();
+        List<GroupPositions> groups = RequestRetries.call(() -> groupReader.read(partitions));
+        Map<TopicPartition, Long> starts = cluster.offsets(partitions, OffsetSpec.earliest());
+        Map<TopicPartition, Long> ends = cluster.offsets(partitions, OffsetSpec.latest());
+        List<PartitionRange> ranges = new ArrayList<>();
+        for (TopicDefinition topic : topics) {
+            topic.topicPartitions()
+                    .forEach(partition -> ranges.add(new PartitionRange(
+                            partition,
+                            Objects.requireNonNull(starts.get(partition)),
+                            Objects.requireNonNull(ends.get(partition)),
+                            topic.compacted())));
+        }
+        var snapshot = new ClusterSnapshot(topics, ranges, groups, policies);
+        return snapshot.only(snapshot.topicNames());
+    }
+}

@@ -1,0 +1,204 @@
+package io.millrace.migration.cluster;
+
+import static io.millrace.migration.admin.AdminResponses.await;
+
+import io.millrace.metadata.config.keys.ConfigKey;
+import io.millrace.metadata.config.keys.TopicConfigs;
+import io.millrace.migration.MigrationException;
+import io.millrace.migration.admin.Pieces;
+import io.millrace.migration.admin.RequestRetries;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the source's topics in the target, and keeps their partition counts and configurations up to date. */
+final class TopicCopy {
+    private final Admin admin;
+    private final Optional<Short> replicas;
+    private final TransferWarnings warnings;
+    private final Config defaults;
+    private final Map<String, TopicDefinition> copied = new HashMap<>();
+
+    /** @throws MigrationException if the target is not Millrace */
+    TopicCopy(Admin admin, Optional<Short> replicas, TransferWarnings warnings) {
+        this.admin = admin;
+        this.replicas = replicas;
+        this.warnings = warnings;
+        var probe = new NewTopic("defaults-" + UUID.randomUUID(), Optional.of(1), replicas);
+        this.defaults = await(admin.createTopics(List.of(probe), new CreateTopicsOptions().validateOnly(true))
+                .config(probe.name()));
+        if (defaults.get(TopicConfigs.DURABILITY) == null) { // only Millrace has this key
+            throw new MigrationException(
+                    MigrationException.Kind.INVALID_ARGUMENT,
+                    "The target is not a Millrace cluster, so it cannot keep offsets. Check --bootstrap. To copy to Apache Kafka, use MirrorMaker 2.");
+        }
+    }
+
+    static ConfigResource resource(String topic) {
+        return new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    }
+
+    static AlterConfigOp set(String key, String value) {
+        return new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+    }
+
+    /** @param check gets the partitions that the target already has, before anything is changed */
+    void copy(List<TopicDefinition> topics, Consumer<List<TopicPartition>> check) {
+        List<TopicDefinition> changed = topics.stream()
+                .filter(topic -> !topic.equals(copied.get(topic.name())))
+                .toList();
+        if (changed.isEmpty()) {
+            return;
+        }
+        changed.forEach(this::requireSameId);
+        Map<String, Integer> existing = RequestRetries.call(() -> partitionCounts(changed));
+        check.accept(changed.stream()
+                .flatMap(TopicDefinition::topicPartitions)
+                .filter(each -> each.partition() < existing.getOrDefault(each.topic(), 0))
+                .toList());
+        for (TopicDefinition topic : changed) {
+            Integer partitions = existing.get(topic.name());
+            if (partitions == null) {
+                await(admin.createTopics(List.of(new NewTopic(topic.name(), Optional.of(topic.partitions()), replicas)
+                                .configs(missingValues(topic, defaults))))
+                        .all());
+            } else {
+                updatePartitions(topic, partitions);
+                updateConfig(topic);
+            }
+            copied.put(topic.name(), topic);
+        }
+    }
+
+    private void requireSameId(TopicDefinition topic) {
+        if (!copied.getOrDefault(topic.name(), topic).id().equals(topic.id())) {
+            throw new MigrationException(
+                    "Topic " + topic.name()
+                            + " was deleted and created again in the source. Delete it in the target, and run the command again.");
+        }
+    }
+
+    private Map<String, Integer> partitionCounts(List<TopicDefinition> topics) {
+        Set<String> names = await(admin.listTopics().names());
+        return Pieces.of(topics.stream()
+                        .map(TopicDefinition::name)
+                        .filter(names::contains)
+                        .toList())
+                .stream()
+                .flatMap(piece -> await(admin.describeTopics(piece).allTopicNames()).values().stream())
+                .collect(Collectors.toMap(
+                        TopicDescription::name, topic -> topic.partitions().size()));
+    }
+
+    private void updatePartitions(TopicDefinition topic, int partitions) {
+        if (partitions > topic.partitions()) {
+            throw new MigrationException(
+                    "Topic " + topic.name() + " has " + partitions + " partitions in the target and "
+                            + topic.partitions()
+                            + " in the source, so keys would change their partitions. Delete it in the target, or leave it out with --exclude.");
+        }
+        if (partitions < topic.partitions()) {
+            await(admin.createPartitions(Map.of(topic.name(), NewPartitions.increaseTo(topic.partitions())))
+                    .all());
+        }
+    }
+
+    private void updateConfig(TopicDefinition topic) {
+        ConfigResource resource = resource(topic.name());
+        Config present = RequestRetries.call(
+                () -> await(admin.describeConfigs(List.of(resource)).values().get(resource)));
+        List<AlterConfigOp> changes = new ArrayList<>();
+        Map<String, String> values = missingValues(topic, present);
+        for (String key : copied.getOrDefault(topic.name(), topic).own().keySet()) {
+            if (!topic.own().containsKey(key)
+                    && present.get(key) != null
+                    && !needsSetting(key, topic.inherited().get(key))) {
+                values.remove(key);
+                changes.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE));
+            }
+        }
+        values.forEach((key, value) -> changes.add(set(key, value)));
+        if (!changes.isEmpty()) {
+            await(admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
+        }
+    }
+
+    /** Inherited values are set where they differ. A shorter default retention would otherwise delete copied records. */
+    private Map<String, String> missingValues(TopicDefinition topic, Config present) {
+        Map<String, String> values = new TreeMap<>(topic.inherited());
+        values.putAll(topic.own());
+        for (ConfigEntry entry : present.entries()) {
+            if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
+                    || !topic.own().containsKey(entry.name())) {
+                values.remove(entry.name(), entry.value());
+            }
+        }
+        values.entrySet().removeIf(setting -> !canCopy(topic, setting.getKey(), setting.getValue(), present));
+        return values;
+    }
+
+    private boolean needsSetting(String key, @Nullable String inherited) {
+        ConfigEntry standard = defaults.get(key);
+        return inherited != null
+                && standard != null
+                && !inherited.equals(standard.value())
+                && !InheritedSettings.yieldsToTarget(key, inherited, standard.value());
+    }
+
+    /** Warns if it returns false. */
+    private boolean canCopy(TopicDefinition topic, String name, String value, Config present) {
+        String without = "Topic " + topic.name() + " is copied without " + name + '=' + value + ": ";
+        Optional<ConfigKey> key = TopicConfigs.find(name);
+        if (name.endsWith(".throttled.replicas")) {
+            warnings.add(without + "it names brokers of the source.");
+            return false;
+        }
+        if (key.isEmpty() || name.equals(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)) {
+            warnings.add(without + "Millrace does not support this key.");
+            return false;
+        }
+        ConfigEntry inTarget = present.get(name);
+        try {
+            key.get().parse(value);
+        } catch (InvalidConfigurationException e) {
+            boolean isReplaced = inTarget != null && inTarget.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
+            boolean isUnused = !key.get().hasEffect()
+                    || (name.equals(TopicConfig.DELETE_RETENTION_MS_CONFIG) && !topic.compacted());
+            if (isReplaced || isUnused) {
+                warnings.add(without + e.getMessage() + '.');
+            } else {
+                warnings.addOmission(without + e.getMessage() + ". Set another value with 'millrace config set --topic "
+                        + topic.name() + "'.");
+            }
+            return false;
+        }
+        if (!topic.own().containsKey(name)
+                && inTarget != null
+                && InheritedSettings.yieldsToTarget(name, value, inTarget.value())) {
+            warnings.add("Topics that inherit " + name + '=' + value + " in the source have the target's value "
+                    + inTarget.value() + ". 'millrace config set' changes it.");
+            return false;
+        }
+        return true;
+    }
+}

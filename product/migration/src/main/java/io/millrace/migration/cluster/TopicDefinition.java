@@ -1,0 +1,44 @@
+package io.millrace.migration.cluster;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.TopicConfig;
+
+/**
+ * A topic of the source.
+ *
+ * @param own the configuration that is set for the topic
+ * @param inherited the defaults of the source's brokers for the other keys
+ */
+public record TopicDefinition(
+        String name, Uuid id, int partitions, Map<String, String> own, Map<String, String> inherited) {
+    TopicDefinition with(Map<String, String> values) {
+        Map<String, String> changed = new TreeMap<>(own);
+        changed.putAll(values);
+        return new TopicDefinition(name, id, partitions, changed, inherited);
+    }
+
+    boolean compacted() {
+        return value(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains(TopicConfig.CLEANUP_POLICY_COMPACT);
+    }
+
+    /** Returns Long.MAX_VALUE if records do not expire. */
+    long retentionMs() {
+        long retentionMs =
+                Long.parseLong(value(TopicConfig.RETENTION_MS_CONFIG, "-1").strip());
+        boolean deletes = value(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains(TopicConfig.CLEANUP_POLICY_DELETE);
+        return deletes && retentionMs >= 0 ? retentionMs : Long.MAX_VALUE;
+    }
+
+    private String value(String key, String otherwise) {
+        return own.getOrDefault(key, inherited.getOrDefault(key, otherwise));
+    }
+
+    Stream<TopicPartition> topicPartitions() {
+        return IntStream.range(0, partitions).mapToObj(index -> new TopicPartition(name, index));
+    }
+}

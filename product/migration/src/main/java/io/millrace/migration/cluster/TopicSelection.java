@@ -1,0 +1,44 @@
+package io.millrace.migration.cluster;
+
+import io.millrace.migration.MigrationException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses topics by patterns, in which * stands for any characters.
+ *
+ * @param included empty for all topics
+ */
+public record TopicSelection(List<String> included, List<String> excluded) {
+    public boolean isWholeCluster() {
+        return included.isEmpty();
+    }
+
+    /** @throws MigrationException if an included pattern matches none of the names */
+    public Set<String> select(Set<String> names) {
+        Set<String> selected = new TreeSet<>(included.isEmpty() ? names : Set.of());
+        for (String pattern : included) {
+            List<String> matching = names.stream().filter(matcher(pattern)).toList();
+            if (matching.isEmpty()) {
+                throw new MigrationException(
+                        MigrationException.Kind.NOT_FOUND,
+                        "The source has no topic '" + pattern + "'. Correct --topic, or omit it to get all topics.");
+            }
+            selected.addAll(matching);
+        }
+        excluded.forEach(pattern -> selected.removeIf(matcher(pattern)));
+        return selected;
+    }
+
+    private static Predicate<String> matcher(String pattern) {
+        return Pattern.compile(Arrays.stream(pattern.strip().split("\\*+", -1))
+                        .map(Pattern::quote)
+                        .collect(Collectors.joining(".*")))
+                .asMatchPredicate();
+    }
+}

@@ -1,0 +1,50 @@
+package io.millrace.migration.cluster;
+
+import io.millrace.migration.TransferListener;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Collects the things that were not copied as they are, and reports each of them once. Some of them are omissions: the user
+ * has asked for something that the copy lacks, so the copy is incomplete. Used by one thread.
+ */
+public final class TransferWarnings {
+    private final TransferListener listener;
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private final Map<String, String> omissionsBySubject = new LinkedHashMap<>();
+
+    public TransferWarnings(TransferListener listener) {
+        this.listener = listener;
+    }
+
+    public void add(String warning) {
+        if (warnings.add(warning)) {
+            listener.warning(warning);
+        }
+    }
+
+    void addOmission(String warning) {
+        addOmission(warning, warning);
+    }
+
+    /** Adds an omission that a later round of a migration may {@link #resolve}. */
+    void addOmission(String subject, String warning) {
+        add(warning);
+        omissionsBySubject.put(subject, warning);
+    }
+
+    void resolve(String subject) {
+        omissionsBySubject.remove(subject);
+    }
+
+    List<String> all() {
+        return List.copyOf(warnings);
+    }
+
+    List<String> omissions() {
+        return List.copyOf(omissionsBySubject.values());
+    }
+}

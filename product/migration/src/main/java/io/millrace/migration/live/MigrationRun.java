@@ -1,0 +1,184 @@
+package io.millrace.migration.live;
+
+import io.millrace.migration.TransferListener;
+import io.millrace.migration.cluster.ClusterCopy;
+import io.millrace.migration.cluster.ClusterPolicies;
+import io.millrace.migration.cluster.ClusterSnapshot;
+import io.millrace.migration.cluster.CopySettings;
+import io.millrace.migration.cluster.PolicyReader;
+import io.millrace.migration.cluster.SnapshotReader;
+import io.millrace.migration.cluster.TopicSelection;
+import io.millrace.migration.cluster.TransferReport;
+import io.millrace.migration.cluster.TransferWarnings;
+import io.millrace.migration.records.ClusterLogs;
+import io.millrace.migration.records.PartitionWorkers;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.RetriableException;
+
+/** Runs a migration in rounds, each of which copies a snapshot of the source. Any thread may stop it. */
+public final class MigrationRun {
+    private static final long PAUSE_MS = 500;
+
+    /** Topics and policies are read less often than offsets, because they cost the source more. */
+    private static final long METADATA_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final ClusterLogs target;
+    private final TopicSelection selection;
+    private final CopySettings settings;
+    private final boolean allowIncomplete;
+    private final TransferListener listener;
+    private final TransferWarnings warnings;
+    private final PartitionWorkers workers;
+    private final SnapshotReader snapshots;
+    private final PolicyReader policies;
+    private final ClusterCopy copy;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private ClusterSnapshot snapshot = new ClusterSnapshot(List.of(), List.of(), List.of(), ClusterPolicies.NONE);
+    private String lastStatus = "";
+
+    public MigrationRun(
+            ClusterLogs source,
+            ClusterLogs target,
+            TopicSelection selection,
+            CopySettings settings,
+            boolean allowIncomplete,
+            TransferListener listener) {
+        this.target = target;
+        this.selection = selection;
+        this.settings = settings;
+        this.allowIncomplete = allowIncomplete;
+        this.listener = listener;
+        this.warnings = new TransferWarnings(listener);
+        this.workers = new PartitionWorkers(listener);
+        this.snapshots = new SnapshotReader(source, warnings);
+        this.policies = new PolicyReader(source.admin(), "source", true, warnings);
+        this.copy = new ClusterCopy(source, target, settings, workers, warnings);
+    }
+
+    public void stop() {
+        stopped.countDown();
+        workers.stop();
+    }
+
+    public boolean isStopped() {
+        return stopped.getCount() == 0;
+    }
+
+    public TransferReport once() {
+        try {
+            snapshot = readAll();
+            copy.copy(snapshot);
+            long verified = copy.verify(snapshot);
+            Readiness readiness = readiness(readAll());
+            var report = new TransferReport("Copied", copy.copied(), snapshot, warnings, allowIncomplete);
+            report.addVerification(verified, settings.verifiesAll());
+            boolean complete = !report.hasFailed();
+            report.add(verdict(readiness, complete));
+            report.put("lag", readiness.lag());
+            report.put("openTransactions", readiness.openTransactions());
+            report.put("readyToSwitch", readiness.isReady() && complete);
+            return report;
+        } catch (CancellationException e) {
+            return stoppedReport();
+        }
+    }
+
+    private static String verdict(Readiness readiness, boolean complete) {
+        if (!readiness.isReady()) {
+            return "Not ready to switch: " + readiness.text()
+                    + ". Stop the clients of the source, and run the command again.";
+        }
+        return complete
+                ? "Ready to switch: the target has all records and group offsets of the source."
+                : "Not ready to switch: the copy is incomplete.";
+    }
+
+    public TransferReport follow() {
+        long metadataDueNanos = System.nanoTime();
+        try {
+            do {
+                boolean withMetadata = System.nanoTime() - metadataDueNanos >= 0;
+                if (tryRound(withMetadata) && withMetadata) {
+                    metadataDueNanos = System.nanoTime() + METADATA_INTERVAL_NANOS;
+                }
+            } while (!stopped.await(PAUSE_MS, TimeUnit.MILLISECONDS));
+            return stoppedReport();
+        } catch (CancellationException e) {
+            return stoppedReport();
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+    }
+
+    private boolean tryRound(boolean withMetadata) {
+        try {
+            snapshot = withMetadata ? readAll() : readOffsets();
+            copy.copy(snapshot);
+            if (withMetadata) {
+                showOnce(
+                        "Following: " + copy.copied().text() + " copied; "
+                                + readiness(readOffsets()).text() + '.',
+                        listener::progress);
+            }
+            return true;
+        } catch (RetriableException e) {
+            showOnce("Trying again after a failure: " + e.getMessage(), listener::warning);
+            return false;
+        }
+    }
+
+    private ClusterSnapshot readAll() {
+        return snapshots.snapshot(
+                snapshots.topics(selection),
+                selection.isWholeCluster() ? policies.read(snapshot.policies()) : ClusterPolicies.NONE);
+    }
+
+    private ClusterSnapshot readOffsets() {
+        return snapshots.snapshot(snapshots.stillExisting(snapshot.topics()), snapshot.policies());
+    }
+
+    private void showOnce(String status, Consumer<String> show) {
+        if (!status.equals(lastStatus)) {
+            lastStatus = status;
+            show.accept(status);
+        }
+    }
+
+    private TransferReport stoppedReport() {
+        var report = new TransferReport("Copied", copy.copied(), snapshot, warnings, allowIncomplete);
+        report.add("Stopped. Run the command again to continue, with --once before you switch.");
+        report.put("readyToSwitch", false);
+        return report;
+    }
+
+    private Readiness readiness(ClusterSnapshot now) {
+        long open = target.openImportedTransactions(snapshot.partitions()).stream()
+                .map(ProducerState::producerId)
+                .distinct()
+                .count();
+        return new Readiness(copy.lag(now), open, copy.hasCopiedGroups(now));
+    }
+
+    /** The differences between source and target that prevent the switch. */
+    private record Readiness(long lag, long openTransactions, boolean groupsCopied) {
+        boolean isReady() {
+            return lag == 0 && openTransactions == 0 && groupsCopied;
+        }
+
+        String text() {
+            return String.format(
+                    Locale.ROOT,
+                    "lag %,d, open transactions %d, group offsets %s",
+                    lag,
+                    openTransactions,
+                    groupsCopied ? "up to date" : "behind");
+        }
+    }
+}

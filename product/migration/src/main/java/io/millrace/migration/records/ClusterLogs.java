@@ -1,0 +1,273 @@
+package io.millrace.migration.records;
+
+import static io.millrace.migration.admin.AdminResponses.await;
+
+import io.millrace.migration.MigrationException;
+import io.millrace.migration.admin.Pieces;
+import io.millrace.migration.admin.RequestRetries;
+import io.millrace.protocol.RecordImport;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.LeaderNotAvailableException;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.ProduceResponse;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and imports record batches at the partition leaders of a running cluster. Safe for any thread. */
+public final class ClusterLogs implements BatchSource, AutoCloseable {
+    private static final int FETCH_WAIT_MS = 500;
+    private static final int LONG_FETCH_WAIT_MS_MAX = 10_000;
+
+    /** The last version of both Fetch and Produce with topic names. Brokers before Kafka 2.8 have no topic ids. */
+    private static final short VERSION = 12;
+
+    /** After so many empty responses, fetches give the broker more time to read. */
+    private static final int SHORT_FETCHES = 3;
+
+    private final Admin admin;
+    private final RequestClients clients;
+    private final Map<TopicPartition, Node> leaders = new ConcurrentHashMap<>();
+
+    /** @param properties for Kafka's admin client */
+    public ClusterLogs(Map<String, Object> properties) {
+        this.clients = new RequestClients(properties);
+        this.admin = Admin.create(properties);
+    }
+
+    public Admin admin() {
+        return admin;
+    }
+
+    public Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, OffsetSpec spec) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        for (List<TopicPartition> piece : Pieces.of(partitions)) {
+            Map<TopicPartition, OffsetSpec> request = new HashMap<>();
+            piece.forEach(partition -> request.put(partition, spec));
+            RequestRetries.call(() -> await(admin.listOffsets(request).all()))
+                    .forEach((partition, info) -> offsets.put(partition, info.offset()));
+        }
+        return offsets;
+    }
+
+    @Override
+    public long startOffset(TopicPartition partition) {
+        return Objects.requireNonNull(
+                offsets(List.of(partition), OffsetSpec.earliest()).get(partition));
+    }
+
+    @Override
+    public long endOffset(TopicPartition partition) {
+        return Objects.requireNonNull(
+                offsets(List.of(partition), OffsetSpec.latest()).get(partition));
+    }
+
+    /** Returns the producers of imported transactions whose markers have not been imported yet. */
+    public List<ProducerState> openImportedTransactions(Collection<TopicPartition> partitions) {
+        return Pieces.of(partitions).stream()
+                .flatMap(piece ->
+                        RequestRetries.call(
+                                () -> await(admin.describeProducers(piece).all()))
+                                .values()
+                                .stream())
+                .flatMap(partition -> partition.activeProducers().stream())
+                .filter(producer -> RecordImport.isImported(producer.producerId())
+                        && producer.currentTransactionStartOffset().isPresent())
+                .toList();
+    }
+
+    @Override
+    public List<ByteBuffer> read(PartitionRange range) {
+        AtomicInteger emptyFetches = new AtomicInteger();
+        PartitionRange rest = range;
+        while (rest.offsets() > 0) {
+            PartitionRange wanted = rest;
+            try {
+                return RequestRetries.call(
+                        () -> atLeader(range.partition(), leader -> read(leader, wanted, emptyFetches)));
+            } catch (ResponseBuffers.Refused e) {
+                LargeBatchPermits.reserve(e.bytes);
+            } catch (OffsetOutOfRangeException e) {
+                rest = wanted.from(startOffset(range.partition())); // retention has deleted records meanwhile
+                if (rest.equals(wanted)) {
+                    throw new MigrationException(
+                            range.partition() + " no longer has offset " + wanted.start()
+                                    + ": its log was truncated or created again. Run the command again.",
+                            e);
+                }
+            }
+        }
+        return List.of();
+    }
+
+    private List<ByteBuffer> read(Node leader, PartitionRange range, AtomicInteger emptyFetches) {
+        boolean patient = emptyFetches.get() >= SHORT_FETCHES;
+        Fetched fetched = fetch(
+                leader, range, patient ? Math.min(clients.timeoutMs() / 2, LONG_FETCH_WAIT_MS_MAX) : FETCH_WAIT_MS);
+        if (!fetched.batches().isEmpty()) {
+            return fetched.batches().stream()
+                    .filter(batch -> RawBatches.baseOffset(batch) < range.end())
+                    .toList();
+        }
+        emptyFetches.incrementAndGet();
+        if (patient && range.compacted() && fetched.mayBeGap() && isGap(leader, range)) {
+            return List.of();
+        }
+        throw new TimeoutException(range.partition() + " returns no records at offset " + range.start()
+                + ", although it ends at " + range.end());
+    }
+
+    private boolean isGap(Node leader, PartitionRange range) {
+        TopicPartition partition = range.partition();
+        return CompactedEnd.isGap(
+                range.start(),
+                time -> Optional.of(await(admin.listOffsets(Map.of(partition, OffsetSpec.forTimestamp(time)))
+                                .partitionResult(partition)))
+                        .filter(found -> found.offset() >= 0)
+                        .map(found -> new CompactedEnd.Found(found.offset(), found.timestamp())),
+                offset -> {
+                    var earlier = new PartitionRange(partition, offset, range.end(), true);
+                    List<ByteBuffer> batches =
+                            fetch(leader, earlier, FETCH_WAIT_MS).batches();
+                    return !batches.isEmpty() && RawBatches.endOffset(batches.getLast()) <= range.start();
+                });
+    }
+
+    /**
+     * @param batches from the start of the range on, also those behind its end
+     * @param mayBeGap false if the response shows another reason for having no batches
+     */
+    private record Fetched(List<ByteBuffer> batches, boolean mayBeGap) {}
+
+    private Fetched fetch(Node leader, PartitionRange range, int waitMs) {
+        var wanted = new FetchRequest.PartitionData(
+                Uuid.ZERO_UUID,
+                range.start(),
+                FetchRequest.INVALID_LOG_START_OFFSET,
+                LargeBatchPermits.READ_BYTES,
+                Optional.empty());
+        var response = (FetchResponse) clients.send(
+                leader,
+                FetchRequest.Builder.forConsumer(VERSION, waitMs, 1, Map.of(range.partition(), wanted))
+                        .setMaxBytes(LargeBatchPermits.READ_BYTES));
+        requireNone(response.error(), range.partition(), null);
+        var data = response.responseData(Map.of(), VERSION).get(range.partition());
+        if (data == null) {
+            return new Fetched(List.of(), false);
+        }
+        requireNone(Errors.forCode(data.errorCode()), range.partition(), null);
+        ByteBuffer records = ((MemoryRecords) FetchResponse.recordsOrFail(data)).buffer();
+        return new Fetched(
+                RawBatches.split(records, range.until(Long.MAX_VALUE)),
+                response.throttleTimeMs() == 0 && data.highWatermark() >= range.end());
+    }
+
+    /**
+     * Makes one attempt to import batches.
+     *
+     * @return false if the log does not end where the batches begin
+     */
+    public boolean append(TopicPartition partition, ByteBuffer batches) {
+        var request = new ProduceRequestData().setAcks(RecordImport.ACKS).setTimeoutMs(clients.timeoutMs());
+        request.topicData()
+                .add(new TopicProduceData()
+                        .setName(partition.topic())
+                        .setPartitionData(List.of(new PartitionProduceData()
+                                .setIndex(partition.partition())
+                                .setRecords(MemoryRecords.readableRecords(batches)))));
+        return atLeader(partition, leader -> {
+            var response = (ProduceResponse) clients.send(leader, new ImportRequest(request));
+            var result = response.data()
+                    .responses()
+                    .iterator()
+                    .next()
+                    .partitionResponses()
+                    .getFirst();
+            Errors error = Errors.forCode(result.errorCode());
+            if (error == Errors.OFFSET_OUT_OF_RANGE) {
+                return false;
+            }
+            requireNone(error, partition, result.errorMessage());
+            return true;
+        });
+    }
+
+    private static void requireNone(Errors error, TopicPartition partition, @Nullable String message) {
+        switch (error) {
+            case NONE -> {}
+            case INVALID_REQUIRED_ACKS ->
+                throw new MigrationException("The leader of " + partition
+                        + " cannot append records at given offsets. Upgrade all brokers of the target.");
+            case CLUSTER_AUTHORIZATION_FAILED ->
+                throw error.exception(
+                        "appending records at given offsets needs the operation Alter on the cluster. Log in as an administrator with --client-config");
+            default -> throw error.exception(partition + ": " + Objects.requireNonNullElse(message, error.message()));
+        }
+    }
+
+    private <T> T atLeader(TopicPartition partition, Function<Node, T> request) {
+        if (!leaders.containsKey(partition)) {
+            String topic = partition.topic();
+            await(admin.describeTopics(List.of(topic)).topicNameValues().get(topic)).partitions().stream()
+                    .filter(info -> info.leader() != null && !info.leader().isEmpty())
+                    .forEach(info -> leaders.put(new TopicPartition(topic, info.partition()), info.leader()));
+        }
+        Node leader = leaders.get(partition);
+        if (leader == null) {
+            throw new LeaderNotAvailableException(partition + " has no leader");
+        }
+        try {
+            return request.apply(leader);
+        } catch (RetriableException e) {
+            leaders.remove(partition);
+            throw e;
+        }
+    }
+
+    @Override
+    public void close() {
+        clients.close();
+        admin.close(Duration.ZERO);
+    }
+
+    /** Builds a produce request with several batches for a partition, which Kafka's builder rejects. */
+    private static final class ImportRequest extends AbstractRequest.Builder<ProduceRequest> {
+        private final ProduceRequestData data;
+
+        ImportRequest(ProduceRequestData data) {
+            super(ApiKeys.PRODUCE, VERSION);
+            this.data = data;
+        }
+
+        @Override
+        public ProduceRequest build(short version) {
+            return new ProduceRequest(data, version);
+        }
+    }
+}

@@ -17,15 +17,19 @@ final class Go {
     static synchronized void requireSarama() {
         Prerequisite.command("go");
         Prerequisite.file(DEBIAN_SOURCES.resolve("src/github.com/Shopify/sarama"), "golang-github-shopify-sarama-dev");
-        ForkedCommand.of("go", "build", "-o", program().toString())
+        withCache(ForkedCommand.of("go", "build", "-o", program().toString()))
                 .directory(Checkout.module().resolve("src/test/go"))
                 .environment("GO111MODULE", "off")
                 .environment("GOPATH", DEBIAN_SOURCES.toString())
-                .environment("GOCACHE", program().resolveSibling("cache").toString())
-                .environment("CGO_ENABLED", "0") // needs no C compiler
                 .timeout(Duration.ofMinutes(5))
                 .run()
                 .assertSucceeded();
+    }
+
+    /** Lets a command of Go use the packages that were compiled for the driver. */
+    static ForkedCommand withCache(ForkedCommand go) {
+        return go.environment("GOCACHE", program().resolveSibling("cache").toString())
+                .environment("CGO_ENABLED", "0"); // needs no C compiler
     }
 
     private static Path program() {

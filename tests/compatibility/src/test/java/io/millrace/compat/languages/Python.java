@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Debian's Python, which finds modules of Debian packages. */
 final class Python {
-    private static final String PYTHON = "/usr/bin/python3";
+    static final String PYTHON = "/usr/bin/python3";
 
     private Python() {}
 

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  * acknowledgements, so every line of the file counts as acknowledged.
  */
 final class RsyslogLoad implements Load {
-    private static final String RSYSLOGD = "/usr/sbin/rsyslogd";
+    static final String RSYSLOGD = "/usr/sbin/rsyslogd";
 
     private final Path logFile;
     private final Driver.Member rsyslog;

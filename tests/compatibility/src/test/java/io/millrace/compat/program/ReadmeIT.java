@@ -7,6 +7,7 @@ import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.FreePort;
 import io.millrace.compat.Prerequisite;
+import io.millrace.compat.docs.Page;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,17 +16,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs all shell commands of README.md in order, with free ports instead of the default ones. */
+/** Runs all shell commands of README.md and docs/concepts.md in order, with free ports instead of the default ones. */
 class ReadmeIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final Pattern SHELL_BLOCK =
-            Pattern.compile("^```sh\\n(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
 
     @TempDir
     Path directory;
@@ -35,11 +33,9 @@ class ReadmeIT {
             ":9093", ":" + FreePort.next(),
             ":9094", ":" + FreePort.next());
     private final List<ForkedCommand.Running> brokers = new ArrayList<>();
-    private String readme = "";
 
     @BeforeEach
-    void readReadme() throws IOException {
-        readme = Files.readString(Checkout.root().resolve("README.md"));
+    void linkLauncher() throws IOException {
         Files.createSymbolicLink(directory.resolve("millrace"), Checkout.root().resolve("millrace"));
     }
 
@@ -53,9 +49,10 @@ class ReadmeIT {
 
     @Test
     void allCommandsSucceedAndTheSecondPrintsTheFirstEvent() {
+        Page readme = Page.read(Path.of("README.md"));
         boolean hasKcat = Prerequisite.isOnPath("kcat");
         Map<String, String> outputs = new LinkedHashMap<>();
-        for (String command : commands()) {
+        for (String command : commands(readme)) {
             if (command.startsWith("./millrace start")) {
                 startBroker(command);
             } else if (hasKcat || !command.contains("kcat")) {
@@ -68,19 +65,41 @@ class ReadmeIT {
                 .contains("{\\\"sum\\\":12.5}");
         assertThat(outputs.get("./millrace group describe billing")).contains("orders");
         assertThat(outputs.get("./millrace cluster status")).contains(ports.values());
-        assertThat(withoutNumbers(readme))
+        assertThat(withoutNumbers(readme.text()))
                 .contains(withoutNumbers(brokers.getFirst().outSoFar()));
         Prerequisite.command("kcat");
         assertThat(outputs.get("kcat -b 127.0.0.1:9092 -t orders -C -e -f '%k: %s\\n'"))
                 .contains("o-2: {\"sum\":3}");
     }
 
+    /** A block of text on the page has lines of the output of the command before it. */
+    @Test
+    void conceptsPrintWhatThePageShows() {
+        String output = "";
+        for (var block : Page.read(Path.of("docs/concepts.md")).blocks()) {
+            for (String line : block.code().lines().toList()) {
+                if (block.language().equals("text")) {
+                    assertThat(output.lines()).contains(line);
+                } else if (line.startsWith("./millrace start")) {
+                    startBroker(line);
+                } else {
+                    output = prepare(line).run().assertSucceeded().out();
+                }
+            }
+        }
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(prepare("./millrace topic describe visits")
+                                .run()
+                                .out())
+                        .containsPattern("(?m)^ +2 +\\d +\\d,\\d,\\d +\\d,\\d,\\d +0 +4 +4$"));
+    }
+
     /** Returns all commands except {@code ./check}, which runs this test. */
-    private List<String> commands() {
-        return SHELL_BLOCK
-                .matcher(readme)
-                .results()
-                .flatMap(block -> block.group(1).lines())
+    private static List<String> commands(Page page) {
+        return page.blocks().stream()
+                .filter(block -> block.language().equals("sh"))
+                .flatMap(block -> block.code().lines())
                 .filter(line -> !line.isBlank() && !line.startsWith("./check"))
                 .toList();
     }

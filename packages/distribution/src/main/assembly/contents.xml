@@ -31,6 +31,10 @@
       <directory>${project.basedir}/src/main/monitoring</directory>
       <outputDirectory>monitoring</outputDirectory>
     </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../../docs</directory>
+      <outputDirectory>docs</outputDirectory>
+    </fileSet>
   </fileSets>
   <files>
     <file>
@@ -47,7 +51,12 @@
       <source>${project.basedir}/../../LICENSE</source>
     </file>
     <file>
-      <source>${project.basedir}/../../README.md</source>
+      <source>${project.basedir}/../../SECURITY.md</source>
+    </file>
+    <file>
+      <!-- Its links work only in an installation, so the source has another extension. -->
+      <source>${project.basedir}/src/main/assembly/README.txt</source>
+      <destName>README.md</destName>
     </file>
   </files>
 </component>

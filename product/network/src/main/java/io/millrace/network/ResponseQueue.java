@@ -4,7 +4,6 @@ import io.millrace.broker.api.ConnectionClosedException;
 import io.millrace.network.frame.ResponseMemory;
 import io.millrace.network.frame.ResponsePieceWriter;
 import io.millrace.network.frame.ResponseWriter;
-import io.millrace.network.frame.SocketResponseWriter;
 import io.millrace.protocol.ErrorMapping;
 import io.millrace.protocol.RequestHeader;
 import io.millrace.protocol.ResponseFrame;
@@ -51,9 +50,7 @@ final class ResponseQueue {
         this.clientAddress = clientAddress;
         this.throttle = throttle;
         this.onLargeResponseSent = onLargeResponseSent;
-        this.writer = listener.encrypted()
-                ? new ResponseWriter(channel, listener.traffic())
-                : SocketResponseWriter.forPlaintext(channel, listener.traffic());
+        this.writer = new ResponseWriter(channel, listener.traffic());
     }
 
     void add(InFlightRequest request) {

@@ -15,6 +15,8 @@ import io.millrace.network.frame.ResponseMemory;
 import io.millrace.network.frame.SendBuffer;
 import io.millrace.network.stats.CloseReason;
 import io.millrace.network.stats.ConnectionUsage;
+import io.millrace.protocol.ForwardedUser;
+import io.millrace.protocol.RequestHeader;
 import io.millrace.security.BrokerKey;
 import io.millrace.security.acl.ClientAccess;
 import io.netty.buffer.ByteBuf;
@@ -220,6 +222,19 @@ final class Connection extends ChannelInboundHandlerAdapter {
         ClientAccess present = access.withClientId(clientId);
         access = present;
         return present;
+    }
+
+    /** The user in whose name a request is sent. Null unless the other end has proved that it is a broker of this cluster. */
+    @Nullable
+    ForwardedUser forwardedUser(RequestHeader header) {
+        String user = header.forwardedUser();
+        return user != null && peer.equals(Peer.BROKER) ? ForwardedUser.parse(user) : null;
+    }
+
+    ClientAccess access(ForwardedUser user) {
+        return new ClientAccess(
+                        listener.authorizer(), user.principal(), user.address().getHostAddress())
+                .withClientId(user.clientId());
     }
 
     private ClientAccess access(Peer client) {

@@ -3,6 +3,7 @@ package io.millrace.network;
 import io.millrace.broker.quota.ClientLimits;
 import io.millrace.broker.quota.ClientQuotas;
 import io.millrace.broker.quota.QuotaRules;
+import io.millrace.broker.quota.ThrottleTimeField;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.RequestHeader;
 import io.millrace.protocol.state.HeapSizes;
@@ -15,19 +16,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies the client quotas to one connection (KIP-219). A response that exceeds a quota is sent at once, with the time
  * for which the client has to wait. For that time no further requests of the connection are handled, so that clients
- * slow down which ignore the field. A change of the quotas ends the wait.
+ * slow down which ignore the field. A change of the quotas ends the wait. Connections of brokers serve many users, so a
+ * broker that forwards a request holds back that user itself.
  *
  * <p>Owned by the connection's event loop, except for {@link #changePartitions}.
  */
 final class ConnectionThrottle {
     /** Interval at which a muted connection looks for changed quotas. */
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
-    /** As in Kafka, a single request is not delayed for longer because of the time that requests take. */
-    private static final long REQUEST_TIME_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
-
-    /** Converts ns of one thread to percent of its second. */
-    private static final double PERCENT_PER_NANO = 100 / 1e9;
 
     private final ClientQuotas quotas;
     private final ScheduledExecutorService eventLoop;
@@ -70,21 +66,14 @@ final class ConnectionThrottle {
         if (quotas.isEmpty() || isExempt(request)) {
             return 0;
         }
-        ClientLimits client = limits(request);
         ApiKeys key = request.request().header().key();
-        long wait = request.partitionChangeWaitNanos();
-        if (key == ApiKeys.PRODUCE) {
-            wait = Math.max(wait, quotas.use(client.produce(), request.frameBytes()));
-        } else if (key == ApiKeys.FETCH) {
-            wait = Math.max(wait, quotas.use(client.fetch(), responseBytes));
+        long wait = Math.max(
+                request.partitionChangeWaitNanos(),
+                quotas.charge(limits(request), key, request.frameBytes(), responseBytes, request.eventLoopNanos()));
+        if (wait > 0 && !request.isForwarded()) {
+            mute(wait);
         }
-        long requestWait = quotas.use(client.request(), request.eventLoopNanos() * PERCENT_PER_NANO);
-        wait = Math.max(wait, Math.min(REQUEST_TIME_WAIT_NANOS_MAX, requestWait));
-        if (wait == 0) {
-            return 0;
-        }
-        mute(wait);
-        return Math.clamp(TimeUnit.NANOSECONDS.toMillis(wait), 1, Integer.MAX_VALUE);
+        return ThrottleTimeField.millis(wait);
     }
 
     /** Safe for any thread. */

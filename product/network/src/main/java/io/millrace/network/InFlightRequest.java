@@ -7,6 +7,7 @@ import io.millrace.broker.usage.ClientUsage;
 import io.millrace.network.frame.ResponseMemory;
 import io.millrace.network.frame.ResponseResources;
 import io.millrace.protocol.ApiRequest;
+import io.millrace.protocol.ForwardedUser;
 import io.millrace.security.acl.ClientAccess;
 import io.netty.buffer.ByteBuf;
 import java.net.InetAddress;
@@ -32,6 +33,7 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
     private final ApiRequest request;
     private final ByteBuf frame;
     private final int frameBytes;
+    private final @Nullable ForwardedUser forwarded;
     private final ClientAccess access;
     private final @Nullable ClientUsage usage;
     private final long startedNanos = System.nanoTime();
@@ -59,13 +61,20 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
         this.request = request;
         this.frame = frame;
         this.frameBytes = frameBytes;
-        this.access = connection.access(request.header().clientId());
+        ClientAccess sender = connection.access(request.header().clientId());
+        this.forwarded = connection.forwardedUser(request.header());
+        this.access = forwarded == null ? sender : connection.access(forwarded);
         this.usage = connection.usage().of(access, request.header().key());
         this.reservation = reservation;
     }
 
     ApiRequest request() {
         return request;
+    }
+
+    /** Whether another broker has sent the request in the name of a user. */
+    boolean isForwarded() {
+        return forwarded != null;
     }
 
     int frameBytes() {
@@ -173,12 +182,12 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
 
     @Override
     public String clientId() {
-        return request.header().clientId();
+        return forwarded == null ? request.header().clientId() : forwarded.clientId();
     }
 
     @Override
     public InetAddress clientAddress() {
-        return connection.clientAddress();
+        return forwarded == null ? connection.clientAddress() : forwarded.address();
     }
 
     @Override
@@ -198,7 +207,7 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
 
     @Override
     public KafkaPrincipal principal() {
-        return connection.peer().principal();
+        return forwarded == null ? connection.peer().principal() : forwarded.principal();
     }
 
     @Override
@@ -218,7 +227,7 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
 
     @Override
     public boolean mayBeBroker() {
-        return connection.mayBeBroker();
+        return forwarded == null && connection.mayBeBroker();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.millrace.network;
 
 import io.millrace.broker.api.ConnectionClosedException;
+import io.millrace.broker.quota.ThrottleTimeField;
 import io.millrace.network.frame.ResponseMemory;
 import io.millrace.network.frame.ResponsePieceWriter;
 import io.millrace.network.frame.ResponseWriter;

@@ -30,8 +30,18 @@ final class ProduceReader {
     ApiRequest read() {
         int correlationId = frame.getInt();
         String clientId = Objects.requireNonNullElse(string(frame.getShort()), "");
-        skipTaggedFields();
-        return new ApiRequest(new RequestHeader(ApiKeys.PRODUCE, version, version, correlationId, clientId), body());
+        String user = null;
+        for (int left = taggedFieldCount(); left > 0; left--) {
+            int tag = unsignedVarint();
+            int bytes = withinFrame(unsignedVarint());
+            if (ForwardedUser.isField(tag, bytes)) {
+                user = string(bytes);
+            } else {
+                skip(bytes);
+            }
+        }
+        return new ApiRequest(
+                new RequestHeader(ApiKeys.PRODUCE, version, version, correlationId, clientId, user), body());
     }
 
     private ProduceBatches body() {
@@ -85,8 +95,12 @@ final class ProduceReader {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
+    private int taggedFieldCount() {
+        return flexible ? withinFrame(unsignedVarint()) : 0;
+    }
+
     private void skipTaggedFields() {
-        for (int left = flexible ? withinFrame(unsignedVarint()) : 0; left > 0; left--) {
+        for (int left = taggedFieldCount(); left > 0; left--) {
             unsignedVarint();
             skip(unsignedVarint());
         }

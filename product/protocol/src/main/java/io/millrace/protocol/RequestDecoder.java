@@ -8,6 +8,8 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Decodes request frames. Accepts an ApiVersions request of an unsupported version, with an empty body, since it gets a
@@ -78,6 +80,12 @@ public class RequestDecoder {
         }
         ApiMessage body = key.messageType.newRequest();
         body.read(in, version);
-        return new ApiRequest(new RequestHeader(key, version, version, data.correlationId(), clientId), body);
+        String user = null;
+        for (RawTaggedField field : data.unknownTaggedFields()) {
+            if (ForwardedUser.isField(field.tag(), field.size())) {
+                user = Utils.utf8(field.data());
+            }
+        }
+        return new ApiRequest(new RequestHeader(key, version, version, data.correlationId(), clientId, user), body);
     }
 }

@@ -8,6 +8,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes requests and decodes responses, for requests between brokers. */
 public final class RequestFrame {
@@ -17,11 +18,25 @@ public final class RequestFrame {
 
     /** Encodes a request with its size field. */
     public static ByteBuffer encode(ApiKeys key, short version, int correlationId, String clientId, ApiMessage body) {
+        return encode(key, version, correlationId, clientId, null, body);
+    }
+
+    /** @param user null for a request of the broker itself. Encoding fails if the version has no tagged fields for it */
+    public static ByteBuffer encode(
+            ApiKeys key,
+            short version,
+            int correlationId,
+            String clientId,
+            @Nullable ForwardedUser user,
+            ApiMessage body) {
         RequestHeaderData header = new RequestHeaderData()
                 .setRequestApiKey(key.id)
                 .setRequestApiVersion(version)
                 .setCorrelationId(correlationId)
                 .setClientId(clientId);
+        if (user != null) {
+            header.unknownTaggedFields().add(user.field());
+        }
         short headerVersion = key.requestHeaderVersion(version);
         ObjectSerializationCache cache = new ObjectSerializationCache();
         MessageSizeAccumulator size = new MessageSizeAccumulator();

@@ -1,6 +1,7 @@
 package io.millrace.protocol;
 
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Header of a request.
@@ -9,5 +10,16 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * @param responseVersion version of the response: {@code apiVersion}, or 0 for an ApiVersions request of an unsupported
  *     version
  * @param clientId empty if the request has none
+ * @param forwardedUser the text of a {@link ForwardedUser}, which any client can forge; usually null
  */
-public record RequestHeader(ApiKeys key, short apiVersion, short responseVersion, int correlationId, String clientId) {}
+public record RequestHeader(
+        ApiKeys key,
+        short apiVersion,
+        short responseVersion,
+        int correlationId,
+        String clientId,
+        @Nullable String forwardedUser) {
+    public RequestHeader(ApiKeys key, short apiVersion, short responseVersion, int correlationId, String clientId) {
+        this(key, apiVersion, responseVersion, correlationId, clientId, null);
+    }
+}

@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +32,10 @@ public final class ClientQuotas implements MetadataLog.ImageListener {
     static final int BUCKETS_MAX = 20_000;
 
     private static final long CLEANUP_INTERVAL_NANOS = 1_000_000_000;
+    /** As in Kafka, a single request is not delayed for longer because of the time that requests take. */
+    private static final long REQUEST_TIME_WAIT_NANOS_MAX = 1_000_000_000;
+    /** Converts ns of one thread to percent of its second. */
+    private static final double PERCENT_PER_NANO = 100 / 1e9;
 
     private final Executor blocking;
     private final LongSupplier nanoTime;
@@ -122,6 +127,22 @@ public final class ClientQuotas implements MetadataLog.ImageListener {
 
     public ClientLimits limits(String user, String clientId) {
         return ClientLimits.of(rules, user, clientId);
+    }
+
+    /** Counts the bytes and the time of a request that has been handled. Returns how long the client has to wait, in ns. */
+    public long charge(ClientLimits client, ApiKeys key, int requestBytes, int responseBytes, long handlerNanos) {
+        long wait = 0;
+        if (key == ApiKeys.PRODUCE) {
+            wait = use(client.produce(), requestBytes);
+        } else if (key == ApiKeys.FETCH) {
+            wait = use(client.fetch(), responseBytes);
+        }
+        return Math.max(wait, chargeTime(client, handlerNanos));
+    }
+
+    /** Counts the time for which a thread has worked for a client. Returns how long the client has to wait, in ns. */
+    public long chargeTime(ClientLimits client, long nanos) {
+        return Math.min(REQUEST_TIME_WAIT_NANOS_MAX, use(client.request(), nanos * PERCENT_PER_NANO));
     }
 
     /** Adds a use that has taken place. Returns how long the client has to wait, in ns. */

@@ -4,6 +4,7 @@ import io.millrace.network.frame.FrameAllocator;
 import io.millrace.network.peer.BrokerConnection.ResponseDecoder;
 import io.millrace.network.peer.BrokerConnection.ResponseFuture;
 import io.millrace.protocol.BrokerRequests;
+import io.millrace.protocol.ForwardedUser;
 import io.millrace.protocol.RequestFrame;
 import io.millrace.replication.follower.FetchedRecords;
 import io.millrace.replication.follower.LeaderEndpoints;
@@ -97,7 +98,10 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
 
     @Override
     public CompletableFuture<FetchedRecords> fetch(int leaderId, FetchRequestData request) {
-        return send(leaderId, encode(ApiKeys.FETCH, FETCH_VERSION, FOLLOWER_CLIENT_ID, request), FetchedFrame::decode);
+        return send(
+                leaderId,
+                encode(ApiKeys.FETCH, FETCH_VERSION, FOLLOWER_CLIENT_ID, null, request),
+                FetchedFrame::decode);
     }
 
     /** A fetch response whose records lie in the received frame. */
@@ -127,9 +131,15 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     @Override
     public <T extends ApiMessage> CompletableFuture<T> send(
             int brokerId, ApiKeys key, short version, ApiMessage request, T response) {
+        return sendFor(null, brokerId, key, version, request, response);
+    }
+
+    /** Like {@link #send}, in the name of a user unless that is null. */
+    public <T extends ApiMessage> CompletableFuture<T> sendFor(
+            @Nullable ForwardedUser user, int brokerId, ApiKeys key, short version, ApiMessage request, T response) {
         ByteBuffer encoded;
         try {
-            encoded = encode(key, version, BROKER_CLIENT_ID, request);
+            encoded = encode(key, version, BROKER_CLIENT_ID, user, request);
         } catch (RuntimeException notEncodable) {
             return CompletableFuture.failedFuture(notEncodable);
         }
@@ -143,8 +153,9 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
         });
     }
 
-    private ByteBuffer encode(ApiKeys key, short version, String clientId, ApiMessage request) {
-        return RequestFrame.encode(key, version, correlationIds.getAndIncrement(), clientId, request);
+    private ByteBuffer encode(
+            ApiKeys key, short version, String clientId, @Nullable ForwardedUser user, ApiMessage request) {
+        return RequestFrame.encode(key, version, correlationIds.getAndIncrement(), clientId, user, request);
     }
 
     private <T> CompletableFuture<T> send(int brokerId, ByteBuffer frame, ResponseDecoder<T> decoder) {

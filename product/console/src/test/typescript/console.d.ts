@@ -95,7 +95,7 @@ type PlainChange = 'logout' | 'create-topic' | 'add-partitions' | 'configure-top
 interface Changes extends Record<PlainChange, object> {
   login: { token: string };
   produce: { partition: number; offset: number };
-  'send-again': { sent: number; failure?: string };
+  'send-again': { sent: number; failure?: string; throttled?: boolean };
   'reset-offsets': { partitions: { partition: number; before: number | null; after: number; lag: number }[] };
   rebalance: Plan;
   drain: Plan;

@@ -113,6 +113,41 @@ class LayersTest {
                 .check(CLASSES);
     }
 
+    /** Besides {@code ConsoleView}, pages may use only values and functions that give no access to the broker. */
+    @Test
+    void consolePagesReachTheBrokerOnlyThroughConsoleView() {
+        String allowed = String.join(
+                "|",
+                "console\\.(view|topics|records|groups|cluster|access)\\..*",
+                "formats\\..*",
+                "protocol\\.(RecordBatchFormat|records\\..*)",
+                "metadata\\.(TopicImage|PartitionImage|BrokerRegistration|balance\\.).*",
+                "broker\\.api\\.RequestStats",
+                "security\\.sasl\\.Passwords",
+                "monitoring\\.activity\\.(ActivityRows\\$.*|ActivityQuery\\$Subject|ActivityReport|RowJson)",
+                "monitoring\\.lag\\.(LeaderLogs\\$Range|ConsumerLag\\$PartitionLag|GroupPosition|CoordinatedGroups)",
+                "monitoring\\.metrics\\.PartitionStates");
+        noClasses()
+                .that(resideInAnyPackage("io.millrace.console.*..")
+                        .and(resideOutsideOfPackages("io.millrace.console.gateway"))
+                        .or(name("io.millrace.console.ConsoleRoutes")))
+                .should()
+                .dependOnClassesThat(
+                        resideInAnyPackage("io.millrace..").and(not(nameMatching("io\\.millrace\\.(" + allowed + ")"))))
+                .because("ConsoleView applies the user's ACLs, quotas and audit")
+                .check(CLASSES);
+    }
+
+    @Test
+    void onlyTheHttpModuleOpensHttpPorts() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(packages("http"))
+                .should()
+                .dependOnClassesThat(nameMatching("com\\.sun\\.net\\.httpserver\\.Https?Server"))
+                .check(CLASSES);
+    }
+
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.millrace.(**)").should().beFreeOfCycles().check(CLASSES);

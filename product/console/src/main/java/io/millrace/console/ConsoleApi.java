@@ -1,15 +1,16 @@
 package io.millrace.console;
 
-import com.sun.net.httpserver.HttpExchange;
-import io.millrace.broker.api.LocalRequests;
 import io.millrace.console.cluster.MoveQueue;
+import io.millrace.console.gateway.ConsoleSources;
+import io.millrace.console.gateway.QuotaWaits;
+import io.millrace.console.gateway.UserGateway;
 import io.millrace.console.groups.LagHistory;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
-import io.millrace.console.view.ConsoleSources;
-import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
-import io.millrace.security.acl.ClientAccess;
+import io.millrace.http.HttpCall;
+import io.millrace.http.HttpLogins;
+import io.millrace.http.HttpSecurity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;
@@ -17,7 +18,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +29,11 @@ final class ConsoleApi implements AutoCloseable {
 
     private final ConsoleSources sources;
     private final Executor blocking;
-    private final ConsoleLogins logins;
+    private final HttpSecurity security;
+    private final HttpLogins logins;
+    private final QuotaWaits waits = new QuotaWaits();
     private final ConsoleRoutes routes;
-    /** Taken after authentication, so that clients without a login cannot use them up. */
+    /** Taken after authentication, so that clients without a login cannot use them up. No request waits for a quota while it holds one. */
     private final Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
 
     private final ScheduledExecutorService eventLoop = Executors.newSingleThreadScheduledExecutor(
@@ -39,50 +41,50 @@ final class ConsoleApi implements AutoCloseable {
     private final ScheduledThreadPoolExecutor background = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("console-background").factory());
 
-    ConsoleApi(ConsoleSources sources, ConsoleSecurity security, LagHistory history, Executor blocking) {
+    ConsoleApi(ConsoleSources sources, HttpSecurity security, LagHistory history, Executor blocking) {
         this.sources = sources;
         this.blocking = blocking;
-        this.logins = new ConsoleLogins(security, sources.metadata()::image);
+        this.security = security;
+        this.logins = new HttpLogins(security, sources.metadata()::image);
         this.routes = new ConsoleRoutes(history, new MoveQueue(background));
         background.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** Returns null if there is no such request. */
     @Nullable
-    JsonObject answer(HttpExchange exchange, InetAddress client, String name, boolean change)
-            throws ConsoleException, IOException {
+    JsonObject answer(HttpCall call, InetAddress client, String name) throws ConsoleException, IOException {
+        boolean change = call.method().equals("POST");
         if (change && name.equals("login")) {
-            return logins.logIn(client, body(exchange, LOGIN_BYTES_MAX));
+            return logIn(client, body(call, LOGIN_BYTES_MAX));
         }
         if (change && name.equals("logout")) {
-            return logins.logOut(exchange);
+            logins.logOut(call);
+            return new JsonObject();
         }
-        ConsoleView view = view(logins.principal(exchange), client);
+        UserGateway gateway = new UserGateway(sources, waits, blocking, eventLoop, logins.principal(call), client);
         if (!permits.tryAcquire()) {
             throw new IOException("The console has too many requests. Try again in a moment");
         }
         try {
-            return change
-                    ? routes.change(name, view, body(exchange, BODY_BYTES_MAX))
-                    : routes.read(
-                            name,
-                            view,
-                            ConsoleRequest.ofQuery(exchange.getRequestURI().getRawQuery()));
+            ConsoleRequest request = change
+                    ? body(call, BODY_BYTES_MAX)
+                    : ConsoleRequest.ofQuery(call.exchange().getRequestURI().getRawQuery());
+            return gateway.serve(
+                    view -> change ? routes.change(name, view, request) : routes.read(name, view, request));
         } finally {
             permits.release();
         }
     }
 
-    private ConsoleView view(KafkaPrincipal user, InetAddress client) {
-        ClientAccess access =
-                new ClientAccess(sources.network().authorizer(), user, client.getHostAddress()).withClientId("console");
-        LocalRequests local = new LocalRequests(blocking, new LocalRequests.User(access, client, eventLoop));
-        local.serve(sources.dispatcher());
-        return new ConsoleView(sources, access, local);
+    private JsonObject logIn(InetAddress client, ConsoleRequest request) throws ConsoleException, IOException {
+        if (security.passwords() == null) {
+            throw new ConsoleException("This broker has no login with passwords. Reload the page");
+        }
+        return new JsonObject().put("token", logins.logIn(client, request.text("user"), request.text("password")));
     }
 
-    private static ConsoleRequest body(HttpExchange exchange, int bytesMax) throws ConsoleException, IOException {
-        byte[] body = exchange.getRequestBody().readNBytes(bytesMax + 1);
+    private static ConsoleRequest body(HttpCall call, int bytesMax) throws ConsoleException, IOException {
+        byte[] body = call.exchange().getRequestBody().readNBytes(bytesMax + 1);
         if (body.length > bytesMax) {
             throw new ConsoleException("The request is larger than " + bytesMax + " bytes");
         }

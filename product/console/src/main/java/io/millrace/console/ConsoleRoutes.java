@@ -17,6 +17,10 @@ import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
+import io.millrace.monitoring.activity.ActivityRows.ChangeRow;
+import io.millrace.monitoring.activity.ActivityRows.ClientRow;
+import io.millrace.monitoring.activity.ActivityRows.WriterRow;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +29,7 @@ record ConsoleRoutes(LagHistory history, MoveQueue moves) {
     @Nullable
     JsonObject read(String name, ConsoleView view, ConsoleRequest request) throws ConsoleException, IOException {
         return switch (name) {
-            case "session" ->
-                new JsonObject().put("user", view.access().principal().getName());
+            case "session" -> new JsonObject().put("user", view.user());
             case "overview" -> new ClusterPage(view).overview();
             case "cluster" -> new ClusterPage(view).brokers();
             case "moves" -> new MovesPage(view, moves).list();
@@ -34,10 +37,13 @@ record ConsoleRoutes(LagHistory history, MoveQueue moves) {
             case "topic-names" -> new TopicsPage(view).names(request);
             case "topic" -> new TopicsPage(view).describe(request);
             case "topic-config" -> new TopicsPage(view).configuration(request);
-            case "writers" -> JsonObject.of(view.activity().writers(view.access(), request.text("topic")), request);
-            case "clients" -> JsonObject.of(view.activity().clients(view.access()), request);
+            case "writers" ->
+                JsonObject.of(view.report(Subject.WRITERS, request.text("topic"), WriterRow.class), request);
+            case "clients" -> JsonObject.of(view.report(Subject.CLIENTS, "", ClientRow.class), request);
             case "changes" ->
-                JsonObject.of(view.activity().changes(view.access(), request.number("since", 0)), request);
+                JsonObject.of(
+                        view.report(Subject.CHANGES, Long.toString(request.number("since", 0)), ChangeRow.class),
+                        request);
             case "records" -> new RecordsPage(view).read(request);
             case "groups" -> new GroupsPage(view, history).list(request);
             case "group" -> new GroupsPage(view, history).describe(request);

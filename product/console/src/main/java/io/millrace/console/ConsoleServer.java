@@ -1,24 +1,25 @@
 package io.millrace.console;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import io.millrace.console.groups.LagSampler;
+import io.millrace.console.gateway.ConsoleSources;
+import io.millrace.console.gateway.LagSampler;
 import io.millrace.console.view.ConsoleException;
-import io.millrace.console.view.ConsoleSources;
 import io.millrace.console.view.JsonObject;
-import io.millrace.security.tls.ListenerTls;
-import io.millrace.system.BlockingPool;
+import io.millrace.console.view.ThrottledException;
+import io.millrace.http.HttpAnswer;
+import io.millrace.http.HttpCall;
+import io.millrace.http.HttpPort;
+import io.millrace.http.HttpRoutes;
+import io.millrace.http.HttpSecurity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,33 +44,21 @@ public final class ConsoleServer implements AutoCloseable {
     private final InetSocketAddress configured;
     private final RequestGuard guard;
     private final ConsoleSources sources;
-    private final ConsoleSecurity security;
+    private final HttpSecurity security;
     private final LagSampler lag;
     private final CompletableFuture<Optional<InetSocketAddress>> address = new CompletableFuture<>();
-    private final ExecutorService threads = new BlockingPool("console", BlockingPool.MANY_TASKS);
-    /** Guarded by this object, as the two fields below. */
-    private @Nullable HttpServer server;
-
+    private final HttpPort port = new HttpPort("console");
+    /** Guarded by this object, as the field below. */
     private @Nullable ConsoleApi api;
+
     private boolean closed;
-
-    /** An answer in the making. */
-    private record Answer(int status, String type, String body) {
-        static Answer json(int status, JsonObject json) {
-            return new Answer(status, "application/json; charset=utf-8", json.toString());
-        }
-
-        static Answer error(int status, String message) {
-            return json(status, new JsonObject().put("error", message));
-        }
-    }
 
     /** @param hostName the host in {@code console.listen} */
     public ConsoleServer(
             InetSocketAddress address,
             String hostName,
             ConsoleSources sources,
-            ConsoleSecurity security,
+            HttpSecurity security,
             ProxySettings proxy) {
         this.configured = address;
         this.guard = new RequestGuard(hostName, security.tls() != null, proxy);
@@ -78,15 +67,9 @@ public final class ConsoleServer implements AutoCloseable {
         this.lag = new LagSampler(sources);
     }
 
-    /** Limits the connections, and the seconds for sending a request. The JDK reads this when its first HTTP server starts. */
-    public static void limitConnections() {
-        System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", "256");
-        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "30");
-    }
-
     /** Starts to open the port. Returns at once. */
     public void start() {
-        threads.execute(this::listen);
+        port.threads().execute(this::listen);
     }
 
     /** Completes with the bound address, or without one if the port cannot be opened. */
@@ -99,14 +82,15 @@ public final class ConsoleServer implements AutoCloseable {
             return;
         }
         try {
-            ListenerTls tls = security.tls();
-            HttpServer opened = tls == null ? HttpServer.create(configured, 0) : ConsoleTls.server(configured, tls);
-            opened.setExecutor(threads);
-            opened.createContext("/", this::handle);
-            opened.start();
-            server = opened;
-            threads.execute(lag);
-            address.complete(Optional.of(opened.getAddress()));
+            HttpRoutes routes = new HttpRoutes()
+                    .on("GET", API + "(?<name>.*)", this::call)
+                    .on("POST", API + "(?<name>.*)", this::call)
+                    .on("GET", ".*", this::page)
+                    .on("POST", ".*", _ -> noPage());
+            InetSocketAddress bound = port.listen(
+                    configured, security.tls(), call -> guarded(call, routes).with(HEADERS));
+            port.threads().execute(lag);
+            address.complete(Optional.of(bound));
         } catch (IOException e) {
             LOG.info(
                     "The broker runs without its console, because port {} is not available ({}). Set console.listen to"
@@ -117,57 +101,61 @@ public final class ConsoleServer implements AutoCloseable {
         }
     }
 
-    private void handle(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            Answer answer = answer(exchange);
-            HEADERS.forEach(exchange.getResponseHeaders()::set);
-            exchange.getResponseHeaders().set("Content-Type", answer.type());
-            byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(answer.status(), body.length);
-            exchange.getResponseBody().write(body);
-        }
-    }
-
-    private Answer answer(HttpExchange exchange) throws IOException {
+    private HttpAnswer guarded(HttpCall call, HttpRoutes routes) throws IOException {
         PublicUrl url = guard.proxy().url();
-        String requested = exchange.getRequestURI().getPath();
-        String path = url == null ? requested : url.withinConsole(requested);
-        boolean change = exchange.getRequestMethod().equals("POST");
-        if (!change && !exchange.getRequestMethod().equals("GET")) {
-            return Answer.error(405, "Only GET and POST are allowed");
+        String path = url == null ? call.path() : url.withinConsole(call.path());
+        boolean change = call.method().equals("POST");
+        if (!change && !call.method().equals("GET")) {
+            return error(405, "Only GET and POST are allowed");
         }
-        RequestGuard.Sender sender = RequestGuard.Sender.of(exchange.getRequestHeaders(), exchange.getProtocol());
-        Optional<String> rejection = guard.rejection(sender, path.startsWith(API), change);
-        if (rejection.isPresent()) {
-            return Answer.error(403, rejection.get());
-        }
-
-        if (path.startsWith(API)) {
-            InetAddress client =
-                    guard.clientAddress(sender, exchange.getRemoteAddress().getAddress());
-            return call(exchange, client, path.substring(API.length()), change);
-        }
-        StaticPages.Page page = change ? null : StaticPages.find(path, url == null ? "" : url.path());
-        return page == null ? Answer.error(404, "There is no such page") : new Answer(200, page.type(), page.content());
+        Optional<String> rejection = guard.rejection(sender(call), path.startsWith(API), change);
+        return rejection.isPresent() ? error(403, rejection.get()) : routes.answer(call.at(path));
     }
 
-    private Answer call(HttpExchange exchange, InetAddress client, String name, boolean change) {
+    private static RequestGuard.Sender sender(HttpCall call) {
+        return RequestGuard.Sender.of(
+                call.exchange().getRequestHeaders(), call.exchange().getProtocol());
+    }
+
+    private HttpAnswer page(HttpCall call) throws IOException {
+        PublicUrl url = guard.proxy().url();
+        StaticPages.Page page = StaticPages.find(call.path(), url == null ? "" : url.path());
+        return page == null ? noPage() : new HttpAnswer(200, page.type(), Utils.utf8(page.content()));
+    }
+
+    private static HttpAnswer noPage() {
+        return error(404, "There is no such page");
+    }
+
+    private HttpAnswer call(HttpCall call) {
+        String name = call.parameter("name");
+        InetAddress client = guard.clientAddress(
+                sender(call), call.exchange().getRemoteAddress().getAddress());
         try {
-            JsonObject json = api().answer(exchange, client, name, change);
-            return json == null ? Answer.error(404, "There is no such request") : Answer.json(200, json);
+            JsonObject json = api().answer(call, client, name);
+            return json == null ? error(404, "There is no such request") : json(200, json);
         } catch (AuthenticationException e) {
-            exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer");
-            return Answer.error(401, String.valueOf(e.getMessage()));
+            return error(401, e.getMessage()).with(Map.of("WWW-Authenticate", "Bearer"));
         } catch (AuthorizationException e) {
-            return Answer.error(403, e.getMessage() + " Ask an administrator for an ACL.");
+            return error(403, e.getMessage() + " Ask an administrator for an ACL.");
         } catch (ConsoleException | ApiException e) {
-            return Answer.error(400, String.valueOf(e.getMessage()));
+            return error(400, e.getMessage());
+        } catch (ThrottledException e) {
+            return error(429, e.getMessage()).with(Map.of("Retry-After", Long.toString(e.seconds())));
         } catch (IOException e) {
-            return Answer.error(503, String.valueOf(e.getMessage()));
+            return error(503, e.getMessage());
         } catch (RuntimeException e) {
             LOG.error("The console cannot answer {}", name, e);
-            return Answer.error(500, "This failed unexpectedly. The log of the broker has the details");
+            return error(500, "This failed unexpectedly. The log of the broker has the details");
         }
+    }
+
+    private static HttpAnswer json(int status, JsonObject json) {
+        return new HttpAnswer(status, "application/json; charset=utf-8", Utils.utf8(json.toString()));
+    }
+
+    private static HttpAnswer error(int status, @Nullable String message) {
+        return json(status, new JsonObject().put("error", String.valueOf(message)));
     }
 
     private synchronized ConsoleApi api() throws IOException {
@@ -175,7 +163,7 @@ public final class ConsoleServer implements AutoCloseable {
             throw new IOException("The broker is shutting down");
         }
         if (api == null) {
-            api = new ConsoleApi(sources, security, lag.history(), threads);
+            api = new ConsoleApi(sources, security, lag.history(), port.threads());
         }
         return api;
     }
@@ -184,15 +172,12 @@ public final class ConsoleServer implements AutoCloseable {
     public void close() {
         synchronized (this) {
             closed = true;
-            if (server != null) {
-                server.stop(0);
-            }
+            port.close();
             if (api != null) {
                 api.close();
             }
         }
         address.complete(Optional.empty());
         lag.close();
-        threads.shutdown();
     }
 }

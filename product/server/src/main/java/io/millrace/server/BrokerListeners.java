@@ -4,7 +4,7 @@ import io.millrace.broker.access.Administrators;
 import io.millrace.broker.access.ListenerLogins;
 import io.millrace.broker.access.LockoutGuard;
 import io.millrace.broker.api.ChangeSubmitter;
-import io.millrace.console.ConsoleSecurity;
+import io.millrace.http.HttpSecurity;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
@@ -13,6 +13,7 @@ import io.millrace.metadata.config.keys.BrokerSaslKeys;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
+import io.millrace.monitoring.lag.Await;
 import io.millrace.network.NetworkServer;
 import io.millrace.network.SaslListener;
 import io.millrace.network.TlsListener;
@@ -21,6 +22,7 @@ import io.millrace.security.BrokerKey;
 import io.millrace.security.ClusterSecrets;
 import io.millrace.security.sasl.ConfiguredUsers;
 import io.millrace.security.tls.BrokerTls;
+import io.millrace.security.tls.ListenerTls;
 import io.millrace.server.settings.AclSettings;
 import io.millrace.server.settings.KeyStoreUpdates;
 import java.io.IOException;
@@ -51,7 +53,7 @@ final class BrokerListeners implements AutoCloseable {
 
     private final Map<String, InetSocketAddress> addresses = Collections.synchronizedMap(new LinkedHashMap<>());
     private final List<SaslListener> logins = new CopyOnWriteArrayList<>();
-    private volatile @Nullable ConsoleSecurity firstSecurity;
+    private volatile @Nullable HttpSecurity firstSecurity;
     private volatile Supplier<ClusterImage> image = () -> ClusterImage.EMPTY;
 
     /** @throws IOException if this broker needs the cluster key and does not have it */
@@ -82,7 +84,7 @@ final class BrokerListeners implements AutoCloseable {
                     logins.add(authenticated);
                 }
                 if (addresses.isEmpty()) {
-                    firstSecurity = new ConsoleSecurity(encrypted == null ? null : encrypted.clients(), authenticated);
+                    firstSecurity = httpSecurity(encrypted == null ? null : encrypted.clients(), authenticated);
                 }
                 addresses.put(
                         listener.name(), network.listen(listener.name(), listener.address(), encrypted, authenticated));
@@ -127,7 +129,16 @@ final class BrokerListeners implements AutoCloseable {
                 listener.isTls() ? values.string(BrokerTlsKeys.CLIENT_AUTH) : "none");
     }
 
-    ConsoleSecurity firstSecurity() {
+    private static HttpSecurity httpSecurity(@Nullable ListenerTls tls, @Nullable SaslListener sasl) {
+        return sasl == null
+                ? new HttpSecurity(tls, null, 0)
+                : new HttpSecurity(
+                        tls,
+                        (client, user, password) -> Await.response(sasl.logIn(client, user, password)),
+                        sasl.sessionMsMax());
+    }
+
+    HttpSecurity firstSecurity() {
         return Objects.requireNonNull(firstSecurity, "the listeners are not open");
     }
 

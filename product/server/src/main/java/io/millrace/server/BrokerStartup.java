@@ -16,7 +16,8 @@ import io.millrace.broker.verification.HangingTransactionAborter;
 import io.millrace.broker.verification.LocalMarkerWriter;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.console.ConsoleServer;
-import io.millrace.console.view.ConsoleSources;
+import io.millrace.console.gateway.ConsoleSources;
+import io.millrace.http.HttpPort;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
@@ -104,7 +105,12 @@ final class BrokerStartup {
      *
      * @param localRequests replaces connections to this broker itself, if it could not authenticate at its own listener
      */
-    private record Brokers(Replication replication, BrokerRequests requests, Optional<LocalRequests> localRequests) {}
+    private record Brokers(
+            Replication replication, BrokerConnections connections, Optional<LocalRequests> localRequests) {
+        BrokerRequests requests() {
+            return localRequests.isPresent() ? localRequests.get() : connections;
+        }
+    }
 
     /**
      * A broker that serves clients.
@@ -137,7 +143,7 @@ final class BrokerStartup {
     private Started start() throws IOException {
         LogDirIds.requireNoLogsWithoutMetadata(config.metadataDirectory(), config.directories());
         if (config.console().isPresent() && !config.console().get().isLoopback()) {
-            ConsoleServer.limitConnections();
+            HttpPort.limitConnections();
         }
         Network network = openNetwork();
         Metadata metadata = openMetadata(network);
@@ -172,7 +178,7 @@ final class BrokerStartup {
                 failure,
                 metricsAddress,
                 clientProperties,
-                startConsole(network, metadata, storage, dispatcher, activity));
+                startConsole(network, metadata, storage, brokers, dispatcher, activity));
     }
 
     private Network openNetwork() throws IOException {
@@ -256,8 +262,9 @@ final class BrokerStartup {
                 new ReplicationEnvironment(connections, timer, System::nanoTime, metadata.log()),
                 ReplicationSettings.replication(values)));
         if (config.listeners().getFirst().isSasl() && !config.hasTlsBetweenBrokers()) {
-            LocalRequests local = new LocalRequests(blocking);
-            return new Brokers(replication, local, Optional.of(local));
+            LocalRequests local =
+                    new LocalRequests(blocking, config.listeners().getFirst().name(), null);
+            return new Brokers(replication, connections, Optional.of(local));
         }
         return new Brokers(replication, connections, Optional.empty());
     }
@@ -410,7 +417,12 @@ final class BrokerStartup {
     }
 
     private CompletableFuture<Optional<InetSocketAddress>> startConsole(
-            Network network, Metadata metadata, Storage storage, RequestDispatcher dispatcher, ClusterActivity activity)
+            Network network,
+            Metadata metadata,
+            Storage storage,
+            Brokers brokers,
+            RequestDispatcher dispatcher,
+            ClusterActivity activity)
             throws IOException {
         if (config.console().isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
@@ -425,9 +437,11 @@ final class BrokerStartup {
                 new LeaderLogs(metadata.log()::image, storage.logDirs().replicas(), activity.requests());
         ConsoleSources sources = new ConsoleSources(
                 metadata.brokerId(),
+                first.name(),
                 metadata.log(),
                 network.server(),
                 dispatcher,
+                brokers.connections(),
                 leaders,
                 activity,
                 metadata.node()::controllerId);

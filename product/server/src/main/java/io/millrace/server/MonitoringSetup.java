@@ -113,7 +113,7 @@ final class MonitoringSetup {
         if (config.metrics().isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(opened.add(MetricsServer.start(config.metrics().get().address(), metrics, health))
-                .address());
+        return Optional.of(opened.add(new MetricsServer(metrics::collect))
+                .listen(config.metrics().get().address(), health::notLive, health::notReady));
     }
 }

@@ -1,5 +1,10 @@
 package io.millrace.broker.api;
 
+import io.millrace.broker.quota.ClientLimits;
+import io.millrace.broker.quota.ClientQuotas;
+import io.millrace.broker.quota.ThrottleTimeField;
+import io.millrace.broker.usage.ClientUsage;
+import io.millrace.broker.usage.UsageTable;
 import io.millrace.protocol.ApiRequest;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.RequestDecoder;
@@ -7,45 +12,67 @@ import io.millrace.protocol.RequestFrame;
 import io.millrace.protocol.RequestHeader;
 import io.millrace.protocol.ResponseFrame;
 import io.millrace.security.acl.ClientAccess;
+import io.millrace.storage.LogSlice;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the requests of a stand-alone broker to itself without a connection. On a listener with SASL but without TLS,
- * the broker could not prove that it is a broker.
+ * Sends requests to this broker without a connection: those of a {@link User}, or those of a stand-alone broker itself. On a listener with
+ * SASL but without TLS, that broker could not prove that it is a broker.
  *
- * <p>Without a {@link User}, only for API keys whose handlers need no timers. Thread-safe.
+ * <p>Without a user, only for API keys whose handlers need no timers. Thread-safe.
  */
 public final class LocalRequests implements BrokerRequests {
     private static final String CLIENT_ID = "broker";
 
     private final Executor blocking;
+    private final String listenerName;
     private final @Nullable User user;
     private final CompletableFuture<RequestDispatcher> dispatcherFuture = new CompletableFuture<>();
 
     /**
-     * A user in whose name requests are sent, so that ACLs and the audit log apply.
+     * A user in whose name requests are sent, so that ACLs, quotas and the audit log apply. The caller has to observe the
+     * throttle time of responses.
      *
      * @param eventLoop one thread, which runs the handlers and their timers
      */
-    public record User(ClientAccess access, InetAddress address, ScheduledExecutorService eventLoop) {}
+    public record User(
+            ClientAccess access,
+            InetAddress address,
+            ScheduledExecutorService eventLoop,
+            ClientQuotas quotas,
+            UsageTable clients) {
+        public ClientLimits limits() {
+            return quotas.limits(access.principal().getName(), access.clientId());
+        }
 
-    /** @param blocking runs work that may block */
-    public LocalRequests(Executor blocking) {
-        this(blocking, null);
+        ClientUsage usage() {
+            return clients.of(access.principal().toString(), access.clientId(), access.host());
+        }
     }
 
-    public LocalRequests(Executor blocking, @Nullable User user) {
+    /**
+     * @param blocking runs work that may block
+     * @param listenerName the listener whose addresses responses contain
+     * @param user null for the broker itself
+     */
+    public LocalRequests(Executor blocking, String listenerName, @Nullable User user) {
         this.blocking = blocking;
+        this.listenerName = listenerName;
         this.user = user;
     }
 
@@ -66,25 +93,60 @@ public final class LocalRequests implements BrokerRequests {
 
     private <T extends ApiMessage> CompletableFuture<T> dispatch(
             RequestDispatcher dispatcher, ByteBuffer frame, T response) {
+        int requestBytes = frame.remaining();
         ApiRequest request = new RequestDecoder(dispatcher.registry()).decode(frame);
-        return dispatcher
-                .dispatch(new Context(request.header(), blocking, user), request)
-                .<T>thenApply(message -> read(request.header(), message, response))
+        RequestHeader header = request.header();
+        long startNanos = System.nanoTime();
+        var handled = dispatcher.dispatch(new Context(header, blocking, listenerName, user), request);
+        long nanos = System.nanoTime() - startNanos;
+        return handled.<T>thenApply(message -> {
+                    int responseBytes = read(header, message, response);
+                    if (user != null) {
+                        int throttleMs = ThrottleTimeField.millis(
+                                user.quotas().charge(user.limits(), header.key(), requestBytes, responseBytes, nanos));
+                        user.usage().served(requestBytes, responseBytes, throttleMs);
+                        ThrottleTimeField.set(response, throttleMs);
+                    }
+                    return response;
+                })
                 .toCompletableFuture();
     }
 
-    private static <T extends ApiMessage> T read(RequestHeader header, @Nullable ApiMessage message, T response) {
+    /** Copies a handler's message into the response, and returns its size. */
+    private static int read(RequestHeader header, @Nullable ApiMessage message, ApiMessage response) {
         ResponseFrame frame =
                 new ResponseFrame(header, Objects.requireNonNull(message, header.key() + " has no response"));
         ByteBuffer bytes = ByteBuffer.allocate(frame.totalSize());
-        frame.writeTo(new ByteBufferAccessor(bytes));
+        frame.writeTo(new ByteBufferAccessor(bytes) {
+            @Override
+            public void writeRecords(BaseRecords records) {
+                if (records instanceof LogSlice slice) {
+                    copy(slice, bytes);
+                } else {
+                    super.writeRecords(records);
+                }
+            }
+        });
         RequestFrame.decode(header.key(), header.apiVersion(), bytes.flip().position(Integer.BYTES), response);
-        return response;
+        return frame.totalSize();
+    }
+
+    private static void copy(LogSlice slice, ByteBuffer target) {
+        try {
+            if (slice.copyTo(target, 0) < slice.sizeInBytes()) {
+                throw new EOFException("The log was truncated while it was read. Try again");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            slice.release();
+        }
     }
 
     private record Context(
             RequestHeader header,
             Executor blocking,
+            String listenerName,
             @Nullable User user) implements RequestContext {
         @Override
         public ClientAccess access() {
@@ -117,8 +179,24 @@ public final class LocalRequests implements BrokerRequests {
         }
 
         @Override
-        public String listenerName() {
-            return "";
+        public int fetchBytesMax() {
+            return user == null
+                    ? Integer.MAX_VALUE
+                    : user.quotas().fetchBytesMax(user.limits().fetch());
+        }
+
+        @Override
+        public boolean mayChangePartitions(int count, boolean strict) {
+            return user == null
+                    || user.quotas().changePartitions(principal().getName(), clientId(), count, strict) == 0
+                    || !strict;
+        }
+
+        @Override
+        public void wrote(Uuid topic, int bytes, int records, long receivedMs, boolean replicated) {
+            if (user != null) {
+                user.usage().wrote(topic, bytes, records, receivedMs);
+            }
         }
 
         @Override

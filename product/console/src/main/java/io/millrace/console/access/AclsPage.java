@@ -27,15 +27,14 @@ public record AclsPage(ConsoleView view) {
     private static final short VERSION = 3;
 
     public JsonObject list(ConsoleRequest request) {
-        view.access().requireOnCluster(AclOperation.DESCRIBE);
-        List<JsonObject> rows = view.image().access().acls().stream()
+        List<JsonObject> rows = view.acls().stream()
                 .filter(acl -> request.finds(acl.entry().principal())
                         || request.finds(acl.pattern().name()))
                 .sorted(Comparator.comparing((AclBinding acl) -> acl.entry().principal())
                         .thenComparing(AclBinding::toString))
                 .map(AclsPage::json)
                 .toList();
-        return JsonObject.of(rows).put("enforced", view.network().authorizer().isEnforced());
+        return JsonObject.of(rows).put("enforced", view.enforcesAcls());
     }
 
     private static JsonObject json(AclBinding acl) {
@@ -51,7 +50,7 @@ public record AclsPage(ConsoleView view) {
 
     public JsonObject add(ConsoleRequest request) throws ConsoleException, IOException {
         var create = new CreateAclsRequestData().setCreations(List.of(CreateAclsRequest.aclCreation(binding(request))));
-        var result = view.sendAsUser(VERSION, create, new CreateAclsResponseData())
+        var result = view.send(VERSION, create, new CreateAclsResponseData())
                 .results()
                 .getFirst();
         ConsoleException.requireNoError(result.errorCode(), result.errorMessage());
@@ -62,7 +61,7 @@ public record AclsPage(ConsoleView view) {
         var delete = new DeleteAclsRequestData()
                 .setFilters(List.of(
                         DeleteAclsRequest.deleteAclsFilter(binding(request).toFilter())));
-        var result = view.sendAsUser(VERSION, delete, new DeleteAclsResponseData())
+        var result = view.send(VERSION, delete, new DeleteAclsResponseData())
                 .filterResults()
                 .getFirst();
         ConsoleException.requireNoError(result.errorCode(), result.errorMessage());

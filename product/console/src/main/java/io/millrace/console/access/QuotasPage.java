@@ -4,6 +4,7 @@ import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
 import io.millrace.monitoring.activity.ActivityReport;
 import io.millrace.monitoring.activity.ActivityRows.ClientRow;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
@@ -24,9 +24,8 @@ public record QuotasPage(ConsoleView view) {
     private static final short VERSION = 1;
 
     public JsonObject list(ConsoleRequest request) {
-        view.access().requireOnCluster(AclOperation.DESCRIBE_CONFIGS);
         List<JsonObject> rows = new ArrayList<>();
-        view.image().access().quotas().forEach((entity, values) -> {
+        view.quotas().forEach((entity, values) -> {
             if (request.finds(entity.entries().toString())) {
                 values.forEach((key, value) -> rows.add(new JsonObject()
                         .put("entity", entity.entries())
@@ -37,8 +36,8 @@ public record QuotasPage(ConsoleView view) {
         return JsonObject.of(rows);
     }
 
-    public JsonObject throttled(ConsoleRequest request) {
-        ActivityReport<ClientRow> all = view.activity().clients(view.access());
+    public JsonObject throttled(ConsoleRequest request) throws IOException {
+        ActivityReport<ClientRow> all = view.report(Subject.CLIENTS, "", ClientRow.class);
         List<ClientRow> delayed = all.rows().stream()
                 .filter(client -> client.throttleMs() > 0)
                 .sorted(Comparator.comparingLong(ClientRow::throttleMs).reversed())
@@ -62,7 +61,7 @@ public record QuotasPage(ConsoleView view) {
         EntryData entry = new EntryData().setOps(List.of(change));
         entity.forEach((type, name) -> entry.entity()
                 .add(new EntityData().setEntityType(type.toString()).setEntityName(Objects.toString(name, null))));
-        var result = view.sendAsUser(
+        var result = view.send(
                         VERSION,
                         new AlterClientQuotasRequestData().setEntries(List.of(entry)),
                         new AlterClientQuotasResponseData())

@@ -14,33 +14,26 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 
 /** Lists, creates and deletes users. A request may change a user only once, so each mechanism has its own. */
 public record UsersPage(ConsoleView view) {
     public JsonObject list(ConsoleRequest request) {
-        view.access().requireOnCluster(AclOperation.DESCRIBE);
-        return JsonObject.of(view.image().users().keySet().stream()
-                .filter(request::finds)
-                .sorted()
-                .map(name -> new JsonObject()
-                        .put("name", name)
+        return JsonObject.of(view.accounts().stream()
+                .filter(account -> request.finds(account.name()))
+                .map(account -> new JsonObject()
+                        .put("name", account.name())
                         .put(
                                 "mechanisms",
-                                mechanisms(name).stream()
+                                account.mechanisms().stream()
                                         .map(ScramMechanism::mechanismName)
                                         .toList())
-                        .put(
-                                "unrestricted",
-                                view.network()
-                                        .authorizer()
-                                        .isUnrestricted(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, name))))
+                        .put("unrestricted", account.unrestricted()))
                 .toList());
     }
 
     public JsonObject set(ConsoleRequest request) throws ConsoleException, IOException {
-        view.access().requireOnCluster(AclOperation.ALTER);
+        view.requireOnCluster(AclOperation.ALTER);
         String name = request.text("name");
         if (request.flag("create") && !mechanisms(name).isEmpty()) {
             throw new ConsoleException("User " + name + " exists already. Choose another name, or change the password");
@@ -68,9 +61,9 @@ public record UsersPage(ConsoleView view) {
     }
 
     public JsonObject delete(ConsoleRequest request) throws ConsoleException, IOException {
-        view.access().requireOnCluster(AclOperation.ALTER);
+        view.requireOnCluster(AclOperation.ALTER);
         String name = request.text("name");
-        if (name.equals(view.access().principal().getName())) {
+        if (name.equals(view.user())) {
             throw new ConsoleException("You are logged in as " + name + ". Log in as another user to delete this one");
         }
         for (ScramMechanism mechanism : mechanisms(name)) {
@@ -82,14 +75,14 @@ public record UsersPage(ConsoleView view) {
     }
 
     private List<ScramMechanism> mechanisms(String user) {
-        var credentials = view.image().users().get(user);
-        return credentials == null
-                ? List.of()
-                : credentials.keySet().stream().sorted().toList();
+        return view.accounts().stream()
+                .filter(account -> account.name().equals(user))
+                .flatMap(account -> account.mechanisms().stream())
+                .toList();
     }
 
     private void alter(AlterUserScramCredentialsRequestData request) throws ConsoleException, IOException {
-        for (var result : view.sendAsUser((short) 0, request, new AlterUserScramCredentialsResponseData())
+        for (var result : view.send((short) 0, request, new AlterUserScramCredentialsResponseData())
                 .results()) {
             ConsoleException.requireNoError(result.errorCode(), result.errorMessage());
         }

@@ -4,14 +4,13 @@ import io.millrace.broker.api.RequestStats;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
 import io.millrace.metadata.BrokerRegistration;
-import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.metadata.config.CordonedLogDirs;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
 import io.millrace.monitoring.activity.ActivityRows.DiskRow;
-import io.millrace.monitoring.activity.RowJson;
+import io.millrace.monitoring.activity.ActivityRows.TrafficRow;
 import io.millrace.monitoring.metrics.PartitionStates;
-import java.util.Comparator;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,35 +18,28 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 
 /** The overview, and the brokers with their disks. */
-public final class ClusterPage {
-    private final ConsoleView view;
-
-    public ClusterPage(ConsoleView view) {
-        this.view = view;
-    }
-
+public record ClusterPage(ConsoleView view) {
     /** Counters since startup: the page computes rates from two answers. */
-    private JsonObject traffic() {
-        var report = view.activity().traffic(view.access());
+    private JsonObject traffic() throws IOException {
+        var report = view.report(Subject.TRAFFIC, "", TrafficRow.class);
         return new JsonObject()
                 .put("nowMs", System.currentTimeMillis())
                 .put("bucketMicros", RequestStats.BUCKET_MICROS)
-                .put("rows", report.rows().stream().map(RowJson::fields).toList())
+                .put("rows", report.rows())
                 .put("missingBrokers", report.missingBrokers());
     }
 
     /** Traffic and disks are missing if the user may not describe the cluster. */
-    public JsonObject overview() {
-        ClusterImage image = view.image();
+    public JsonObject overview() throws IOException {
         List<TopicImage> topics = view.topics();
         List<TopicImage> external =
                 topics.stream().filter(topic -> !Topic.isInternal(topic.name())).toList();
-        boolean seesCluster = view.access().allowsOnCluster(AclOperation.DESCRIBE);
-        List<DiskRow> disks = seesCluster ? view.activity().disks(view.access()).rows() : List.of();
+        boolean seesCluster = view.allowsOnCluster(AclOperation.DESCRIBE);
+        List<DiskRow> disks = seesCluster ? disks() : List.of();
         return new JsonObject()
-                .put("clusterId", image.clusterId())
+                .put("clusterId", view.clusterId())
                 .put("broker", view.brokerId())
-                .put("brokers", image.brokers().size())
+                .put("brokers", view.brokers().size())
                 .put("running", view.runningBrokers().size())
                 .put("topics", external.size())
                 .put(
@@ -56,7 +48,11 @@ public final class ClusterPage {
                                 .mapToInt(topic -> topic.partitions().size())
                                 .sum())
                 .put("traffic", seesCluster ? traffic() : null)
-                .put("problems", Problems.find(image, topics, disks));
+                .put("problems", Problems.find(view.brokers(), topics, disks));
+    }
+
+    private List<DiskRow> disks() throws IOException {
+        return view.report(Subject.DISKS, "", DiskRow.class).rows();
     }
 
     /** What one broker has to do. */
@@ -66,30 +62,23 @@ public final class ClusterPage {
         private int behind;
     }
 
-    public JsonObject brokers() {
-        view.access().requireOnCluster(AclOperation.DESCRIBE);
-        ClusterImage image = view.image();
+    public JsonObject brokers() throws IOException {
         Map<Integer, Load> loads = new HashMap<>();
-        for (TopicImage topic : image.topics().values()) {
+        for (TopicImage topic : view.placement().values()) {
             for (PartitionImage partition : topic.partitions()) {
                 count(partition, loads);
             }
         }
-        int controller = view.sources().controller().getAsInt();
+        int controller = view.controllerId();
         return new JsonObject()
-                .put("clusterId", image.clusterId())
+                .put("clusterId", view.clusterId())
                 .put(
                         "brokers",
-                        image.brokers().values().stream()
-                                .sorted(Comparator.comparingInt(BrokerRegistration::id))
+                        view.brokers().stream()
                                 .map(broker -> json(
                                         broker, loads.getOrDefault(broker.id(), new Load()), broker.id() == controller))
                                 .toList())
-                .put(
-                        "directories",
-                        view.activity().disks(view.access()).rows().stream()
-                                .map(RowJson::fields)
-                                .toList());
+                .put("directories", disks());
     }
 
     private static void count(PartitionImage partition, Map<Integer, Load> loads) {
@@ -107,7 +96,7 @@ public final class ClusterPage {
                 .put("id", broker.id())
                 .put("running", !broker.fenced())
                 .put("controller", isController)
-                .put("cordoned", CordonedLogDirs.coverAll(view.image(), broker))
+                .put("cordoned", view.isCordoned(broker))
                 .put("rack", broker.rack())
                 .put(
                         "addresses",

@@ -63,9 +63,9 @@ public final class MoveQueue {
     }
 
     private synchronized void advance(ConsoleView view, boolean thenElect) {
-        active.removeIf(
-                id -> view.partition(id).filter(PartitionImage::isReassigning).isEmpty());
         try {
+            active.removeIf(id ->
+                    partition(view, id).filter(PartitionImage::isReassigning).isEmpty());
             while (active.size() < AT_ONCE && !waiting.isEmpty()) {
                 startMove(view, waiting.element());
                 waiting.remove();
@@ -85,9 +85,13 @@ public final class MoveQueue {
         }
     }
 
+    private static Optional<PartitionImage> partition(ConsoleView view, TopicPartition id) {
+        return ConsoleView.partition(view.placement().get(id.topic()), id.partition());
+    }
+
     /** A partition whose preferred leader is not in sync keeps its leader. */
     private static void electPreferredLeaders(ConsoleView view) throws ConsoleException, IOException {
-        var response = view.sendAsUser(
+        var response = view.send(
                 (short) 2, new ElectLeadersRequestData().setTopicPartitions(null), new ElectLeadersResponseData());
         ConsoleException.requireNoError(
                 response.errorCode(), Errors.forCode(response.errorCode()).message());
@@ -97,7 +101,7 @@ public final class MoveQueue {
     private void startMove(ConsoleView view, ReplicaMove move) throws ConsoleException, IOException {
         TopicPartition id =
                 new TopicPartition(move.partition().topic(), move.partition().partition());
-        Optional<PartitionImage> now = view.partition(id);
+        Optional<PartitionImage> now = partition(view, id);
         if (now.isPresent()) {
             if (!now.get().targetReplicas().equals(move.replicas())
                     && !now.get().replicas().equals(move.partition().replicas())) {
@@ -134,7 +138,7 @@ public final class MoveQueue {
                 .setPartitions(List.of(new ReassignablePartition()
                         .setPartitionIndex(id.partition())
                         .setReplicas(replicas)));
-        var response = view.sendAsUser(
+        var response = view.send(
                 (short) 0,
                 new AlterPartitionReassignmentsRequestData().setTopics(List.of(topic)),
                 new AlterPartitionReassignmentsResponseData());

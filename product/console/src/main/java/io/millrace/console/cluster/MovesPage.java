@@ -13,7 +13,6 @@ import io.millrace.metadata.balance.PlacedPartition;
 import io.millrace.metadata.balance.ReplicaBalancer;
 import io.millrace.metadata.balance.ReplicaMove;
 import io.millrace.metadata.balance.UsableBroker;
-import io.millrace.metadata.config.CordonedLogDirs;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,7 +29,6 @@ import org.apache.kafka.common.config.ConfigResource;
 /** Plans, starts and cancels moves of replicas, and lists the replicas that are not in sync. */
 public record MovesPage(ConsoleView view, MoveQueue queue) {
     public JsonObject list() {
-        view.access().requireOnCluster(AclOperation.DESCRIBE);
         Map<TopicPartition, PartitionImage> behind = partitions(
                 partition -> partition.inSync().size() < partition.replicas().size());
         ReplicaSizes sizes = behind.isEmpty() ? new ReplicaSizes(Map.of()) : ReplicaSizes.read(view);
@@ -54,7 +52,7 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
     }
 
     public JsonObject rebalance(ConsoleRequest request) throws ConsoleException {
-        view.access().requireOnCluster(AclOperation.ALTER);
+        view.requireOnCluster(AclOperation.ALTER);
         int elections = partitions(MovesPage::canElectPreferredLeader).size();
         return run(request, ReplicaBalancer.moves(brokers(), movable()), true).put("elections", elections);
     }
@@ -67,7 +65,7 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
     }
 
     public JsonObject drain(ConsoleRequest request) throws ConsoleException, IOException {
-        view.access().requireOnCluster(AclOperation.ALTER);
+        view.requireOnCluster(AclOperation.ALTER);
         BrokerRegistration broker = broker(request);
         if (brokers().stream().noneMatch(other -> other.acceptsReplicas() && other.brokerId() != broker.id())) {
             throw new ConsoleException(
@@ -93,7 +91,7 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
     }
 
     public JsonObject cancel() throws ConsoleException, IOException {
-        view.access().requireOnCluster(AclOperation.ALTER);
+        view.requireOnCluster(AclOperation.ALTER);
         queue.stop();
         for (TopicPartition id : partitions(PartitionImage::isReassigning).keySet()) {
             MoveQueue.reassign(view, id, null);
@@ -120,7 +118,7 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
     }
 
     private void cordon(BrokerRegistration broker, Optional<String> directories) throws ConsoleException, IOException {
-        view.access().requireOnCluster(AclOperation.ALTER_CONFIGS);
+        view.requireOnCluster(AclOperation.ALTER_CONFIGS);
         new ConfigEdit(
                         new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker.id())),
                         BrokerConfigs.CORDONED_LOG_DIRS,
@@ -130,17 +128,16 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
 
     private BrokerRegistration broker(ConsoleRequest request) throws ConsoleException {
         int id = request.intNumber("broker", -1);
-        return Optional.ofNullable(view.image().brokers().get(id))
+        return view.brokers().stream()
+                .filter(broker -> broker.id() == id)
+                .findFirst()
                 .orElseThrow(() -> new ConsoleException("There is no broker " + id));
     }
 
     private List<UsableBroker> brokers() {
-        return view.image().brokers().values().stream()
-                .sorted(Comparator.comparingInt(BrokerRegistration::id))
+        return view.brokers().stream()
                 .map(broker -> new UsableBroker(
-                        broker.id(),
-                        Optional.ofNullable(broker.rack()),
-                        broker.active() && !CordonedLogDirs.coverAll(view.image(), broker)))
+                        broker.id(), Optional.ofNullable(broker.rack()), broker.active() && !view.isCordoned(broker)))
                 .toList();
     }
 
@@ -154,11 +151,10 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
         return placed;
     }
 
-    /** Includes all topics: as in Kafka, the permission to describe the cluster reveals where replicas are. */
     private Map<TopicPartition, PartitionImage> partitions(Predicate<PartitionImage> filter) {
         Map<TopicPartition, PartitionImage> found =
                 new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
-        for (TopicImage topic : view.image().topics().values()) {
+        for (TopicImage topic : view.placement().values()) {
             for (TopicPartition id : ConsoleView.partitions(topic)) {
                 PartitionImage partition = topic.partitions().get(id.partition());
                 if (filter.test(partition)) {

@@ -3,7 +3,6 @@ package io.millrace.console.cluster;
 import io.millrace.console.view.JsonObject;
 import io.millrace.console.view.ProblemNote;
 import io.millrace.metadata.BrokerRegistration;
-import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.monitoring.activity.ActivityRows.DiskRow;
@@ -26,9 +25,9 @@ final class Problems {
 
     private Problems() {}
 
-    static List<JsonObject> find(ClusterImage image, List<TopicImage> topics, List<DiskRow> directories) {
+    static List<JsonObject> find(List<BrokerRegistration> brokers, List<TopicImage> topics, List<DiskRow> directories) {
         Problems problems = new Problems();
-        problems.checkBrokers(image);
+        problems.checkBrokers(brokers);
         problems.checkPartitions(topics);
         directories.forEach(problems::check);
         return problems.found;
@@ -38,8 +37,8 @@ final class Problems {
         found.add(ProblemNote.of(level, title, action));
     }
 
-    private void checkBrokers(ClusterImage image) {
-        for (BrokerRegistration broker : image.brokers().values()) {
+    private void checkBrokers(List<BrokerRegistration> brokers) {
+        for (BrokerRegistration broker : brokers) {
             if (broker.fenced()) {
                 add(
                         "error",

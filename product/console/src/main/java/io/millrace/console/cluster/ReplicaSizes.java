@@ -21,7 +21,7 @@ record ReplicaSizes(Map<TopicPartition, Map<Integer, Long>> bytes) {
         ReplicaSizes sizes = new ReplicaSizes(new HashMap<>());
         for (int broker : view.runningBrokers()) {
             try {
-                view.sendAsBroker(
+                view.send(
                                 broker,
                                 VERSION,
                                 new DescribeLogDirsRequestData().setTopics(null),

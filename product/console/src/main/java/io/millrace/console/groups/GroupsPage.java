@@ -1,9 +1,10 @@
 package io.millrace.console.groups;
 
-import io.millrace.console.groups.GroupOffsets.Group;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
+import io.millrace.console.view.ConsoleView.Group;
+import io.millrace.console.view.ConsoleView.GroupMember;
 import io.millrace.console.view.JsonObject;
 import io.millrace.monitoring.lag.ConsumerLag.PartitionLag;
 import io.millrace.monitoring.lag.GroupPosition;
@@ -17,25 +18,14 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Lists and describes consumer groups with their lag. */
-public final class GroupsPage {
+public record GroupsPage(ConsoleView view, LagHistory history) {
     private static final int ROWS_MAX = 200;
 
-    private final ConsoleView view;
-    private final GroupOffsets offsets;
-    private final LagHistory history;
-
-    public GroupsPage(ConsoleView view, LagHistory history) {
-        this.view = view;
-        this.offsets = new GroupOffsets(view);
-        this.history = history;
-    }
-
     public JsonObject list(ConsoleRequest request) {
-
-        List<Group> groups = offsets.groups().stream()
+        List<Group> groups = view.groups().stream()
                 .filter(group -> request.finds(group.id()))
                 .toList();
-        Map<String, List<PartitionLag>> lags = offsets.lags(groups);
+        Map<String, List<PartitionLag>> lags = view.lags(view.positions(groups));
         Comparator<Group> byLag =
                 Comparator.comparingLong(group -> -GroupOffsets.records(lags.getOrDefault(group.id(), List.of())));
         return new JsonObject()
@@ -70,18 +60,18 @@ public final class GroupsPage {
     public JsonObject describe(ConsoleRequest request) throws ConsoleException, IOException {
         String id = request.text("group");
         view.require(AclOperation.DESCRIBE, ResourceType.GROUP, id);
-        Group group = offsets.groups().stream()
+        Group group = view.groups().stream()
                 .filter(listed -> listed.id().equals(id))
                 .findFirst()
                 .orElseThrow(() -> new ConsoleException("There is no group " + id));
-        Map<String, Map<TopicPartition, GroupPosition>> positions = offsets.positions(List.of(group));
-        List<PartitionLag> lags = new ArrayList<>(offsets.lagsAt(positions).getOrDefault(id, List.of()));
+        Map<String, Map<TopicPartition, GroupPosition>> positions = view.positions(List.of(group));
+        List<PartitionLag> lags = new ArrayList<>(view.lags(positions).getOrDefault(id, List.of()));
         lags.sort(Comparator.<PartitionLag, String>comparing(
                         lag -> lag.partition().topic())
                 .thenComparingInt(lag -> lag.partition().partition()));
-        List<MemberRows.Row> members = new MemberRows(view, group).read();
+        List<GroupMember> members = view.members(group);
         return json(group, lags)
-                .put("members", members.stream().map(MemberRows.Row::json).toList())
+                .put("members", members)
                 .put("nowMs", System.currentTimeMillis())
                 .put("history", history.of(id, view::seesTopic))
                 .put(

@@ -1,23 +1,26 @@
 package io.millrace.console.groups;
 
 import io.millrace.console.view.ConsoleView;
+import io.millrace.console.view.ConsoleView.Group;
+import io.millrace.console.view.ConsoleView.GroupMember;
 import io.millrace.console.view.JsonObject;
 import io.millrace.console.view.ProblemNote;
+import io.millrace.metadata.TopicImage;
 import io.millrace.monitoring.lag.ConsumerLag.PartitionLag;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.DescribeProducersRequestData;
-import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Explains why a group makes no progress. */
-record LagCauses(ConsoleView view, LagHistory history, GroupOffsets.Group group, List<MemberRows.Row> members) {
+record LagCauses(ConsoleView view, LagHistory history, Group group, List<GroupMember> members) {
     private static final Logger LOG = LoggerFactory.getLogger(LagCauses.class);
     private static final int CAUSES_MAX = 3;
     private static final long STUCK_MS = 60_000;
@@ -27,8 +30,10 @@ record LagCauses(ConsoleView view, LagHistory history, GroupOffsets.Group group,
     /** @param partitions those in which the group has an offset, or that a member has */
     List<JsonObject> find(Set<TopicPartition> partitions, List<PartitionLag> lags) {
         List<JsonObject> causes = new ArrayList<>();
+        Map<String, TopicImage> topics =
+                view.topics().stream().collect(Collectors.toMap(TopicImage::name, topic -> topic));
         partitions.stream()
-                .filter(id -> view.partition(id)
+                .filter(id -> ConsoleView.partition(topics.get(id.topic()), id.partition())
                         .filter(partition -> !partition.hasLeader())
                         .isPresent())
                 .limit(CAUSES_MAX)
@@ -74,7 +79,7 @@ record LagCauses(ConsoleView view, LagHistory history, GroupOffsets.Group group,
     }
 
     private JsonObject stuck(PartitionLag lag, long unchangedMs) {
-        Optional<MemberRows.Row> owner = members.stream()
+        Optional<GroupMember> owner = members.stream()
                 .filter(member -> member.partitions().contains(lag.partition()))
                 .findFirst();
         if (owner.isEmpty()) {
@@ -98,20 +103,8 @@ record LagCauses(ConsoleView view, LagHistory history, GroupOffsets.Group group,
     }
 
     private boolean waitsForTransaction(PartitionLag lag) {
-        var topic = new DescribeProducersRequestData.TopicRequest()
-                .setName(lag.partition().topic())
-                .setPartitionIndexes(List.of(lag.partition().partition()));
-        var request = new DescribeProducersRequestData();
-        request.topics().add(topic);
         try {
-            return view
-                    .sendAsBroker(view.leader(lag.partition()), (short) 0, request, new DescribeProducersResponseData())
-                    .topics()
-                    .stream()
-                    .flatMap(described -> described.partitions().stream())
-                    .flatMap(partition -> partition.activeProducers().stream())
-                    .anyMatch(producer -> producer.currentTxnStartOffset() >= 0
-                            && producer.currentTxnStartOffset() <= lag.committed() + 1); // a marker may lie in between
+            return view.waitsForTransaction(lag.partition(), lag.committed());
         } catch (IOException e) {
             LOG.debug("Cannot read the producers of {}", lag.partition(), e);
             return false;

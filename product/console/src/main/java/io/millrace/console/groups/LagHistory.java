@@ -33,7 +33,7 @@ public final class LagHistory {
     /** The time of the first sample in which a group had lag at its present offset. */
     private Map<Position, Long> firstSeenMs = Map.of();
 
-    synchronized void add(long nowMs, Map<String, List<PartitionLag>> groups) {
+    public synchronized void add(long nowMs, Map<String, List<PartitionLag>> groups) {
         List<TopicLag> all = new ArrayList<>();
         Map<Position, Long> seen = new HashMap<>();
         groups.forEach((group, lags) -> {

@@ -4,8 +4,6 @@ import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
-import io.millrace.monitoring.activity.ActivityRows.ChangeRow;
-import io.millrace.monitoring.activity.OffsetChanges;
 import io.millrace.monitoring.lag.CoordinatedGroups;
 import io.millrace.monitoring.lag.LeaderLogs.Range;
 import java.io.IOException;
@@ -47,7 +45,7 @@ public record OffsetReset(ConsoleView view) {
         partitions = only < 0 ? partitions : List.of(partitions.get(only));
         int coordinator = coordinator(group);
         Map<TopicPartition, Long> before = committed(coordinator, group);
-        Map<TopicPartition, Range> ranges = view.leaders().ranges(partitions);
+        Map<TopicPartition, Range> ranges = view.ranges(partitions);
         Map<TopicPartition, Long> targets = new TreeMap<>(Comparator.comparingInt(TopicPartition::partition));
         for (TopicPartition partition : partitions) {
             Range range = ranges.get(partition);
@@ -59,7 +57,6 @@ public record OffsetReset(ConsoleView view) {
         boolean apply = request.flag("apply");
         if (apply) {
             commit(coordinator, group, targets);
-            recordChange(group, request.text("topic"), targets);
         }
         List<JsonObject> rows = new ArrayList<>();
         targets.forEach((partition, target) -> rows.add(new JsonObject()
@@ -74,22 +71,6 @@ public record OffsetReset(ConsoleView view) {
         return new JsonObject().put("applied", apply).put("partitions", rows);
     }
 
-    /** The coordinator cannot record the change, because it does not see the user. */
-    private void recordChange(String group, String topic, Map<TopicPartition, Long> targets) {
-        Map<Integer, Long> offsets = new HashMap<>();
-        targets.forEach((partition, offset) -> offsets.put(partition.partition(), offset));
-        var user = view.access();
-        var change = new ChangeRow(
-                System.currentTimeMillis(),
-                "group",
-                group,
-                OffsetChanges.describe(topic, offsets),
-                user.principal().toString(),
-                user.clientId(),
-                user.host());
-        view.activity().local().history().add(change);
-    }
-
     private long target(ConsoleRequest request, TopicPartition partition, Range range, @Nullable Long before)
             throws ConsoleException, IOException {
         long wanted = switch (request.text("to")) {
@@ -97,15 +78,14 @@ public record OffsetReset(ConsoleView view) {
             case "latest" -> range.end();
             case "offset" -> request.number("value", range.start());
             case "shift" -> (before == null ? range.end() : before) + request.number("value", 0);
-            case "time" -> view.leaders().offsetAt(partition, request.number("value", 0));
+            case "time" -> view.offsetAt(partition, request.number("value", 0));
             default -> throw new ConsoleException("Choose where the group continues");
         };
         return Math.clamp(wanted, range.start(), Math.max(range.start(), range.end()));
     }
 
     private int coordinator(String group) throws ConsoleException, IOException {
-        FindCoordinatorResponseData response = view.sendAsBroker(
-                view.brokerId(),
+        FindCoordinatorResponseData response = view.send(
                 FIND_VERSION,
                 new FindCoordinatorRequestData().setKeyType((byte) 0).setCoordinatorKeys(List.of(group)),
                 new FindCoordinatorResponseData());
@@ -115,7 +95,7 @@ public record OffsetReset(ConsoleView view) {
     }
 
     private Map<TopicPartition, Long> committed(int coordinator, String group) throws IOException {
-        OffsetFetchResponseData response = view.sendAsBroker(
+        OffsetFetchResponseData response = view.send(
                 coordinator,
                 OFFSETS_VERSION,
                 new OffsetFetchRequestData()
@@ -135,7 +115,7 @@ public record OffsetReset(ConsoleView view) {
                         .setPartitionIndex(partition.partition())
                         .setCommittedOffset(offset)
                         .setCommittedMetadata("")));
-        OffsetCommitResponseData response = view.sendAsBroker(
+        OffsetCommitResponseData response = view.send(
                 coordinator,
                 OFFSETS_VERSION,
                 new OffsetCommitRequestData().setGroupId(group).setTopics(List.copyOf(topics.values())),

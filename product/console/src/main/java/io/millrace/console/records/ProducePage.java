@@ -4,8 +4,9 @@ import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
+import io.millrace.console.view.ThrottledException;
 import io.millrace.metadata.TopicImage;
-import io.millrace.monitoring.lag.LeaderLogs;
+import io.millrace.monitoring.lag.LeaderLogs.Range;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -61,7 +62,7 @@ public record ProducePage(ConsoleView view) {
      * Copies key, value and headers of the records PARTITION:OFFSET,... byte for byte, in that order. After a failure, the answer
      * has its reason and the number of records that were sent before.
      */
-    public JsonObject sendAgain(ConsoleRequest request) throws ConsoleException {
+    public JsonObject sendAgain(ConsoleRequest request) throws ConsoleException, ThrottledException {
         TopicImage source = view.topic(request.text("topic"), AclOperation.READ);
         TopicImage target = writable(request.text("target"));
         List<String> positions = List.of(request.text("records").split(",", COPIES_MAX));
@@ -79,6 +80,14 @@ public record ProducePage(ConsoleView view) {
                 sent++;
             }
             return new JsonObject().put("sent", sent);
+        } catch (ThrottledException e) {
+            if (sent == 0) {
+                throw e;
+            }
+            return new JsonObject()
+                    .put("sent", sent)
+                    .put("failure", e.getMessage())
+                    .put("throttled", true);
         } catch (ConsoleException | IOException | ApiException e) {
             return new JsonObject().put("sent", sent).put("failure", e.getMessage());
         }
@@ -86,8 +95,10 @@ public record ProducePage(ConsoleView view) {
 
     private SimpleRecord copy(TopicPartition partition, long offset) throws ConsoleException, IOException {
         RecordCopy visitor = new RecordCopy();
-        new RecordScan(view.leaders(), visitor)
-                .run(new HashMap<>(Map.of(partition, new LeaderLogs.Range(offset, offset + 1))));
+        Range log = view.ranges(List.of(partition)).get(partition);
+        if (log == null || offset < log.end()) {
+            new RecordScan(view, visitor).run(new HashMap<>(Map.of(partition, new Range(offset, offset + 1))));
+        }
         if (visitor.copy == null) {
             throw new ConsoleException(partition + " has no record at offset " + offset + ". Read the topic again");
         }
@@ -140,8 +151,8 @@ public record ProducePage(ConsoleView view) {
                                         .setIndex(partition)
                                         .setRecords(MemoryRecords.withRecords(Compression.NONE, entry)))))
                         .iterator()));
-        ProduceResponseData response = view.sendChecked(
-                view.leader(new TopicPartition(topic.name(), partition)), VERSION, produce, new ProduceResponseData());
+        int leader = ConsoleView.leader(topic, new TopicPartition(topic.name(), partition));
+        ProduceResponseData response = view.send(leader, VERSION, produce, new ProduceResponseData());
         PartitionProduceResponse written =
                 response.responses().iterator().next().partitionResponses().getFirst();
         ConsoleException.requireNoError(written.errorCode(), written.errorMessage());

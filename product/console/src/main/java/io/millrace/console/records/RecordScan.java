@@ -1,6 +1,7 @@
 package io.millrace.console.records;
 
-import io.millrace.monitoring.lag.LeaderLogs;
+import io.millrace.console.view.ConsoleView;
+import io.millrace.console.view.ThrottledException;
 import io.millrace.monitoring.lag.LeaderLogs.Range;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.records.BatchMemory;
@@ -17,9 +18,12 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 import org.jspecify.annotations.Nullable;
 
-/** Reads partitions forwards in turn, until its visitor has enough or the time is up. Used once, by one thread. */
+/** Reads partitions forwards in turn, until its visitor has enough, or the time or the user's quota is used up. Used once, by one thread. */
 final class RecordScan {
-    private static final int READ_BYTES = 512 << 10;
+    /** Fetches start small and grow, so that a single record costs little of the user's quota. */
+    private static final int FETCH_BYTES_MIN = 16 << 10;
+
+    private static final int FETCH_BYTES_MAX = 512 << 10;
 
     private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(800);
 
@@ -28,14 +32,15 @@ final class RecordScan {
         boolean visit(int partition, Record entry);
     }
 
-    private final LeaderLogs logs;
+    private final ConsoleView view;
     private final Visitor visitor;
     private final long deadlineNanos = System.nanoTime() + NANOS_MAX;
+    private int fetchBytes = FETCH_BYTES_MIN;
     private long scanned;
     private boolean ended;
 
-    RecordScan(LeaderLogs logs, Visitor visitor) {
-        this.logs = logs;
+    RecordScan(ConsoleView view, Visitor visitor) {
+        this.view = view;
         this.visitor = visitor;
     }
 
@@ -43,7 +48,10 @@ final class RecordScan {
         return scanned;
     }
 
-    /** @param unread the offsets to read in each partition. Their starts are moved behind the records that were read */
+    /**
+     * @param unread the offsets to read in each partition. Their starts are moved past the records that were read
+     * @throws ThrottledException if the quota allows no fetch at all
+     */
     void run(Map<TopicPartition, Range> unread) throws IOException {
         boolean progress = true;
         while (progress) {
@@ -66,7 +74,17 @@ final class RecordScan {
     /** Returns the offset to continue at. */
     private long read(TopicPartition partition, long from, long end) throws IOException {
         long next = from;
-        ByteBuffer page = logs.read(partition, from, READ_BYTES).slice();
+        ByteBuffer page;
+        try {
+            page = view.fetch(partition, from, fetchBytes, false).slice();
+        } catch (ThrottledException e) {
+            if (fetchBytes == FETCH_BYTES_MIN) {
+                throw e;
+            }
+            ended = true;
+            return from;
+        }
+        fetchBytes = Math.min(FETCH_BYTES_MAX, 2 * fetchBytes);
         int at = 0;
         while (page.limit() - at >= RecordBatchFormat.HEADER_SIZE) {
             int size = RecordBatchFormat.sizeInBytes(page, at);
@@ -118,7 +136,7 @@ final class RecordScan {
 
     private ByteBuffer readWhole(TopicPartition partition, long offset, ByteBuffer start) throws IOException {
         int size = RecordBatchFormat.sizeInBytes(start, 0);
-        ByteBuffer batch = logs.read(partition, offset, size).slice();
+        ByteBuffer batch = view.fetch(partition, offset, size, true).slice();
         if (batch.limit() != size || !batch.slice(0, start.limit()).equals(start)) {
             throw unreadable(partition, offset, "it was compacted or deleted meanwhile. Continue in a moment", null);
         }

@@ -20,17 +20,11 @@ import org.apache.kafka.common.acl.AclOperation;
  * Reads records of a topic. Each request reads for a limited time and returns a cursor, with which the page continues: that
  * way a search through millions of records shows its progress, and ends when the page stops asking.
  */
-public final class RecordsPage {
+public record RecordsPage(ConsoleView view) {
     private static final int RECORDS_MAX = 500;
     private static final int RECORDS_DEFAULT = 50;
     /** One partition of a cursor: index, next offset and end offset. */
     private static final Pattern POSITION = Pattern.compile("(\\d{1,9}):(\\d{1,18}):(\\d{1,18})");
-
-    private final ConsoleView view;
-
-    public RecordsPage(ConsoleView view) {
-        this.view = view;
-    }
 
     public JsonObject read(ConsoleRequest request) throws ConsoleException, IOException {
         List<TopicPartition> partitions = partitions(request);
@@ -39,7 +33,7 @@ public final class RecordsPage {
         Map<TopicPartition, Range> unread = unread(request, partitions, limit);
         try {
             RecordMatches matches = new RecordMatches(request, limit, from.equals("newest") || from.equals("live"));
-            RecordScan scan = new RecordScan(view.leaders(), matches);
+            RecordScan scan = new RecordScan(view, matches);
             scan.run(unread);
             return matches.json()
                     .put("at", cursor(unread))
@@ -67,7 +61,7 @@ public final class RecordsPage {
         boolean live = request.find("from").orElse("").equals("live");
         long untilMs = request.number("until", -1);
         Map<TopicPartition, Range> unread = new TreeMap<>(Comparator.comparingInt(TopicPartition::partition));
-        for (var available : view.leaders().ranges(partitions).entrySet()) {
+        for (var available : view.ranges(partitions).entrySet()) {
             TopicPartition id = available.getKey();
             Range log = available.getValue();
             Range before = cursor.get(id.partition());
@@ -75,8 +69,7 @@ public final class RecordsPage {
                 unread.put(
                         id,
                         new Range(
-                                start(request, id, log, limit),
-                                untilMs < 0 ? log.end() : view.leaders().offsetAt(id, untilMs)));
+                                start(request, id, log, limit), untilMs < 0 ? log.end() : view.offsetAt(id, untilMs)));
             } else {
                 unread.put(id, new Range(Math.max(log.start(), before.start()), live ? log.end() : before.end()));
             }
@@ -105,7 +98,7 @@ public final class RecordsPage {
             case "live" -> range.end();
             case "oldest" -> range.start();
             case "offset" -> request.number("value", range.start());
-            case "time" -> view.leaders().offsetAt(partition, request.number("value", 0));
+            case "time" -> view.offsetAt(partition, request.number("value", 0));
             default -> throw new ConsoleException("Choose where to start reading");
         };
         return Math.clamp(start, range.start(), Math.max(range.start(), range.end()));

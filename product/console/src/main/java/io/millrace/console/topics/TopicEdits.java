@@ -43,7 +43,7 @@ public record TopicEdits(ConsoleView view) {
                 .setName(request.text("name").trim())
                 .setNumPartitions(request.intNumber("partitions", -1))
                 .setReplicationFactor((short) Math.clamp(request.number("replicas", -1), -1, Short.MAX_VALUE));
-        CreateTopicsResponseData response = view.sendAsUser(
+        CreateTopicsResponseData response = view.send(
                 CREATE_VERSION,
                 new CreateTopicsRequestData()
                         .setTopics(new CreatableTopicCollection(List.of(topic).iterator()))
@@ -60,7 +60,7 @@ public record TopicEdits(ConsoleView view) {
                 .setName(request.text("topic"))
                 .setCount(request.intNumber("partitions", -1))
                 .setAssignments(null);
-        CreatePartitionsResponseData response = view.sendAsUser(
+        CreatePartitionsResponseData response = view.send(
                 PARTITIONS_VERSION,
                 new CreatePartitionsRequestData()
                         .setTopics(new CreatePartitionsTopicCollection(
@@ -86,7 +86,7 @@ public record TopicEdits(ConsoleView view) {
 
     public JsonObject delete(ConsoleRequest request) throws ConsoleException, IOException {
         String name = confirmedName(request);
-        DeleteTopicsResponseData response = view.sendAsUser(
+        DeleteTopicsResponseData response = view.send(
                 DELETE_VERSION,
                 new DeleteTopicsRequestData()
                         .setTopics(List.of(new DeleteTopicState().setName(name)))
@@ -103,7 +103,7 @@ public record TopicEdits(ConsoleView view) {
         TopicImage topic = view.topic(confirmedName(request), AclOperation.DELETE);
         Map<Integer, DeleteRecordsTopic> byLeader = new HashMap<>();
         for (TopicPartition id : ConsoleView.partitions(topic)) {
-            byLeader.computeIfAbsent(view.leader(id), _ -> new DeleteRecordsTopic().setName(topic.name()))
+            byLeader.computeIfAbsent(ConsoleView.leader(topic, id), _ -> new DeleteRecordsTopic().setName(topic.name()))
                     .partitions()
                     .add(new DeleteRecordsPartition()
                             .setPartitionIndex(id.partition())
@@ -113,7 +113,7 @@ public record TopicEdits(ConsoleView view) {
             var deletion = new DeleteRecordsRequestData()
                     .setTopics(List.of(leader.getValue()))
                     .setTimeoutMs(TIMEOUT_MS);
-            var response = view.sendChecked(leader.getKey(), PURGE_VERSION, deletion, new DeleteRecordsResponseData());
+            var response = view.send(leader.getKey(), PURGE_VERSION, deletion, new DeleteRecordsResponseData());
             for (var result : response.topics().iterator().next().partitions()) {
                 boolean compacted = result.errorCode() == Errors.POLICY_VIOLATION.code();
                 ConsoleException.requireNoError(

@@ -7,6 +7,7 @@ import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
 import io.millrace.monitoring.activity.ActivityRows.TopicRow;
 import io.millrace.monitoring.lag.LeaderLogs.Range;
 import io.millrace.monitoring.metrics.PartitionStates;
@@ -25,6 +26,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
 
 /** Lists and describes topics. */
 public record TopicsPage(ConsoleView view) {
@@ -43,7 +45,7 @@ public record TopicsPage(ConsoleView view) {
                 .toList();
     }
 
-    public JsonObject list(ConsoleRequest request) throws ConsoleException {
+    public JsonObject list(ConsoleRequest request) throws ConsoleException, IOException {
         Map<String, TopicRow> usage = usage("");
         List<TopicImage> topics = matching(request);
         ToDoubleFunction<TopicImage> rank = switch (request.find("sort").orElse("name")) {
@@ -68,8 +70,8 @@ public record TopicsPage(ConsoleView view) {
     }
 
     /** @param topic empty for all */
-    private Map<String, TopicRow> usage(String topic) {
-        return view.activity().topics(view.access(), topic).rows().stream()
+    private Map<String, TopicRow> usage(String topic) throws IOException {
+        return view.report(Subject.TOPICS, topic, TopicRow.class).rows().stream()
                 .collect(Collectors.toMap(TopicRow::topic, row -> row));
     }
 
@@ -95,10 +97,10 @@ public record TopicsPage(ConsoleView view) {
                 .put("groups", readers.getOrDefault(topic.name(), List.of()));
     }
 
-    public JsonObject describe(ConsoleRequest request) throws ConsoleException {
+    public JsonObject describe(ConsoleRequest request) throws ConsoleException, IOException {
         TopicImage topic = view.topic(request.text("topic"), AclOperation.DESCRIBE);
         List<TopicPartition> ids = ConsoleView.partitions(topic);
-        Map<TopicPartition, Range> ranges = view.leaders().ranges(ids);
+        Map<TopicPartition, Range> ranges = view.ranges(ids);
         List<JsonObject> partitions = new ArrayList<>();
         for (TopicPartition id : ids) {
             PartitionImage partition = topic.partitions().get(id.partition());
@@ -125,16 +127,15 @@ public record TopicsPage(ConsoleView view) {
                 .setConfigurationKeys(null);
         var describe =
                 new DescribeConfigsRequestData().setResources(List.of(resource)).setIncludeDocumentation(true);
-        var result = view.sendAsUser(CONFIGS_VERSION, describe, new DescribeConfigsResponseData())
+        var result = view.send(CONFIGS_VERSION, describe, new DescribeConfigsResponseData())
                 .results()
                 .getFirst();
         ConsoleException.requireNoError(result.errorCode(), result.errorMessage());
-        Map<String, String> own = view.image().configs(new ConfigResource(ConfigResource.Type.TOPIC, name));
         return JsonObject.of(result.configs().stream()
                 .map(entry -> new JsonObject()
                         .put("key", entry.name())
                         .put("value", entry.value())
-                        .put("own", own.containsKey(entry.name()))
+                        .put("own", entry.configSource() == DescribeConfigsResponse.ConfigSource.TOPIC_CONFIG.id())
                         .put("documentation", entry.documentation()))
                 .toList());
     }

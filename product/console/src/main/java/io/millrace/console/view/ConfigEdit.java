@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 public record ConfigEdit(ConfigResource resource, String key, Optional<String> value) {
     private static final short VERSION = 1;
 
-    /** @param broker receives the request. If it is another one, the caller has checked the permission */
+    /** @param broker receives the request */
     public void apply(ConsoleView view, int broker) throws ConsoleException, IOException {
         var altered = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
                 .setResourceType(resource.type().id())
@@ -23,7 +23,7 @@ public record ConfigEdit(ConfigResource resource, String key, Optional<String> v
                         .setValue(value.orElse(null)));
         var request = new IncrementalAlterConfigsRequestData();
         request.resources().add(altered);
-        for (var result : view.sendChecked(broker, VERSION, request, new IncrementalAlterConfigsResponseData())
+        for (var result : view.send(broker, VERSION, request, new IncrementalAlterConfigsResponseData())
                 .responses()) {
             ConsoleException.requireNoError(result.errorCode(), result.errorMessage());
         }

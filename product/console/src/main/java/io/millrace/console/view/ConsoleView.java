@@ -1,133 +1,155 @@
 package io.millrace.console.view;
 
 import io.millrace.metadata.BrokerRegistration;
-import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.monitoring.activity.ClusterActivity;
-import io.millrace.monitoring.lag.Await;
-import io.millrace.monitoring.lag.LeaderLogs;
-import io.millrace.network.NetworkServer;
-import io.millrace.protocol.BrokerRequests;
-import io.millrace.security.acl.ClientAccess;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
+import io.millrace.monitoring.activity.ActivityReport;
+import io.millrace.monitoring.lag.ConsumerLag.PartitionLag;
+import io.millrace.monitoring.lag.GroupPosition;
+import io.millrace.monitoring.lag.LeaderLogs.Range;
 import java.io.IOException;
-import java.util.Comparator;
+import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster as one user may see and change it. {@link #sendAsUser} passes the access rules of the Kafka port. Everything else
- * has the rights of the broker, so a page first asks for the permission that the equivalent Kafka request needs.
- *
- * @param local sends requests to this broker in the name of the user
+ * The cluster as one user may see and change it, and the only way in which pages reach the broker. It applies the user's ACLs, quotas and
+ * audit log. Lists leave out what the user may not describe; other methods throw an {@code AuthorizationException} without the permission of
+ * the equivalent Kafka request. Methods may block, but never wait for a quota. Safe for any thread.
  */
-public record ConsoleView(ConsoleSources sources, ClientAccess access, BrokerRequests local) {
-    public ClusterImage image() {
-        return sources.metadata().image();
+public interface ConsoleView {
+    record Account(String name, List<ScramMechanism> mechanisms, boolean unrestricted) {}
+
+    /** @param coordinator id of the broker that coordinates the group */
+    record Group(String id, String state, String type, String protocol, int coordinator) {}
+
+    record GroupMember(String id, String client, String host, List<TopicPartition> partitions) {}
+
+    String user();
+
+    boolean allowsOnCluster(AclOperation operation);
+
+    /** Fails without the permission, so that a page can refuse a change before its first step. The audit log records that. */
+    void require(AclOperation operation, ResourceType type, String name);
+
+    void requireOnCluster(AclOperation operation);
+
+    /**
+     * Sends a Kafka request as the user. Another broker may be too old to check the user's permission, so the caller requires it first.
+     *
+     * @throws ThrottledException without sending a Produce request, if the user has to wait for the quota of that broker
+     */
+    <T extends ApiMessage> T send(int broker, short version, ApiMessage request, T response) throws IOException;
+
+    /** Sends a Kafka request to this broker. */
+    default <T extends ApiMessage> T send(short version, ApiMessage request, T response) throws IOException {
+        return send(brokerId(), version, request, response);
     }
 
-    public int brokerId() {
-        return sources.brokerId();
-    }
+    // ---- records
 
-    public NetworkServer network() {
-        return sources.network();
-    }
+    /** Finds where partitions of one topic start and end. Those whose leader does not answer are missing. */
+    Map<TopicPartition, Range> ranges(List<TopicPartition> partitions);
 
-    public LeaderLogs leaders() {
-        return sources.leaders();
-    }
+    /** Finds the first record that is not older than a timestamp, or else the end of the partition. */
+    long offsetAt(TopicPartition id, long timestampMs) throws IOException;
 
-    public ClusterActivity activity() {
-        return sources.activity();
-    }
+    /**
+     * Fetches at most so many bytes, from the batch that contains an offset. The last batch may be incomplete, also if it is the first.
+     *
+     * @param again whether this completes such a first batch. That counts for the quota but is not refused, or it could never be read
+     * @throws ThrottledException if the user has to wait for the quota of the leader
+     */
+    ByteBuffer fetch(TopicPartition id, long offset, int maxBytes, boolean again) throws IOException;
 
-    /** Brokers that can answer requests, ordered by id. */
-    public List<Integer> runningBrokers() {
-        return image().brokers().values().stream()
+    // ---- metadata
+
+    Uuid clusterId();
+
+    int brokerId();
+
+    int controllerId();
+
+    /** Ordered by id, including fenced ones. */
+    List<BrokerRegistration> brokers();
+
+    default List<Integer> runningBrokers() {
+        return brokers().stream()
                 .filter(broker -> !broker.fenced())
                 .map(BrokerRegistration::id)
-                .sorted()
                 .toList();
     }
+
+    boolean isCordoned(BrokerRegistration broker);
+
+    boolean seesTopic(String name);
+
+    /** Ordered by name. */
+    List<TopicImage> topics();
 
     /** Checks the permission first, so that the error does not reveal whether the topic exists. */
-    public TopicImage topic(String name, AclOperation operation) throws ConsoleException {
-        require(operation, ResourceType.TOPIC, name);
-        return image().topic(name).orElseThrow(() -> new ConsoleException("There is no topic " + name));
-    }
+    TopicImage topic(String name, AclOperation operation) throws ConsoleException;
 
-    public boolean seesTopic(String name) {
-        return access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name);
-    }
+    /** All topics by name: as in Kafka, the permission to describe the cluster reveals where replicas are. */
+    Map<String, TopicImage> placement();
 
-    /** The topics that the user may describe, ordered by name. */
-    public List<TopicImage> topics() {
-        return image().topics().values().stream()
-                .filter(topic -> seesTopic(topic.name()))
-                .sorted(Comparator.comparing(TopicImage::name))
-                .toList();
-    }
+    /** Ordered by name. */
+    List<Account> accounts();
 
-    public static List<TopicPartition> partitions(TopicImage topic) {
+    Collection<AclBinding> acls();
+
+    boolean enforcesAcls();
+
+    Map<ClientQuotaEntity, ? extends Map<String, Double>> quotas();
+
+    // ---- reports
+
+    /** @param argument as in an {@code ActivityQuery} */
+    <R extends Record> ActivityReport<R> report(Subject subject, String argument, Class<R> row) throws IOException;
+
+    /** The groups of brokers that do not answer are missing. */
+    List<Group> groups();
+
+    Map<String, Map<TopicPartition, GroupPosition>> positions(List<Group> groups);
+
+    Map<String, List<PartitionLag>> lags(Map<String, Map<TopicPartition, GroupPosition>> positions);
+
+    List<GroupMember> members(Group group) throws ConsoleException, IOException;
+
+    /** Whether consumers with {@code read_committed} cannot pass an offset, because a transaction is open. */
+    boolean waitsForTransaction(TopicPartition id, long offset) throws IOException;
+
+    static List<TopicPartition> partitions(TopicImage topic) {
         return IntStream.range(0, topic.partitions().size())
                 .mapToObj(index -> new TopicPartition(topic.name(), index))
                 .toList();
     }
 
-    public Optional<PartitionImage> partition(TopicPartition id) {
-        return image().topic(id.topic())
-                .filter(topic -> id.partition() < topic.partitions().size())
-                .map(topic -> topic.partitions().get(id.partition()));
+    /** @param topic null if it does not exist */
+    static Optional<PartitionImage> partition(@Nullable TopicImage topic, int index) {
+        return topic != null && index < topic.partitions().size()
+                ? Optional.of(topic.partitions().get(index))
+                : Optional.empty();
     }
 
-    public int leader(TopicPartition id) throws IOException {
-        return partition(id)
+    static int leader(@Nullable TopicImage topic, TopicPartition id) throws IOException {
+        return partition(topic, id.partition())
                 .filter(PartitionImage::hasLeader)
                 .orElseThrow(
                         () -> new IOException("Partition " + id + " has no leader. Start the brokers that are down"))
                 .leader();
-    }
-
-    /** @throws AuthorizationException if the user lacks the permission. The audit log records that */
-    public void require(AclOperation operation, ResourceType type, String name) {
-        if (!access.permits(operation, type, name)) {
-            throw new AuthorizationException(access.principal() + " needs the operation " + operation + " on "
-                    + type.name().toLowerCase(Locale.ROOT) + " " + name + ".");
-        }
-    }
-
-    public <T extends ApiMessage> T sendAsUser(short version, ApiMessage request, T response) throws IOException {
-        try {
-            return Await.response(local.send(brokerId(), ApiKeys.forId(request.apiKey()), version, request, response));
-        } catch (IOException e) {
-            if (e.getCause() instanceof ApiException refusal) {
-                throw refusal;
-            }
-            throw e;
-        }
-    }
-
-    /** Sends a request whose permission the caller has checked: other brokers see only this broker, not the user. */
-    public <T extends ApiMessage> T sendChecked(int broker, short version, ApiMessage request, T response)
-            throws IOException {
-        return broker == brokerId()
-                ? sendAsUser(version, request, response)
-                : sendAsBroker(broker, version, request, response);
-    }
-
-    public <T extends ApiMessage> T sendAsBroker(int broker, short version, ApiMessage request, T response)
-            throws IOException {
-        return Await.response(
-                activity().requests().send(broker, ApiKeys.forId(request.apiKey()), version, request, response));
     }
 }

@@ -1,25 +1,40 @@
 package io.millrace.console.view;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializerBase;
 import io.millrace.formats.JsonContent;
 import io.millrace.monitoring.activity.ActivityReport;
 import io.millrace.monitoring.activity.RowJson;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/** A JSON object that is being built. Writes maps, lists, text, numbers and booleans. */
+/** A JSON object that is being built. Its values are anything that Jackson can write. */
 public final class JsonObject {
     private static final int ROWS_MAX = 500;
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .addModule(new SimpleModule()
+                    .addSerializer(Uuid.class, ToStringSerializer.instance)
+                    .addSerializer(TopicPartition.class, ToStringSerializer.instance)
+                    .addSerializer(byte[].class, new ToStringSerializerBase(byte[].class) {
+                        @Override
+                        public String valueToString(Object bytes) {
+                            return "0x" + HexFormat.of().formatHex((byte[]) bytes);
+                        }
+                    }))
+            .build();
 
+    @JsonValue
     private final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
 
     public JsonObject put(String name, @Nullable Object value) {
@@ -48,39 +63,10 @@ public final class JsonObject {
     }
 
     public static String text(Object value) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = FACTORY.createGenerator(text)) {
-            write(json, value);
+        try {
+            return MAPPER.writeValueAsString(value);
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot write JSON", e);
-        }
-        return text.toString();
-    }
-
-    private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
-        switch (value) {
-            case null -> json.writeNull();
-            case JsonObject object -> write(json, object.fields);
-            case Map<?, ?> map -> {
-                json.writeStartObject();
-                for (Map.Entry<?, ?> field : map.entrySet()) {
-                    json.writeFieldName(String.valueOf(field.getKey()));
-                    write(json, field.getValue());
-                }
-                json.writeEndObject();
-            }
-            case Iterable<?> list -> {
-                json.writeStartArray();
-                for (Object element : list) {
-                    write(json, element);
-                }
-                json.writeEndArray();
-            }
-            case byte[] bytes -> json.writeString("0x" + HexFormat.of().formatHex(bytes));
-            case Double number -> json.writeNumber(number);
-            case Number number -> json.writeNumber(number.toString());
-            case Boolean flag -> json.writeBoolean(flag);
-            default -> json.writeString(value.toString());
         }
     }
 

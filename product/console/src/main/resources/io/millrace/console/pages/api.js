@@ -3,6 +3,8 @@
 // Behind a reverse proxy the console has a path, and consoles of other clusters can have the same origin.
 const ROOT = new URL('.', import.meta.url);
 export const TOKEN = `millrace.session:${ROOT.pathname}`;
+/** A request that a quota has refused is repeated, unless that takes longer than this. */
+const QUOTA_WAIT_SECONDS_MAX = 15;
 
 /** @type {<N extends keyof Reads>(name: N, parameters?: Record<string, string | number | boolean>) => Promise<Reads[N]>} */
 export const get = (name, parameters = {}) =>
@@ -15,8 +17,8 @@ export const post = async (name, body) => {
   return answer;
 };
 
-/** @param {string} path @param {RequestInit} options */
-async function send(path, options) {
+/** @param {string} path @param {RequestInit} options @returns {Promise<any>} */
+async function send(path, options, waitedSeconds = 0) {
   const token = localStorage.getItem(TOKEN);
   const headers = { 'Content-Type': 'application/json', ...token && { Authorization: `Bearer ${token}` } };
   const response = await fetch(new URL(`api/${path}`, ROOT), { ...options, headers }).catch(cause => {
@@ -26,6 +28,11 @@ async function send(path, options) {
     throw new Error(`The answer (HTTP ${response.status}) is not from the broker. Check the proxy, and that the broker runs.`, { cause });
   });
   if (response.status === 401 && token === localStorage.getItem(TOKEN)) dispatchEvent(new Event('unauthenticated'));
+  const seconds = response.status === 429 && Number(response.headers.get('Retry-After'));
+  if (seconds && waitedSeconds + seconds <= QUOTA_WAIT_SECONDS_MAX) {
+    await new Promise(resolve => setTimeout(resolve, seconds * 1000));
+    return send(path, options, waitedSeconds + seconds);
+  }
   if (!response.ok) throw new Error(json.error);
   return json;
 }

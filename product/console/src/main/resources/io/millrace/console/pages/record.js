@@ -79,7 +79,7 @@ export function sendAgain(topic, records) {
       const answer = await post('send-again', { topic, target, records: positions.slice(sent, sent + COPIES_PER_REQUEST).join() });
       sent += answer.sent;
       const progress = `Sent ${sent} of ${positions.length} to ${target}.`;
-      if (answer.failure) throw new Error(`${progress} ${answer.failure}`);
+      if (answer.failure && !answer.throttled) throw new Error(`${progress} ${answer.failure}`);
       show(status, progress);
     }
     action.hidden = true;

@@ -10,6 +10,8 @@ public final class OffsetChanges {
     /** The client id of {@code millrace group reset}. */
     public static final String RESET_CLIENT_ID = "millrace-group-reset";
 
+    /** The client id of all requests of the web console. */
+    public static final String CONSOLE_CLIENT_ID = "console";
     /** The default of Kafka's admin client, and so of {@code kafka-consumer-groups.sh}. */
     private static final String ADMIN_CLIENT_PREFIX = "adminclient-";
 
@@ -18,7 +20,9 @@ public final class OffsetChanges {
     /** Only the client id tells a reset from the commit of a consumer that assigns its partitions itself. */
     public static boolean isReset(OffsetCommitRequestData commit, String clientId) {
         return commit.generationIdOrMemberEpoch() < 0
-                && (clientId.equals(RESET_CLIENT_ID) || clientId.startsWith(ADMIN_CLIENT_PREFIX));
+                && (clientId.equals(RESET_CLIENT_ID)
+                        || clientId.equals(CONSOLE_CLIENT_ID)
+                        || clientId.startsWith(ADMIN_CLIENT_PREFIX));
     }
 
     /** @param offsets by partition */

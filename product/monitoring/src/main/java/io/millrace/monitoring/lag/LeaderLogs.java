@@ -102,7 +102,7 @@ public final class LeaderLogs {
      * Reads at most so many bytes of record batches, starting with the one that contains an offset. The last batch may be
      * incomplete, also if it is the first. Empty at the end of the partition.
      */
-    public ByteBuffer read(TopicPartition id, long offset, int maxBytes) throws IOException {
+    private ByteBuffer read(TopicPartition id, long offset, int maxBytes) throws IOException {
         int leader = leader(id);
         return leader == replicas.brokerId()
                 ? readLocal(id, offset, maxBytes)

@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** Reads offsets and records of partitions that other brokers lead, as a consumer does. */
-record RemoteLeaders(BrokerRequests requests) {
+public record RemoteLeaders(BrokerRequests requests) {
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
     private static final int CONSUMER = -1;
@@ -70,7 +70,8 @@ record RemoteLeaders(BrokerRequests requests) {
         return offsets;
     }
 
-    ByteBuffer read(int leader, TopicPartition id, long offset, int maxBytes) throws IOException {
+    /** As {@code LeaderLogs.read}, with a Fetch request. */
+    public ByteBuffer read(int leader, TopicPartition id, long offset, int maxBytes) throws IOException {
         if (leader == PartitionImage.NO_LEADER) {
             throw new IOException("Partition " + id + " does not exist or has no leader");
         }

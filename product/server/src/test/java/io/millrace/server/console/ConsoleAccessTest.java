@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import io.millrace.broker.audit.AuditLog;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.net.URI;
@@ -17,6 +22,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -25,6 +32,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** The console of brokers with TLS, users and ACLs. */
 @Timeout(180)
@@ -175,6 +183,86 @@ class ConsoleAccessTest {
     @Test
     void recordsChangesUnderTheNameOfTheUser() {
         admin.awaitText("changes?search=hidden", "'principal':'User:admin','clientId':'console'");
+    }
+
+    @Test
+    void writesChangesAndRefusalsToTheAuditLog() throws Exception {
+        ConsoleClient user = newUser("audited");
+        admin.post("add-acl", "{'principal':'User:audited','type':'TOPIC','name':'mine','operation':'CREATE'}");
+        Queue<String> lines = new ConcurrentLinkedQueue<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                lines.add(event.getFormattedMessage().replace('"', '\''));
+            }
+        };
+        appender.start();
+        Logger audit = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER);
+        Level before = audit.getLevel();
+        audit.setLevel(Level.INFO);
+        audit.addAppender(appender);
+        try {
+            user.post("create-topic", "{'name':'mine'}");
+            assertThat(user.send("records?topic=hidden", "")).startsWith("403");
+        } finally {
+            audit.detachAppender(appender);
+            audit.setLevel(before);
+        }
+
+        String client = "'principal':'User:audited','address':'127.0.0.1','clientId':'console'";
+        assertThat(lines)
+                .anyMatch(line -> line.contains(client + ",'operation':'CreateTopics','resource':'topic mine'"))
+                .anyMatch(line -> line.contains(client + ",'operation':'read','resource':'topic hidden'"));
+    }
+
+    /** A user with all permissions on the topics whose names start with the user's. */
+    private static ConsoleClient limitedUser(String name, String quota, String rate) throws Exception {
+        ConsoleClient user = newUser(name);
+        admin.post("set-quota", "{'entity':{'user':'%s'},'key':'%s','value':'%s'}".formatted(name, quota, rate));
+        admin.post(
+                "add-acl",
+                "{'principal':'User:%1$s','type':'TOPIC','name':'%1$s','pattern':'PREFIXED','operation':'ALL'}"
+                        .formatted(name));
+        return user;
+    }
+
+    @Test
+    void pausesSearchOfOneUserUntilTheQuotaIsRemoved() throws Exception {
+        ConsoleClient user = limitedUser("slow", "consumer_byte_rate", "10");
+        user.createTopic("slow", 1);
+        for (int i = 0; i < 2; i++) {
+            user.post("produce", "{'topic':'slow','value':'%s'}".formatted("x".repeat(100_000)));
+        }
+        String search = "records?topic=slow&from=oldest";
+
+        assertThat(user.get(search)).contains("'at':'0:1:2'", "'left':1");
+        assertThat(user.send(search + "&at=0:1:2", "")).startsWith("429").contains("Try again in");
+        assertThat(admin.get(search + "&at=0:1:2")).contains("'left':0");
+
+        admin.post("set-quota", "{'entity':{'user':'slow'},'key':'consumer_byte_rate'}");
+        user.awaitText(search + "&at=0:1:2", "'left':0");
+    }
+
+    @Test
+    void refusesPagesAboveTheRequestQuota() throws Exception {
+        ConsoleClient user = limitedUser("busy", "request_percentage", "0.000001");
+
+        await().atMost(ConsoleClient.PATIENCE)
+                .untilAsserted(() -> assertThat(user.send("topic-names", ""))
+                        .startsWith("429")
+                        .contains("request_percentage=0.000001", "in 1 s"));
+        user.awaitText("session", "busy");
+    }
+
+    @Test
+    void refusesTopicsAboveTheMutationQuota() throws Exception {
+        ConsoleClient user = limitedUser("creator", "controller_mutation_rate", "0.001");
+        user.post("create-topic", "{'name':'creator-1'}");
+
+        assertThat(user.send("create-topic", "{'name':'creator-2'}"))
+                .startsWith("400")
+                .contains("controller_mutation_rate");
+        assertThat(user.get("topic-names")).doesNotContain("creator-2");
     }
 
     @Test

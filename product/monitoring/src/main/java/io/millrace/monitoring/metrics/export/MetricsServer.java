@@ -1,105 +1,71 @@
 package io.millrace.monitoring.metrics.export;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import io.millrace.monitoring.metrics.BrokerHealth;
-import io.millrace.monitoring.metrics.BrokerMetrics;
+import io.millrace.http.HttpAnswer;
+import io.millrace.http.HttpPort;
+import io.millrace.http.HttpRoutes;
 import io.millrace.monitoring.metrics.MetricFamily;
-import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * HTTP server for {@code GET /metrics}, {@code /health/live} and {@code /health/ready}. Requests run in a pool, a
- * few at a time.
- */
+/** Serves {@code GET /metrics}, {@code /health/live} and {@code /health/ready}, without a login. */
 public final class MetricsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsServer.class);
-    static final String PATH = "/metrics";
-    private static final int CONCURRENT_REQUESTS_MAX = 4;
+    private static final int CONCURRENT_SCRAPES_MAX = 4;
     private static final int OK = 200;
-    private static final int NOT_FOUND = 404;
-    private static final int METHOD_NOT_ALLOWED = 405;
     private static final int UNAVAILABLE = 503;
 
-    private final HttpServer server;
-    private final ExecutorService threads;
-    private final Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
+    private final HttpPort port = new HttpPort("metrics");
+    /** The health pages need none: slow scrapes must not make the broker look dead. */
+    private final Semaphore permits = new Semaphore(CONCURRENT_SCRAPES_MAX);
+
     private final Supplier<List<MetricFamily>> metrics;
-    private final HealthPages health;
     private @Nullable PrometheusExposition exposition;
 
-    private MetricsServer(
-            HttpServer server, ExecutorService threads, Supplier<List<MetricFamily>> metrics, HealthPages health) {
-        this.server = server;
-        this.threads = threads;
+    public MetricsServer(Supplier<List<MetricFamily>> metrics) {
         this.metrics = metrics;
-        this.health = health;
     }
 
-    /** @throws IOException if the server cannot listen on the address */
-    public static MetricsServer start(InetSocketAddress address, BrokerMetrics metrics, BrokerHealth health)
+    /** Opens the port and returns its address. The two suppliers return the reasons why the broker is not live or ready. */
+    public InetSocketAddress listen(
+            InetSocketAddress address, Supplier<List<String>> notLive, Supplier<List<String>> notReady)
             throws IOException {
-        return start(address, metrics::collect, new HealthPages(health::notLive, health::notReady));
-    }
-
-    static MetricsServer start(InetSocketAddress address, Supplier<List<MetricFamily>> metrics, HealthPages health)
-            throws IOException {
-        HttpServer server;
+        HttpRoutes routes = new HttpRoutes()
+                .on("GET", "/metrics", _ -> scrape())
+                .on("GET", "/health/live", _ -> health(notLive.get()))
+                .on("GET", "/health/ready", _ -> health(notReady.get()));
         try {
-            server = HttpServer.create(address, 0);
+            return port.listen(address, null, routes::answer);
         } catch (IOException e) {
             throw new IOException("Cannot listen on " + address + " for metrics. Check metrics.listen", e);
         }
-        ExecutorService threads = new BlockingPool("metrics", BlockingPool.MANY_TASKS);
-        MetricsServer started = new MetricsServer(server, threads, metrics, health);
-        server.setExecutor(threads);
-        server.createContext("/", started::handle);
-        server.start();
-        return started;
     }
 
-    public InetSocketAddress address() {
-        return server.getAddress();
+    private static HttpAnswer health(List<String> reasons) {
+        String text = reasons.isEmpty() ? "ok" : String.join("\n", reasons);
+        return new HttpAnswer(
+                reasons.isEmpty() ? OK : UNAVAILABLE, "text/plain; charset=utf-8", Utils.utf8(text + '\n'));
     }
 
-    private void handle(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            String path = exchange.getRequestURI().getPath();
-            if (!path.equals(PATH) && !health.has(path)) {
-                exchange.sendResponseHeaders(NOT_FOUND, -1);
-            } else if (!exchange.getRequestMethod().equals("GET")) {
-                exchange.getResponseHeaders().set("Allow", "GET");
-                exchange.sendResponseHeaders(METHOD_NOT_ALLOWED, -1);
-            } else if (health.has(path)) {
-                health.send(exchange); // needs no permit: slow scrapes must not make the broker look dead
-            } else if (!permits.tryAcquire()) {
-                exchange.sendResponseHeaders(UNAVAILABLE, -1);
-            } else {
-                try {
-                    sendMetrics(exchange);
-                } catch (RuntimeException e) {
-                    LOG.error("Cannot answer a scrape", e);
-                    exchange.sendResponseHeaders(UNAVAILABLE, -1);
-                } finally {
-                    permits.release();
-                }
-            }
+    private HttpAnswer scrape() throws IOException {
+        if (!permits.tryAcquire()) {
+            return new HttpAnswer(UNAVAILABLE);
         }
-    }
-
-    private void sendMetrics(HttpExchange exchange) throws IOException {
-        byte[] body = exposition().scrape();
-        exchange.getResponseHeaders().set("Content-Type", PrometheusExposition.CONTENT_TYPE);
-        exchange.sendResponseHeaders(OK, body.length);
-        exchange.getResponseBody().write(body);
+        try {
+            return new HttpAnswer(
+                    OK, PrometheusExposition.CONTENT_TYPE, exposition().scrape());
+        } catch (RuntimeException e) {
+            LOG.error("Cannot answer a scrape", e);
+            return new HttpAnswer(UNAVAILABLE);
+        } finally {
+            permits.release();
+        }
     }
 
     /** Loads Micrometer at the first scrape, so that the broker starts without it. */
@@ -112,8 +78,7 @@ public final class MetricsServer implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        server.stop(0);
-        threads.shutdownNow();
+        port.close();
         if (exposition != null) {
             exposition.close();
         }

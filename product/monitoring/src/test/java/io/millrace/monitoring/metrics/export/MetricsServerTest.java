@@ -18,14 +18,15 @@ import org.junit.jupiter.api.Test;
 class MetricsServerTest {
     private final HttpClient client = HttpClient.newHttpClient();
     private volatile MetricFamilies metrics = new MetricFamilies();
-    private MetricsServer server;
+    private final MetricsServer server = new MetricsServer(() -> metrics.families());
+    private InetSocketAddress address;
 
     @BeforeEach
     void start() throws IOException {
-        server = MetricsServer.start(
+        address = server.listen(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                () -> metrics.families(),
-                new HealthPages(List::of, () -> List.of("a-0 is not in sync", "b")));
+                List::of,
+                () -> List.of("a-0 is not in sync", "b"));
     }
 
     @AfterEach
@@ -103,11 +104,13 @@ class MetricsServerTest {
     void rejectsOtherPathsAndMethods() throws Exception {
         assertThat(send("GET", "/").statusCode()).isEqualTo(404);
         assertThat(send("GET", "/metrics/more").statusCode()).isEqualTo(404);
-        assertThat(send("POST", "/metrics").statusCode()).isEqualTo(405);
+        HttpResponse<String> posted = send("POST", "/metrics");
+        assertThat(posted.statusCode()).isEqualTo(405);
+        assertThat(posted.headers().firstValue("Allow")).contains("GET");
     }
 
     private HttpResponse<String> send(String method, String path) throws Exception {
-        URI uri = URI.create("http://127.0.0.1:" + server.address().getPort() + path);
+        URI uri = URI.create("http://127.0.0.1:" + address.getPort() + path);
         HttpRequest request = HttpRequest.newBuilder(uri)
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();

@@ -1,22 +1,26 @@
-package io.millrace.console.view;
+package io.millrace.console.gateway;
 
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.monitoring.activity.ClusterActivity;
 import io.millrace.monitoring.lag.LeaderLogs;
 import io.millrace.network.NetworkServer;
+import io.millrace.network.peer.BrokerConnections;
 import java.util.function.IntSupplier;
 
 /**
- * The parts of the broker that the pages read.
+ * The parts of the broker that the console uses.
  *
+ * @param listenerName that of the first listener
  * @param controller finds the broker id of the active controller; it may wait
  */
 public record ConsoleSources(
         int brokerId,
+        String listenerName,
         MetadataLog metadata,
         NetworkServer network,
         RequestDispatcher dispatcher,
+        BrokerConnections peers,
         LeaderLogs leaders,
         ClusterActivity activity,
         IntSupplier controller) {}

@@ -1,13 +1,7 @@
-package io.millrace.console;
+package io.millrace.http;
 
-import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
-import io.millrace.console.view.ConsoleException;
-import io.millrace.console.view.ConsoleRequest;
-import io.millrace.console.view.JsonObject;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.monitoring.lag.Await;
-import io.millrace.network.SaslListener;
 import io.millrace.security.tls.ListenerTls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * Finds the user of a request: by session if the listener has passwords, otherwise by client certificate. Pages send the session
  * as a bearer token, because a cookie would also reach servers on other ports of the host. Safe for any thread.
  */
-final class ConsoleLogins {
+public final class HttpLogins {
     private static final long SESSION_MS_MAX = TimeUnit.HOURS.toMillis(12);
     private static final int SESSIONS_PER_USER_MAX = 20;
     private static final int TOKEN_BYTES = 32;
     private static final String BEARER = "Bearer ";
 
-    private final ConsoleSecurity security;
+    private final HttpSecurity security;
     private final Supplier<ClusterImage> image;
     private final SecureRandom random = new SecureRandom();
     /** By token, oldest first. Guarded by this object. */
@@ -42,32 +36,30 @@ final class ConsoleLogins {
     /** @param credentials those of the user at the login. The session ends when they change */
     private record Session(String user, @Nullable Object credentials, long endNanos) {}
 
-    ConsoleLogins(ConsoleSecurity security, Supplier<ClusterImage> image) {
+    public HttpLogins(HttpSecurity security, Supplier<ClusterImage> image) {
         this.security = security;
         this.image = image;
     }
 
-    JsonObject logIn(InetAddress client, ConsoleRequest request) throws ConsoleException, IOException {
-        SaslListener sasl = security.sasl();
-        if (sasl == null) {
-            throw new ConsoleException("This broker has no login with passwords. Reload the page");
-        }
-        String user = request.text("user");
+    /**
+     * Starts a session and returns its token. Only for listeners with passwords.
+     *
+     * @throws AuthenticationException if the user or the password is wrong
+     */
+    public String logIn(InetAddress client, String user, String password) throws IOException {
         Object credentials = image.get().users().get(user);
         try {
-            var _ = Await.response(sasl.logIn(client, user, request.text("password")));
+            Objects.requireNonNull(security.passwords(), "the listener has no passwords")
+                    .check(client, user, password);
         } catch (IOException e) {
             if (e.getCause() instanceof AuthenticationException) {
                 throw new AuthenticationException("Authentication failed: unknown user or wrong password", e);
             }
             throw e;
         }
-        long lifetimeMs = sasl.sessionMsMax() == 0 ? SESSION_MS_MAX : Math.min(SESSION_MS_MAX, sasl.sessionMsMax());
-        return new JsonObject()
-                .put(
-                        "token",
-                        add(new Session(
-                                user, credentials, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(lifetimeMs))));
+        long lifetimeMs =
+                security.sessionMsMax() == 0 ? SESSION_MS_MAX : Math.min(SESSION_MS_MAX, security.sessionMsMax());
+        return add(new Session(user, credentials, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(lifetimeMs)));
     }
 
     private synchronized String add(Session session) {
@@ -85,18 +77,19 @@ final class ConsoleLogins {
         return token;
     }
 
-    synchronized JsonObject logOut(HttpExchange exchange) {
-        sessions.remove(token(exchange));
-        return new JsonObject();
+    public synchronized void logOut(HttpCall call) {
+        sessions.remove(token(call));
     }
 
     /** @throws AuthenticationException if the user has to log in */
-    synchronized KafkaPrincipal principal(HttpExchange exchange) throws IOException {
-        if (security.sasl() == null) {
+    public synchronized KafkaPrincipal principal(HttpCall call) throws IOException {
+        if (security.passwords() == null) {
             ListenerTls tls = security.tls();
-            return tls == null ? KafkaPrincipal.ANONYMOUS : tls.principal(((HttpsExchange) exchange).getSSLSession());
+            return tls == null
+                    ? KafkaPrincipal.ANONYMOUS
+                    : tls.principal(((HttpsExchange) call.exchange()).getSSLSession());
         }
-        Session session = sessions.get(token(exchange));
+        Session session = sessions.get(token(call));
         if (session == null || hasEnded(session)) {
             throw new AuthenticationException("Please log in");
         }
@@ -108,8 +101,8 @@ final class ConsoleLogins {
                 || !Objects.equals(session.credentials(), image.get().users().get(session.user()));
     }
 
-    private static String token(HttpExchange exchange) {
-        String header = exchange.getRequestHeaders().getFirst("Authorization");
+    private static String token(HttpCall call) {
+        String header = call.exchange().getRequestHeaders().getFirst("Authorization");
         return header != null && header.startsWith(BEARER) ? header.substring(BEARER.length()) : "";
     }
 }

@@ -1,4 +1,4 @@
-package io.millrace.console;
+package io.millrace.http;
 
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -21,16 +21,16 @@ import javax.net.ssl.TrustManager;
  * Gives the JDK's HTTPS server the TLS engines of a Kafka listener. The server cannot change its context, so this one asks the
  * listener for each connection, and a renewed certificate applies to both.
  */
-final class ConsoleTls extends SSLContextSpi {
+final class HttpTls extends SSLContextSpi {
     private final ListenerTls tls;
 
-    private ConsoleTls(ListenerTls tls) {
+    private HttpTls(ListenerTls tls) {
         this.tls = tls;
     }
 
     static HttpServer server(InetSocketAddress address, ListenerTls tls) throws IOException {
         HttpsServer server = HttpsServer.create(address, 0);
-        SSLContext context = new SSLContext(new ConsoleTls(tls), null, "TLS") {};
+        SSLContext context = new SSLContext(new HttpTls(tls), null, "TLS") {};
         server.setHttpsConfigurator(new HttpsConfigurator(context) {
             @Override
             public void configure(HttpsParameters parameters) {

@@ -1,7 +1,6 @@
-package io.millrace.console.groups;
+package io.millrace.console.gateway;
 
-import io.millrace.console.view.ConsoleSources;
-import io.millrace.console.view.ConsoleView;
+import io.millrace.console.groups.LagHistory;
 import io.millrace.security.acl.ClientAccess;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -55,9 +54,8 @@ public final class LagSampler implements Runnable, AutoCloseable {
             return;
         }
         try {
-            GroupOffsets offsets = new GroupOffsets(new ConsoleView(
-                    sources, ClientAccess.UNRESTRICTED, sources.activity().requests()));
-            history.add(System.currentTimeMillis(), offsets.lags(offsets.groups()));
+            GroupReports groups = new GroupReports(sources, ClientAccess.UNRESTRICTED);
+            history.add(System.currentTimeMillis(), groups.lags(groups.positions(groups.list())));
         } catch (RuntimeException e) {
             if (closed.getCount() > 0) {
                 LOG.warn("Cannot sample the lag of groups; the graph in the console lacks one point", e);

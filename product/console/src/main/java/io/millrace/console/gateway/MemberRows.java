@@ -1,8 +1,8 @@
-package io.millrace.console.groups;
+package io.millrace.console.gateway;
 
 import io.millrace.console.view.ConsoleException;
-import io.millrace.console.view.ConsoleView;
-import io.millrace.console.view.JsonObject;
+import io.millrace.console.view.ConsoleView.Group;
+import io.millrace.console.view.ConsoleView.GroupMember;
 import io.millrace.monitoring.lag.MemberPartitions;
 import java.io.IOException;
 import java.util.Comparator;
@@ -19,32 +19,23 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the members of a group of any type, with their partitions in the topics that the user may describe. */
-record MemberRows(ConsoleView view, GroupOffsets.Group listed) {
-    record Row(String id, String client, String host, List<TopicPartition> partitions) {
-        JsonObject json() {
-            return new JsonObject()
-                    .put("id", id)
-                    .put("client", client)
-                    .put("host", host)
-                    .put("partitions", partitions);
-        }
-    }
-
-    List<Row> read() throws ConsoleException, IOException {
-        Stream<Row> rows = switch (listed.type().toLowerCase(Locale.ROOT)) {
+record MemberRows(GroupReports reports, Group listed) {
+    List<GroupMember> read() throws ConsoleException, IOException {
+        Stream<GroupMember> rows = switch (listed.type().toLowerCase(Locale.ROOT)) {
             case "consumer" -> consumer();
             case "share" -> share();
             case "streams" -> streams();
             default -> classic();
         };
-        return rows.sorted(Comparator.comparing(Row::client).thenComparing(Row::id))
+        return rows.sorted(Comparator.comparing(GroupMember::client).thenComparing(GroupMember::id))
                 .toList();
     }
 
-    private Stream<Row> classic() throws ConsoleException, IOException {
+    private Stream<GroupMember> classic() throws ConsoleException, IOException {
         var request = new DescribeGroupsRequestData().setGroups(List.of(listed.id()));
         var group = describe(request, new DescribeGroupsResponseData()).groups().getFirst();
         return members(group.errorCode(), group.errorMessage(), group.members())
@@ -52,7 +43,7 @@ record MemberRows(ConsoleView view, GroupOffsets.Group listed) {
                         row(member.memberId(), member.clientId(), member.clientHost(), MemberPartitions.of(member)));
     }
 
-    private Stream<Row> consumer() throws ConsoleException, IOException {
+    private Stream<GroupMember> consumer() throws ConsoleException, IOException {
         var request = new ConsumerGroupDescribeRequestData().setGroupIds(List.of(listed.id()));
         var group = describe(request, new ConsumerGroupDescribeResponseData())
                 .groups()
@@ -62,7 +53,7 @@ record MemberRows(ConsoleView view, GroupOffsets.Group listed) {
                         row(member.memberId(), member.clientId(), member.clientHost(), MemberPartitions.of(member)));
     }
 
-    private Stream<Row> share() throws ConsoleException, IOException {
+    private Stream<GroupMember> share() throws ConsoleException, IOException {
         var request = new ShareGroupDescribeRequestData().setGroupIds(List.of(listed.id()));
         var group =
                 describe(request, new ShareGroupDescribeResponseData()).groups().getFirst();
@@ -71,7 +62,7 @@ record MemberRows(ConsoleView view, GroupOffsets.Group listed) {
                         row(member.memberId(), member.clientId(), member.clientHost(), MemberPartitions.of(member)));
     }
 
-    private Stream<Row> streams() throws ConsoleException, IOException {
+    private Stream<GroupMember> streams() throws ConsoleException, IOException {
         var request = new StreamsGroupDescribeRequestData().setGroupIds(List.of(listed.id()));
         var group = describe(request, new StreamsGroupDescribeResponseData())
                 .groups()
@@ -89,16 +80,16 @@ record MemberRows(ConsoleView view, GroupOffsets.Group listed) {
     }
 
     private <T extends ApiMessage> T describe(ApiMessage request, T response) throws IOException {
-        return view.sendAsBroker(listed.coordinator(), request.lowestSupportedVersion(), request, response);
+        return reports.send(listed.coordinator(), request.lowestSupportedVersion(), request, response);
     }
 
-    private Row row(String id, String client, String host, Stream<TopicPartition> partitions) {
-        return new Row(
+    private GroupMember row(String id, String client, String host, Stream<TopicPartition> partitions) {
+        return new GroupMember(
                 id,
                 client,
                 host,
                 partitions
-                        .filter(partition -> view.seesTopic(partition.topic()))
+                        .filter(partition -> reports.sees(ResourceType.TOPIC, partition.topic()))
                         .toList());
     }
 }

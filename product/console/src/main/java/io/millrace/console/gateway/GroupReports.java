@@ -1,0 +1,113 @@
+package io.millrace.console.gateway;
+
+import io.millrace.console.view.ConsoleView.Group;
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.monitoring.lag.Await;
+import io.millrace.monitoring.lag.ConsumerLag.PartitionLag;
+import io.millrace.monitoring.lag.GroupPosition;
+import io.millrace.monitoring.lag.GroupPositionReader;
+import io.millrace.security.acl.ClientAccess;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.resource.ResourceType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads groups, their positions and their lag from all coordinators, and leaves out what a user may not describe. It asks as the broker:
+ * Kafka's requests refuse a whole group if one of its topics is hidden.
+ */
+record GroupReports(ConsoleSources sources, ClientAccess access) {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupReports.class);
+    private static final short LIST_VERSION = 5;
+
+    List<Group> list() {
+        List<Group> groups = new ArrayList<>();
+        for (BrokerRegistration broker : sources.metadata().image().brokers().values()) {
+            try {
+                if (!broker.fenced()) {
+                    send(broker.id(), LIST_VERSION, new ListGroupsRequestData(), new ListGroupsResponseData())
+                            .groups()
+                            .forEach(group -> groups.add(new Group(
+                                    group.groupId(),
+                                    group.groupState(),
+                                    group.groupType(),
+                                    group.protocolType(),
+                                    broker.id())));
+                }
+            } catch (IOException e) {
+                LOG.debug("Broker {} does not list its groups", broker.id(), e);
+            }
+        }
+        groups.removeIf(group -> !sees(ResourceType.GROUP, group.id()));
+        return groups;
+    }
+
+    Map<String, Map<TopicPartition, GroupPosition>> positions(List<Group> groups) {
+        Map<String, Map<TopicPartition, GroupPosition>> positions = new HashMap<>();
+        groups.stream().collect(Collectors.groupingBy(Group::coordinator)).forEach((broker, theirs) -> {
+            try {
+                positions.putAll(new GroupPositionReader(sources.activity().requests(), broker)
+                        .of(theirs.stream().map(GroupReports::listed).toList()));
+            } catch (IOException e) {
+                LOG.debug("Broker {} does not return committed offsets", broker, e);
+            }
+        });
+        return removeHidden(positions);
+    }
+
+    private static ListedGroup listed(Group group) {
+        return new ListedGroup()
+                .setGroupId(group.id())
+                .setGroupState(group.state())
+                .setGroupType(group.type())
+                .setProtocolType(group.protocol());
+    }
+
+    Map<String, List<PartitionLag>> lags(Map<String, Map<TopicPartition, GroupPosition>> positions) {
+        return sources.activity().consumerLag().of(removeHidden(positions), System.currentTimeMillis());
+    }
+
+    private Map<String, Map<TopicPartition, GroupPosition>> removeHidden(
+            Map<String, Map<TopicPartition, GroupPosition>> positions) {
+        positions.keySet().removeIf(group -> !sees(ResourceType.GROUP, group));
+        positions.values().forEach(offsets -> offsets.keySet().removeIf(id -> !sees(ResourceType.TOPIC, id.topic())));
+        return positions;
+    }
+
+    boolean waitsForTransaction(int leader, TopicPartition id, long offset) throws IOException {
+        var request = new DescribeProducersRequestData();
+        request.topics()
+                .add(new DescribeProducersRequestData.TopicRequest()
+                        .setName(id.topic())
+                        .setPartitionIndexes(List.of(id.partition())));
+        return send(leader, (short) 0, request, new DescribeProducersResponseData()).topics().stream()
+                .flatMap(described -> described.partitions().stream())
+                .flatMap(partition -> partition.activeProducers().stream())
+                .anyMatch(producer -> producer.currentTxnStartOffset() >= 0
+                        && producer.currentTxnStartOffset() <= offset + 1); // a marker may lie in between
+    }
+
+    boolean sees(ResourceType type, String name) {
+        return access.allows(AclOperation.DESCRIBE, type, name);
+    }
+
+    <T extends ApiMessage> T send(int broker, short version, ApiMessage request, T response) throws IOException {
+        return Await.response(sources.activity()
+                .requests()
+                .send(broker, ApiKeys.forId(request.apiKey()), version, request, response));
+    }
+}

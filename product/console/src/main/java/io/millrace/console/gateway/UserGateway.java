@@ -1,0 +1,333 @@
+package io.millrace.console.gateway;
+
+import io.millrace.broker.api.LocalRequests;
+import io.millrace.broker.quota.ClientLimits;
+import io.millrace.broker.quota.QuotaLimit;
+import io.millrace.console.view.ConsoleException;
+import io.millrace.console.view.ConsoleView;
+import io.millrace.console.view.JsonObject;
+import io.millrace.coordinator.group.state.Group;
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.config.CordonedLogDirs;
+import io.millrace.monitoring.activity.ActivityQuery;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
+import io.millrace.monitoring.activity.ActivityReport;
+import io.millrace.monitoring.activity.OffsetChanges;
+import io.millrace.monitoring.lag.Await;
+import io.millrace.monitoring.lag.ConsumerLag.PartitionLag;
+import io.millrace.monitoring.lag.GroupPosition;
+import io.millrace.monitoring.lag.LeaderLogs.Range;
+import io.millrace.monitoring.lag.RemoteLeaders;
+import io.millrace.network.NetworkServer;
+import io.millrace.protocol.ForwardedUser;
+import io.millrace.security.acl.Authorizer;
+import io.millrace.security.acl.ClientAccess;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the pages of one user. Records and changes are Kafka requests in the user's name, which pass the handlers and quotas of the Kafka
+ * port on the broker that serves them. Metadata and reports are read as the broker, and filtered by the user's ACLs.
+ */
+public final class UserGateway implements ConsoleView {
+    private final ConsoleSources sources;
+    private final QuotaWaits waits;
+    private final ClientAccess access;
+    private final LocalRequests.User user;
+    private final LocalRequests local;
+    private final GroupReports groups;
+
+    /** Builds the answer of a page. */
+    public interface Work {
+        @Nullable
+        JsonObject run(ConsoleView view) throws ConsoleException, IOException;
+    }
+
+    /** @param eventLoop one thread, which runs the handlers of this broker */
+    public UserGateway(
+            ConsoleSources sources,
+            QuotaWaits waits,
+            Executor blocking,
+            ScheduledExecutorService eventLoop,
+            KafkaPrincipal principal,
+            InetAddress address) {
+        NetworkServer network = sources.network();
+        this.sources = sources;
+        this.waits = waits;
+        this.access = new ClientAccess(network.authorizer(), principal, address.getHostAddress())
+                .withClientId(OffsetChanges.CONSOLE_CLIENT_ID);
+        this.user = new LocalRequests.User(
+                access,
+                address,
+                eventLoop,
+                network.clientQuotas(),
+                network.requestStats().clients());
+        this.local = new LocalRequests(blocking, sources.listenerName(), user);
+        this.groups = new GroupReports(sources, access);
+        local.serve(sources.dispatcher());
+    }
+
+    /** Runs a page, and counts its CPU time for the user's request quota. */
+    public @Nullable JsonObject serve(Work page) throws ConsoleException, IOException {
+        ClientLimits limits = user.limits();
+        if (limits.request() == null) {
+            return page.run(this);
+        }
+        waits.requireNone(limits.request(), brokerId());
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long startNanos = threads.getCurrentThreadCpuTime();
+        try {
+            return page.run(this);
+        } finally {
+            long nanos = threads.getCurrentThreadCpuTime() - startNanos;
+            waits.add(limits.request(), brokerId(), user.quotas().chargeTime(limits, nanos));
+        }
+    }
+
+    @Override
+    public String user() {
+        return access.principal().getName();
+    }
+
+    @Override
+    public boolean allowsOnCluster(AclOperation operation) {
+        return access.allowsOnCluster(operation);
+    }
+
+    @Override
+    public void require(AclOperation operation, ResourceType type, String name) {
+        if (!access.permits(operation, type, name)) {
+            throw new AuthorizationException(access.principal() + " needs the operation " + operation + " on "
+                    + type.name().toLowerCase(Locale.ROOT) + " " + name + ".");
+        }
+    }
+
+    @Override
+    public void requireOnCluster(AclOperation operation) {
+        access.requireOnCluster(operation);
+    }
+
+    @Override
+    public <T extends ApiMessage> T send(int broker, short version, ApiMessage request, T response) throws IOException {
+        ApiKeys key = ApiKeys.forId(request.apiKey());
+        waits.requireNone(byteQuota(key), broker);
+        try {
+            return Await.response(sendAsUser(broker, key, version, request, response));
+        } catch (IOException e) {
+            if (e.getCause() instanceof ApiException refusal) {
+                throw refusal;
+            }
+            throw e;
+        }
+    }
+
+    private <T extends ApiMessage> CompletableFuture<T> sendAsUser(
+            int broker, ApiKeys key, short version, ApiMessage request, T response) {
+        var forwarded = new ForwardedUser(access.principal(), user.address(), access.clientId());
+        QuotaLimit quota = byteQuota(key);
+        return (broker == brokerId()
+                        ? local.send(broker, key, version, request, response)
+                        : sources.peers().sendFor(forwarded, broker, key, version, request, response))
+                .thenApply(answer -> {
+                    waits.add(quota, broker, TimeUnit.MILLISECONDS.toNanos(throttleMs(answer)));
+                    return answer;
+                });
+    }
+
+    private @Nullable QuotaLimit byteQuota(ApiKeys key) {
+        return switch (key) {
+            case PRODUCE -> user.limits().produce();
+            case FETCH -> user.limits().fetch();
+            default -> null;
+        };
+    }
+
+    private static int throttleMs(ApiMessage response) {
+        return switch (response) {
+            case ProduceResponseData produced -> produced.throttleTimeMs();
+            case FetchResponseData fetched -> fetched.throttleTimeMs();
+            default -> 0;
+        };
+    }
+
+    @Override
+    public Map<TopicPartition, Range> ranges(List<TopicPartition> partitions) {
+        partitions.stream().map(TopicPartition::topic).distinct().forEach(this::requireVisible);
+        return sources.leaders().ranges(partitions);
+    }
+
+    @Override
+    public long offsetAt(TopicPartition id, long timestampMs) throws IOException {
+        requireVisible(id.topic());
+        return sources.leaders().offsetAt(id, timestampMs);
+    }
+
+    private void requireVisible(String topic) {
+        require(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+    }
+
+    @Override
+    public ByteBuffer fetch(TopicPartition id, long offset, int maxBytes, boolean again) throws IOException {
+        require(AclOperation.READ, ResourceType.TOPIC, id.topic());
+        int leader = leader(id);
+        if (!again) {
+            waits.requireNone(byteQuota(ApiKeys.FETCH), leader);
+        }
+        return new RemoteLeaders(this::sendAsUser).read(leader, id, offset, maxBytes);
+    }
+
+    private int leader(TopicPartition id) throws IOException {
+        return ConsoleView.leader(image().topics().get(id.topic()), id);
+    }
+
+    private ClusterImage image() {
+        return sources.metadata().image();
+    }
+
+    @Override
+    public Uuid clusterId() {
+        return image().clusterId();
+    }
+
+    @Override
+    public int brokerId() {
+        return sources.brokerId();
+    }
+
+    @Override
+    public int controllerId() {
+        return sources.controller().getAsInt();
+    }
+
+    @Override
+    public List<BrokerRegistration> brokers() {
+        return image().brokers().values().stream()
+                .sorted(Comparator.comparingInt(BrokerRegistration::id))
+                .toList();
+    }
+
+    @Override
+    public boolean isCordoned(BrokerRegistration broker) {
+        requireOnCluster(AclOperation.DESCRIBE);
+        return CordonedLogDirs.coverAll(image(), broker);
+    }
+
+    @Override
+    public boolean seesTopic(String name) {
+        return access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name);
+    }
+
+    @Override
+    public List<TopicImage> topics() {
+        return image().topics().values().stream()
+                .filter(topic -> seesTopic(topic.name()))
+                .sorted(Comparator.comparing(TopicImage::name))
+                .toList();
+    }
+
+    @Override
+    public TopicImage topic(String name, AclOperation operation) throws ConsoleException {
+        require(operation, ResourceType.TOPIC, name);
+        return image().topic(name).orElseThrow(() -> new ConsoleException("There is no topic " + name));
+    }
+
+    @Override
+    public Map<String, TopicImage> placement() {
+        requireOnCluster(AclOperation.DESCRIBE);
+        return image().topics();
+    }
+
+    @Override
+    public List<Account> accounts() {
+        requireOnCluster(AclOperation.DESCRIBE);
+        Authorizer authorizer = sources.network().authorizer();
+        return new TreeMap<>(image().users())
+                .entrySet().stream()
+                        .map(each -> new Account(
+                                each.getKey(),
+                                each.getValue().keySet().stream().sorted().toList(),
+                                authorizer.isUnrestricted(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, each.getKey()))))
+                        .toList();
+    }
+
+    @Override
+    public Collection<AclBinding> acls() {
+        requireOnCluster(AclOperation.DESCRIBE);
+        return image().access().acls();
+    }
+
+    @Override
+    public boolean enforcesAcls() {
+        return sources.network().authorizer().isEnforced();
+    }
+
+    @Override
+    public Map<ClientQuotaEntity, ? extends Map<String, Double>> quotas() {
+        requireOnCluster(AclOperation.DESCRIBE_CONFIGS);
+        return image().access().quotas();
+    }
+
+    @Override
+    public <R extends Record> ActivityReport<R> report(Subject subject, String argument, Class<R> row)
+            throws IOException {
+        ActivityReport<?> report = sources.activity().answer(access, new ActivityQuery(false, subject, argument));
+        return new ActivityReport<>(
+                report.rows().stream().map(row::cast).toList(), report.missingBrokers(), report.truncated());
+    }
+
+    @Override
+    public List<Group> groups() {
+        return groups.list();
+    }
+
+    @Override
+    public Map<String, Map<TopicPartition, GroupPosition>> positions(List<Group> listed) {
+        return groups.positions(listed);
+    }
+
+    @Override
+    public Map<String, List<PartitionLag>> lags(Map<String, Map<TopicPartition, GroupPosition>> positions) {
+        return groups.lags(positions);
+    }
+
+    @Override
+    public List<GroupMember> members(Group group) throws ConsoleException, IOException {
+        require(AclOperation.DESCRIBE, ResourceType.GROUP, group.id());
+        return new MemberRows(groups, group).read();
+    }
+
+    @Override
+    public boolean waitsForTransaction(TopicPartition id, long offset) throws IOException {
+        requireVisible(id.topic());
+        return groups.waitsForTransaction(leader(id), id, offset);
+    }
+}

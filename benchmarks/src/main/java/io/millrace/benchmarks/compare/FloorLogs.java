@@ -1,12 +1,10 @@
 package io.millrace.benchmarks.compare;
 
-import io.millrace.storage.DirectIoConfig;
 import io.millrace.storage.LogConfig.Durability;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.FileDisk;
 import io.millrace.storage.disk.Preallocator;
 import io.millrace.storage.disk.Writes;
-import io.millrace.storage.segment.DirectWriter;
 import io.millrace.storage.segment.PreallocatedTail;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** The files that the {@link FloorServer} appends to for one connection. Closing deletes them. */
 final class FloorLogs implements AutoCloseable {
@@ -30,7 +27,6 @@ final class FloorLogs implements AutoCloseable {
     private final Optional<Preallocator> preallocator;
     private final PreallocatedTail[] tails;
     private final Durability durability;
-    private @Nullable DirectWriter direct;
     private int last;
 
     FloorLogs(Path directory, int count, Durability durability) throws IOException {
@@ -52,10 +48,6 @@ final class FloorLogs implements AutoCloseable {
         last = (last + 1) % files.length;
         if (preallocator.isPresent() && preallocator.get().isReady()) {
             preallocate(preallocator.get(), sizes[last] + bytes.limit());
-            if (durability == Durability.DISK && bytes.limit() > DirectIoConfig.DEFAULTS.aboveBytes()) {
-                writeDirectly(bytes);
-                return;
-            }
         }
         for (int at = 0; at < bytes.limit(); ) {
             int piece = Math.min(bytes.limit() - at, Writes.PIECE_BYTES - (int) (sizes[last] % Writes.PIECE_BYTES));
@@ -63,15 +55,6 @@ final class FloorLogs implements AutoCloseable {
             at += written;
             sizes[last] += written;
         }
-    }
-
-    /** At durability=disk there is only one file. */
-    private void writeDirectly(ByteBuffer bytes) throws IOException {
-        if (direct == null) {
-            direct = new DirectWriter(DISK.openToWriteBlocks(paths[last]));
-        }
-        direct.write(files[last], new ByteBuffer[] {bytes}, 1, sizes[last]);
-        sizes[last] += bytes.limit();
     }
 
     /** Does what makes Millrace's appends cheaper: allocates space ahead, and creates the last block of a small write as one piece. */
@@ -97,9 +80,6 @@ final class FloorLogs implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        if (direct != null) {
-            direct.close();
-        }
         for (int i = 0; i < files.length; i++) {
             try (FileChannel file = files[i]) {
                 file.truncate(0); // frees the pages before the name disappears

@@ -26,7 +26,6 @@ import io.millrace.server.settings.ReplicationSettings;
 import io.millrace.server.settings.ReplicationSettings.Throttles;
 import io.millrace.server.settings.StorageSettings;
 import io.millrace.storage.CleanerConfig;
-import io.millrace.storage.DirectIoConfig;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.OpenFileLimits;
 import java.nio.file.Path;
@@ -90,7 +89,6 @@ final class BrokerKeyEffects {
         add("log.dir", "/a", BrokerConfig::directories, List.of(Path.of("/a")));
         add("log.dirs", "/a,/b", BrokerConfig::directories, List.of(Path.of("/a"), Path.of("/b")));
         add("log.dir.reserve.bytes", "5", config -> store(config).reserveBytes(), 5L);
-        add("log.direct.io.enable", "false", config -> store(config).directIo(), DirectIoConfig.DISABLED);
         add("log.preallocate.busy.enable", "false", config -> store(config).preallocates(), false);
         addValue("cordoned.log.dirs", "/a", values -> CordonedLogDirs.of(values).contains(Path.of("/a")), true);
         add("broker.heartbeat.interval.ms", "5", config -> config.node().heartbeatMs(), 5L);

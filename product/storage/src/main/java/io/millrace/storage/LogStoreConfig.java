@@ -26,7 +26,6 @@ import org.apache.kafka.common.TopicIdPartition;
  * @param reserveBytes {@code log.dir.reserve.bytes}: with less free space on its volume, a directory rejects appends of clients.
  *     {@link #SHARE_OF_VOLUME} for 1 % of the volume, at most 1 GiB
  * @param preallocates {@code log.preallocate.busy.enable}
- * @param directIo {@code log.direct.io.enable}
  * @param cleaner the configuration of log compaction
  */
 public record LogStoreConfig(
@@ -42,7 +41,6 @@ public record LogStoreConfig(
         int journalFromLogs,
         long reserveBytes,
         boolean preallocates,
-        DirectIoConfig directIo,
         CleanerConfig cleaner) {
     /** The default of {@link #reserveBytes}. */
     public static final long SHARE_OF_VOLUME = -1;
@@ -69,7 +67,6 @@ public record LogStoreConfig(
                 2,
                 SHARE_OF_VOLUME,
                 true,
-                DirectIoConfig.DEFAULTS,
                 CleanerConfig.DEFAULTS);
     }
 
@@ -107,7 +104,6 @@ public record LogStoreConfig(
                 journalFromLogs,
                 reserveBytes,
                 preallocates,
-                directIo,
                 cleaning);
     }
 }

@@ -35,10 +35,6 @@ public final class SimStore {
     }
 
     public SimStore(long seed, InstantSource clock, String... directories) throws IOException {
-        this(seed, clock, DirectIoConfig.DEFAULTS, directories);
-    }
-
-    public SimStore(long seed, InstantSource clock, DirectIoConfig directIo, String... directories) throws IOException {
         random = new Random(seed);
         disk = new SimDisk(() -> 0, random);
         LogStoreConfig defaults =
@@ -56,7 +52,6 @@ public final class SimStore {
                 defaults.journalFromLogs(),
                 0,
                 true,
-                directIo,
                 CleanerConfig.DEFAULTS);
         store = DiskLogStore.open(config, disk, workers);
     }

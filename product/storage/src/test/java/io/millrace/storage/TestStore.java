@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -52,7 +51,6 @@ public final class TestStore implements AutoCloseable {
                 config.journalFromLogs(),
                 config.reserveBytes(),
                 config.preallocates(),
-                config.directIo(),
                 config.cleaner());
     }
 
@@ -74,18 +72,6 @@ public final class TestStore implements AutoCloseable {
         CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
         log.append(new LogAppend(batches, leaderEpoch, origin, verified(log, batches), outcome::complete));
         return outcome.join();
-    }
-
-    /** Queues a record that nothing needs before it is durable. */
-    public static void queueDeferrable(PartitionLog log, String value, Consumer<AppendOutcome> completion) {
-        log.append(new LogAppend(
-                Batches.batch(1, value),
-                0,
-                Origin.CLIENT,
-                TransactionVerificationState.NONE,
-                true,
-                Runnable::run,
-                completion));
     }
 
     /** Returns a verification as the transaction coordinator would confirm it, if a batch needs one. */

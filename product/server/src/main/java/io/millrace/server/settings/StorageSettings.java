@@ -3,7 +3,6 @@ package io.millrace.server.settings;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.storage.CleanerConfig;
-import io.millrace.storage.DirectIoConfig;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.OpenFileLimits;
@@ -37,7 +36,6 @@ public final class StorageSettings {
                 defaults.journalFromLogs(),
                 values.longValue(BrokerConfigs.LOG_DIR_RESERVE_BYTES),
                 values.bool(BrokerConfigs.LOG_PREALLOCATE_BUSY_ENABLE),
-                values.bool(BrokerConfigs.LOG_DIRECT_IO_ENABLE) ? DirectIoConfig.DEFAULTS : DirectIoConfig.DISABLED,
                 cleaner(values));
     }
 

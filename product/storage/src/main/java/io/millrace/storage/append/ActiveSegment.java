@@ -23,7 +23,6 @@ final class ActiveSegment {
     private final LogFlush flush;
     private final LogState state;
     private final @Nullable Preallocator preallocator;
-    private final WritePolicy writes;
 
     /** Null before the first write. */
     private @Nullable PreallocationPolicy policy;
@@ -43,7 +42,6 @@ final class ActiveSegment {
         this.flush = flush;
         this.state = flush.state();
         this.preallocator = volume.preallocator().orElse(null);
-        this.writes = new WritePolicy(volume.config().directIo());
         this.writer = writer;
     }
 
@@ -89,44 +87,11 @@ final class ActiveSegment {
         return started;
     }
 
-    /**
-     * Called before the staged batches are written.
-     *
-     * @param deferrable whether nothing needs them before they are durable
-     * @param mayWait whether no other log waits for this thread
-     */
-    WriteMode planWrite(SegmentWriter segment, boolean deferrable, boolean mayWait) {
-        int bytes = segment.position() - segment.segment().sizeInBytes();
-        if (deferrable && WritePolicy.suits(state.config())) {
-            writes.suitableWrite(bytes, state.cachedTail().takeWasRead(), volume.nowMs());
-        } else {
-            writes.otherWrite();
-        }
-        planPreallocation(segment, bytes);
-        if (mayWait && bypassesCache()) {
-            return WriteMode.DIRECT;
-        }
-        return writes.mayBuffer() ? WriteMode.BUFFERED : WriteMode.PAGE_CACHE;
-    }
-
-    /** Writes buffered appends to the file, where other programs can see them. */
-    void finishBuffering() throws IOException {
-        SegmentWriter segment = writer;
-        if (segment != null) {
-            segment.finishBuffering();
-        }
-    }
-
-    /** Whether the planned write should use direct I/O. Between writes, whether the next one probably will. */
-    boolean bypassesCache() {
-        SegmentWriter segment = writer;
-        return writes.bypassesCache() && segment != null && !segment.segment().isSealed() && segment.canWriteDirectly();
-    }
-
-    /** Plans a preallocation if the log is busy and has little space left. */
-    private void planPreallocation(SegmentWriter segment, int writeBytes) {
+    /** Plans a preallocation if the log is busy and has little space left. Called before the staged batches are written. */
+    void planPreallocation(SegmentWriter segment) {
+        int writeBytes = segment.position() - segment.segment().sizeInBytes();
         if (preallocator == null
-                || policy().grewBy(writeBytes, writes.bypassesCache(), state.config()) < preallocator.stepBytes()) {
+                || policy().grewBy(writeBytes, state.config()) < preallocator.stepBytes()) {
             return;
         }
         var space = new PreallocationPolicy.Space(segment.position(), tailEnd(segment), segment.stableHash());

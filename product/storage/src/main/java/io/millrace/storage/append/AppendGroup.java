@@ -38,7 +38,6 @@ final class AppendGroup {
     private final ByteBuffer[] buffers = new ByteBuffer[MAX_APPENDS];
     private int count;
     private int bytes;
-    private boolean deferrable;
 
     /** The log's end and epochs before the first append of the group. */
     private long offsetBefore;
@@ -70,11 +69,6 @@ final class AppendGroup {
         return count == 0;
     }
 
-    /** Whether nothing needs the appends before they are durable. */
-    boolean isDeferrable() {
-        return deferrable;
-    }
-
     boolean isFull() {
         return count == MAX_APPENDS;
     }
@@ -88,7 +82,6 @@ final class AppendGroup {
         assignOffsets(task, segment, nowMs);
         tasks[count] = task;
         buffers[count] = task.batches();
-        deferrable = task.append().deferrable() && (count == 0 || deferrable);
         count++;
         bytes += task.sizeInBytes();
     }
@@ -146,16 +139,9 @@ final class AppendGroup {
      * Writes the appends and publishes the log's new end. Returns false if there was no space or no free file: then all are
      * rejected.
      */
-    boolean write(SegmentWriter segment, WriteMode mode) throws IOException {
+    boolean write(SegmentWriter segment) throws IOException {
         try {
-            switch (mode) {
-                case PAGE_CACHE -> segment.write(buffers, count);
-                case BUFFERED -> segment.writeBuffered(buffers, count, volume.writeBuffers());
-                case DIRECT -> {
-                    segment.writeDirectly(buffers, count);
-                    state.cachedTail().startAt(nextOffset);
-                }
-            }
+            segment.write(buffers, count);
         } catch (IOException e) {
             if (!DiskFault.mayPass(e)) {
                 throw e;
@@ -171,7 +157,7 @@ final class AppendGroup {
             unstableChanged = false;
             state.unstable(unstable.view(state.committed()));
         }
-        state.grewTo(tasks[count - 1].end(), mode == WriteMode.BUFFERED);
+        state.grewTo(tasks[count - 1].end());
         return true;
     }
 

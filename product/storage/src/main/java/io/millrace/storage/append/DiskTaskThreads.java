@@ -7,11 +7,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
 /**
- * Runs the work of a directory's log writers that waits for the disk: direct writes, and changes to preallocated space. Behind write-back these can
+ * Allocates and frees the preallocated space of a directory's logs. During write-back that can
  * take seconds, and only the log itself should wait for that. Safe for any thread.
  */
 final class DiskTaskThreads {
-    private final Executor directWrites;
     private final Executor allocations;
 
     /** Separate, so that a busy log does not wait behind the partitions of a deleted topic. */
@@ -21,7 +20,6 @@ final class DiskTaskThreads {
     private volatile boolean stopped;
 
     DiskTaskThreads(Workers threads) {
-        this.directWrites = threads.blocking();
         this.allocations = threads.blocking();
         this.trims = threads.blocking();
     }
@@ -31,11 +29,6 @@ final class DiskTaskThreads {
         if (!tryToStart(type == Resize.ALLOCATE ? allocations : trims, task)) {
             task.run();
         }
-    }
-
-    /** Returns false after {@link #stop}. */
-    boolean tryToStartDirectWrite(Runnable task) {
-        return tryToStart(directWrites, task);
     }
 
     private boolean tryToStart(Executor pool, Runnable task) {

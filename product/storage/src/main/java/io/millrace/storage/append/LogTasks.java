@@ -6,21 +6,17 @@ import io.millrace.storage.log.Volume;
 import io.millrace.storage.work.Inbox;
 import java.io.IOException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The queue of tasks for one log. They run in the order in which they were queued, on one thread at a time: the thread that holds
  * the log's writer role. A thread takes the role by changing {@link #role} from IDLE to BUSY. It runs rounds of tasks, and
  * passes the role to the directory's appender if tasks are left after the last one, or a {@link Resize} is due. The appender passes
- * it on to {@link DiskTaskThreads} for that. Those also run the rounds of a log that bypasses the page cache.
+ * it on to {@link DiskTaskThreads} for that.
  */
 public final class LogTasks {
-    private static final Logger LOG = LoggerFactory.getLogger(LogTasks.class);
     private static final int MAX_TASKS_PER_ROUND = 1024;
 
     /** A further round costs less than waking the appender. But the other connections of an event loop wait meanwhile. */
@@ -42,9 +38,7 @@ public final class LogTasks {
     private enum Runner {
         /** An event loop or the flusher, which must not wait for the disk. */
         CALLER,
-        APPENDER,
-        /** No other log waits for it. */
-        DISK_TASK
+        APPENDER
     }
 
     /** The next task, if it waits for a trim or for the appender. */
@@ -63,29 +57,9 @@ public final class LogTasks {
         startAppender();
     }
 
-    /** Called by the thread that holds the writer role. */
-    boolean isEmpty() {
-        return inbox.isEmpty();
-    }
-
     private void startAppender() {
-        if (takeRole() && !tryToStartDirectRound()) {
+        if (takeRole()) {
             appender.ready(this);
-        }
-    }
-
-    /** Returns whether the writer role was passed on. */
-    private boolean tryToStartDirectRound() {
-        try {
-            return log.bypassesCache()
-                    && appender.diskTasks()
-                            .tryToStartDirectWrite(() -> runRounds(MAX_ROUNDS_OF_CALLER, Runner.DISK_TASK));
-        } catch (RejectedExecutionException | OutOfMemoryError e) {
-            LOG.debug(
-                    "No thread for a direct write to {}. It uses the page cache",
-                    log.state().path(),
-                    e);
-            return false;
         }
     }
 
@@ -101,8 +75,7 @@ public final class LogTasks {
     public void putForFlusher(AppendTask task, Executor writes) {
         inbox.put(task);
         var write = new DeferredAppend(task);
-        boolean mayBeDirect = task.sizeInBytes() > volume.config().directIo().aboveBytes();
-        writes.execute(mayBeDirect ? write::passToAppender : () -> deferredWrites.add(write, task.sizeInBytes()));
+        writes.execute(() -> deferredWrites.add(write, task.sizeInBytes()));
     }
 
     private final class DeferredAppend implements DeferredWrites.Write {
@@ -136,7 +109,7 @@ public final class LogTasks {
         Resize resize = dueResize();
         if (resize != null) {
             appender.diskTasks().start(resize, () -> resize(resize));
-        } else if (!tryToStartDirectRound()) {
+        } else {
             runRounds(1, Runner.APPENDER);
         }
     }
@@ -224,7 +197,7 @@ public final class LogTasks {
                     break;
                 }
             }
-            writeAppends(runner == Runner.DISK_TASK);
+            writeAppends();
         } catch (RuntimeException e) {
             volume.fail(e);
         } catch (Error e) {
@@ -257,11 +230,11 @@ public final class LogTasks {
         }
     }
 
-    private void writeAppends(boolean mayWait) {
+    private void writeAppends() {
         Refusal why = refusal();
         if (why == null) {
             try {
-                log.write(mayWait);
+                log.write();
             } catch (IOException | RuntimeException e) {
                 volume.fail(e);
                 why = offline();

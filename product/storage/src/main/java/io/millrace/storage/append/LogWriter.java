@@ -140,40 +140,25 @@ public final class LogWriter {
 
     /** Writes the collected appends and completes them. Returns false if there was no space: then they are rejected. */
     boolean write() throws IOException {
-        return write(false);
-    }
-
-    /** @param mayWait whether no other log waits for this thread, so that it can use direct I/O */
-    boolean write(boolean mayWait) throws IOException {
         SegmentWriter segment = active.writer();
         if (segment == null || appends.isEmpty()) {
             return true;
         }
         boolean opens = !segment.isOpen();
-        WriteMode mode = active.planWrite(segment, appends.isDeferrable(), mayWait);
-        boolean written = appends.write(segment, mode);
+        active.planPreallocation(segment);
+        boolean written = appends.write(segment);
         if (opens && segment.isOpen()) {
             directory.openWriters().opened(segment, this);
         } else if (opens) {
             releaseFilesOfOtherLogs();
         }
-        if (written && mode == WriteMode.DIRECT && tasks.isEmpty()) {
-            // With further appends the flusher flushes, while this thread writes them.
-            appends.complete();
-            flush.flushBeforeRequest(segment);
-            requestFlush();
-        } else if (written) {
-            if (mode == WriteMode.BUFFERED || state.config().durability() == LogConfig.Durability.DISK) {
+        if (written) {
+            if (state.config().durability() == LogConfig.Durability.DISK) {
                 requestFlush();
             }
             appends.complete();
         }
         return written;
-    }
-
-    /** Whether the next write will probably use direct I/O, if its thread may wait. */
-    boolean bypassesCache() {
-        return active.bypassesCache();
     }
 
     /** Closes unused files after a failure, so that the client's retry finds a file descriptor. */
@@ -258,7 +243,6 @@ public final class LogWriter {
         if (appends.bytesSinceSnapshot() >= snapshotBytes && appends.bytesSinceSnapshot() > 0) {
             saveProducers();
         }
-        active.finishBuffering();
         active.planTrimIfUnneeded();
         if (appends.bytesSinceFlush() >= MAX_UNFLUSHED_BYTES) {
             appends.requestedFlush();

@@ -8,7 +8,7 @@ final class PreallocationPolicy {
     private static final long CONGESTION_BACKOFF_MS = 200;
     private static final int DISK_STEPS_AHEAD = 32;
 
-    /** Larger writes never go to the journal, and their flushes take longer in preallocated space, unless they are direct. */
+    /** Larger writes never go to the journal, and their flushes take longer in preallocated space. */
     private static final int DISK_WRITE_BYTES_MAX = JournalFile.ENTRY_BYTES_MAX;
 
     private final BusyPeriod busy;
@@ -30,8 +30,8 @@ final class PreallocationPolicy {
     }
 
     /** Reports a write. Returns the bytes since the last {@link #decide}, which is due after each step. */
-    long grewBy(int bytes, boolean direct, LogConfig config) {
-        if (direct || bytes <= DISK_WRITE_BYTES_MAX || config.durability() != LogConfig.Durability.DISK) {
+    long grewBy(int bytes, LogConfig config) {
+        if (bytes <= DISK_WRITE_BYTES_MAX || config.durability() != LogConfig.Durability.DISK) {
             bytesSinceStep += bytes;
         }
         return bytesSinceStep;

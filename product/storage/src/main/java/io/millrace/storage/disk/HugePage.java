@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Memory for direct I/O that a disk reads in one piece, instead of one for each 4 KB (decisions 0008 and 0034). */
+/** Memory for direct I/O that a disk reads in one piece, instead of one for each 4 KB (decision 0008). */
 public final class HugePage {
     private static final Logger LOG = LoggerFactory.getLogger(HugePage.class);
     public static final int BYTES = 2 << 20;

@@ -16,7 +16,6 @@ public final class SharedFile {
     private @Nullable FileChannel channel;
     private int users;
     private boolean retired;
-    private volatile @Nullable PendingWrites pending;
     private volatile boolean recentlyUsed;
 
     SharedFile(OpenFiles files, Path path) {
@@ -58,38 +57,7 @@ public final class SharedFile {
         if (opened) {
             files.closeExcess();
         }
-        finishPendingWrites();
         return open;
-    }
-
-    /** Bytes that readers expect in the file, but that are only in memory. */
-    public interface PendingWrites {
-        /** Writes them, and calls {@link #writesFinished}. Runs on the thread of a reader. */
-        void finish() throws IOException;
-    }
-
-    /** Returns false while there is a reader, which may go on to bytes that are appended later. */
-    public synchronized boolean tryToDelayWrites(PendingWrites writes) {
-        if (users == 0) {
-            pending = writes;
-        }
-        return users == 0;
-    }
-
-    public void writesFinished() {
-        pending = null;
-    }
-
-    private void finishPendingWrites() throws IOException {
-        PendingWrites writes = pending;
-        if (writes != null) {
-            try {
-                writes.finish();
-            } catch (IOException | RuntimeException e) {
-                release();
-                throw e;
-            }
-        }
     }
 
     /** An operation on an open file. */

@@ -127,7 +127,7 @@ public final class Flusher implements Worker.Step {
             if (!round.isEmpty() && volume.isOnline()) {
                 long startNanos = System.nanoTime();
                 flushRound();
-                volume.flushTimes().add(System.nanoTime() - startNanos + takeWriterFlushNanos());
+                volume.flushTimes().add(System.nanoTime() - startNanos);
             }
             if (!settling.isEmpty() && volume.isOnline()) {
                 settleAll();
@@ -141,14 +141,6 @@ public final class Flusher implements Worker.Step {
         round.clear();
         settling.forEach(this::complete);
         settling.clear();
-    }
-
-    private long takeWriterFlushNanos() {
-        long longest = 0;
-        for (LogFlush log : round) {
-            longest = Math.max(longest, log.takeWriterFlushNanos());
-        }
-        return longest;
     }
 
     private void finishBackgroundFlush() {

@@ -30,7 +30,6 @@ public final class LogFlush {
     private final AtomicBoolean requested = new AtomicBoolean();
     private volatile @Nullable Runnable onClose;
     private volatile boolean hasNewNames;
-    private volatile long writerFlushNanos;
 
     /** Everything before this position is on disk, in the log's files or in the journal. */
     private LogPosition covered;
@@ -54,28 +53,6 @@ public final class LogFlush {
     /** Adds a segment whose file existed when the log was opened. */
     public void resumed(SegmentWriter writer) {
         writers.add(writer);
-    }
-
-    /** Flushes a segment on the thread of the log's writer, so that it need not wait for other logs. The flusher's next round reports that. */
-    public void flushBeforeRequest(SegmentWriter writer) throws IOException {
-        long startNanos = System.nanoTime();
-        writer.force();
-        writerFlushNanos = System.nanoTime() - startNanos;
-    }
-
-    /** Whether the next flush probably has nothing to wait for. */
-    boolean isFlushedByWriter() {
-        SegmentWriter writer = writers.peek();
-        return writerFlushNanos > 0 && !hasNewNames && writer != null && !writer.isDirty();
-    }
-
-    /** Returns the time of a {@link #flushBeforeRequest} since the last call, 0 without one. */
-    long takeWriterFlushNanos() {
-        long nanos = writerFlushNanos;
-        if (nanos > 0) {
-            writerFlushNanos = 0;
-        }
-        return nanos;
     }
 
     /** Returns whether the caller has to queue the log: no earlier request is waiting. Safe for any thread. */

@@ -35,11 +35,7 @@ final class ParallelFlush {
     }
 
     private List<Flushed> run(Executor helpers) throws IOException {
-        int waiting = 0;
-        for (LogFlush log : logs) {
-            waiting += log.isFlushedByWriter() ? 0 : 1;
-        }
-        int helping = Math.min(MAX_PARALLEL, waiting) - 1;
+        int helping = Math.min(MAX_PARALLEL, logs.size()) - 1;
         for (int i = 0; i < helping; i++) {
             helpers.execute(this::flushSome);
         }

@@ -197,17 +197,13 @@ public final class LogState {
         return cachedTail;
     }
 
-    /**
-     * Publishes the new end after a write.
-     *
-     * @param buffered whether the file may lack the batches. They then need a flush, even if the durability has just changed to memory
-     */
-    public void grewTo(LogPosition newEnd, boolean buffered) {
+    /** Publishes the new end after a write. */
+    public void grewTo(LogPosition newEnd) {
         cachedTail.grew(newEnd.offset(), newEnd.position() - end.position());
         end = newEnd;
         inform(observer -> observer.appended(newEnd));
         flushTarget = newEnd;
-        if (!buffered && config.durability() == LogConfig.Durability.MEMORY) {
+        if (config.durability() == LogConfig.Durability.MEMORY) {
             advanceDurable(newEnd);
         }
     }

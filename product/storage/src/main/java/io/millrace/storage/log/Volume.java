@@ -8,7 +8,6 @@ import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.OpenFiles;
 import io.millrace.storage.disk.Preallocator;
 import io.millrace.storage.log.LogState.Refusal;
-import io.millrace.storage.segment.WriteBufferPool;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -52,7 +51,6 @@ public final class Volume {
     private final OpenFiles openFiles;
     private final LogStoreConfig config;
     private final Executor helpers;
-    private final WriteBufferPool writeBuffers;
     private final LogDirectoryNames names;
     private final CleanedOffsets cleanedOffsets;
     private final Optional<Preallocator> preallocator;
@@ -78,7 +76,6 @@ public final class Volume {
         this.openFiles = openFiles;
         this.config = config;
         this.helpers = helpers;
-        this.writeBuffers = new WriteBufferPool(config.directories().size());
         this.producerIdExpirationMs = config.producerIdExpirationMs();
         disk.createDirectories(topics());
         disk.createDirectories(journal());
@@ -93,10 +90,6 @@ public final class Volume {
     public static Volume open(Path path, OpenFiles openFiles, LogStoreConfig config, Executor helpers)
             throws IOException {
         return new Volume(path, openFiles, config, helpers);
-    }
-
-    public WriteBufferPool writeBuffers() {
-        return writeBuffers;
     }
 
     /**

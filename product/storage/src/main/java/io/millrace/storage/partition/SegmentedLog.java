@@ -213,7 +213,6 @@ public final class SegmentedLog {
     }
 
     LogSlice read(long offset, int maxBytes, LogPosition limit, boolean atLeastOneBatch) {
-        state.cachedTail().markRead();
         return reader.read(offset, maxBytes, reader.locate(limit), atLeastOneBatch);
     }
 

@@ -22,7 +22,7 @@ public final class PreallocatedTail {
     /** A flush writes the zeros too, so a file whose acknowledgements wait for flushes gets smaller blocks. */
     private static final int FLUSHED_BLOCKS_PER_BLOCK = 4;
 
-    /** The zeros reach at most to here, or to the end of that block after a direct write. 0 if the file ends with its last batch. */
+    /** The zeros reach at most to here. 0 if the file ends with its last batch. */
     private volatile long end;
 
     /** Less than the end after a failed allocation. */
@@ -36,16 +36,6 @@ public final class PreallocatedTail {
 
     public long end() {
         return end;
-    }
-
-    /** Whether the file certainly has space up to a position. */
-    boolean reaches(long position) {
-        return position <= allocatedEnd;
-    }
-
-    /** The size of a write that creates a large block of page cache by itself. 0 if there are no such blocks. */
-    int largeWriteBytes() {
-        return filledWriteBytesMax;
     }
 
     /** Extends the file. A failure is only logged, because appends work without the tail. */

@@ -2,7 +2,6 @@ package io.millrace.storage.segment;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.LogConfig.Durability;
-import io.millrace.storage.disk.BlockFile;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.PatientDisk;
@@ -16,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +36,6 @@ public final class SegmentWriter {
     private volatile @Nullable FileChannel channel;
     private final List<AbortedTransaction> aborted = new ArrayList<>();
     private final PreallocatedTail tail = new PreallocatedTail();
-    private final WriteBuffer buffer;
-
-    /** Only while there is a tail. */
-    private volatile @Nullable DirectWriter direct;
 
     private int position;
     private long firstTimestampMs = UNKNOWN;
@@ -65,7 +59,6 @@ public final class SegmentWriter {
     private SegmentWriter(Disk disk, Segment segment, long createdMs) {
         this.disk = disk;
         this.segment = segment;
-        this.buffer = new WriteBuffer(disk, segment.log());
         this.createdMs = createdMs;
         this.stableHash = hashOf(segment);
         this.position = segment.sizeInBytes();
@@ -167,61 +160,9 @@ public final class SegmentWriter {
 
     /** Writes the staged batches. They can be read when this returns. */
     public void write(ByteBuffer[] buffers, int count) throws IOException {
-        finishBuffering();
         FileChannel file = openChannel();
         tail.prepareWrite(file, segment.sizeInBytes(), position);
         Writes.fully(file, buffers, count, segment.sizeInBytes());
-        finishWrite();
-    }
-
-    /** As {@link #write}, but small batches may stay in memory until they are read or flushed. Only if the file has the space for them. */
-    public void writeBuffered(ByteBuffer[] buffers, int count, WriteBufferPool pool) throws IOException {
-        var append = new WriteBuffer.Append(Arrays.asList(buffers).subList(0, count), segment.sizeInBytes(), position);
-        // A failed write of the transaction index could not take the batches back.
-        if (aborted.isEmpty()
-                && tail.reaches(position)
-                && buffer.tryToAdd(openChannel(), append, pool, tail.largeWriteBytes())) {
-            finishWrite();
-        } else {
-            write(buffers, count);
-        }
-    }
-
-    /** Writes the batches that are only in memory. Called by the writing thread. */
-    public void finishBuffering() throws IOException {
-        if (buffer.isInUse()) {
-            buffer.writeTo(openChannel());
-            buffer.discard();
-        }
-    }
-
-    /** Whether the preallocated tail has room for the staged batches, which {@link #writeDirectly} needs. */
-    public boolean canWriteDirectly() {
-        // With the zeros of the last block, the size of the file must still be an int.
-        return tail.reaches(position) && position <= Integer.MAX_VALUE - BlockFile.BLOCK_BYTES_MAX;
-    }
-
-    /** As {@link #write}, but without the page cache. Waits for the disk. */
-    public void writeDirectly(ByteBuffer[] buffers, int count) throws IOException {
-        finishBuffering();
-        DirectWriter writer = direct;
-        if (writer == null) {
-            writer = new DirectWriter(disk.openToWriteBlocks(segment.log().path()));
-            direct = writer;
-        }
-        writer.write(openChannel(), buffers, count, segment.sizeInBytes());
-        finishWrite();
-    }
-
-    private void closeDirectWriter() throws IOException {
-        DirectWriter writer = direct;
-        if (writer != null) {
-            direct = null;
-            writer.close();
-        }
-    }
-
-    private void finishWrite() throws IOException {
         if (!aborted.isEmpty()) {
             writeAborted();
         }
@@ -246,9 +187,7 @@ public final class SegmentWriter {
 
     /** Removes the preallocated tail. Called by the writing thread until the segment is sealed. */
     public void trim() throws IOException {
-        finishBuffering();
         if (tail.end() > 0) {
-            closeDirectWriter();
             openChannel().truncate(segment.sizeInBytes());
             tail.removed();
         }
@@ -286,7 +225,6 @@ public final class SegmentWriter {
     private void truncateToLastWrite() throws IOException {
         boolean interrupted = Thread.interrupted(); // an interrupt would close the file
         try {
-            closeDirectWriter();
             if (channel != null) {
                 FileChannel file = openChannel();
                 SegmentRecovery.truncateDurably(file, segment.sizeInBytes());
@@ -322,7 +260,6 @@ public final class SegmentWriter {
     public void writeLongIndexTails() throws IOException {
         if (segment.indexes().hasLongTail()) {
             try {
-                finishBuffering();
                 segment.indexes().writeTails(disk);
             } catch (IOException e) {
                 if (!DiskFault.mayPass(e)) {
@@ -344,7 +281,6 @@ public final class SegmentWriter {
 
     /** Completes the indexes. No more batches may be written. */
     public void seal() throws IOException {
-        finishBuffering();
         segment.indexes().addTimeEntry();
         segment.indexes().writeTails(disk);
         segment.seal();
@@ -353,7 +289,7 @@ public final class SegmentWriter {
     /** Fills a buffer with written bytes, from a position on. */
     public void read(ByteBuffer into, int from) throws IOException {
         FileChannel file = channel;
-        if (file == null || !Reads.fully(file, buffer.read(into, from), from)) {
+        if (file == null || !Reads.fully(file, into, from)) {
             throw new EOFException(segment.log().path() + " is shorter than the " + segment.sizeInBytes()
                     + " bytes that were written");
         }
@@ -368,7 +304,6 @@ public final class SegmentWriter {
     public void force() throws IOException {
         flushIfDirty(file -> {
             dirty = false;
-            buffer.writeTo(file);
             file.force(false);
             segment.transactions().force();
         });
@@ -456,14 +391,12 @@ public final class SegmentWriter {
         try {
             FileChannel file = channel;
             if (file != null) {
-                buffer.discard(); // has unwritten batches only if the directory is offline
                 channel = null;
                 file.close();
             }
         } finally {
             forcing.unlock();
         }
-        closeDirectWriter();
         segment.transactions().close();
     }
 }

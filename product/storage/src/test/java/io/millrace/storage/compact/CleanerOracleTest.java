@@ -134,7 +134,6 @@ class CleanerOracleTest {
                 defaults.journalFromLogs(),
                 defaults.reserveBytes(),
                 false,
-                defaults.directIo(),
                 defaults.cleaner());
         return DiskLogStore.open(config, disk, workers);
     }

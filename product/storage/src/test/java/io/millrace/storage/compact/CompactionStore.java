@@ -102,7 +102,6 @@ public final class CompactionStore {
                 defaults.journalFromLogs(),
                 0,
                 true,
-                defaults.directIo(),
                 cleaner);
         return DiskLogStore.open(storeConfig, disk, workers);
     }

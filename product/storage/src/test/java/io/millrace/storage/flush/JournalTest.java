@@ -305,7 +305,6 @@ class JournalTest {
                 defaults.journalFromLogs(),
                 bytes,
                 true,
-                defaults.directIo(),
                 defaults.cleaner());
     }
 

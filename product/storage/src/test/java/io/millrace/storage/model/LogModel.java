@@ -241,7 +241,7 @@ final class LogModel {
                 epoch,
                 origin,
                 TestStore.verified(log, bytes),
-                random.nextInt(8) > 0, // deferrable. Direct I/O needs several in a row
+                random.nextInt(8) > 0, // deferrable
                 writes,
                 outcome -> appended(log, batch, outcome)));
     }
@@ -441,12 +441,10 @@ final class LogModel {
 
     private void checkEnd(long end, boolean lostPageCache) {
         assertThat(end).as("end of %s", partition).isLessThanOrEqualTo(end());
-        if (config.durability() == LogConfig.Durability.DISK
-                && (lostPageCache || !config.cleanup().compacts())) {
-            // A kill loses the appends that were only in a write buffer, and so not acknowledged.
-            assertThat(end).as("end of %s after a crash", partition).isGreaterThanOrEqualTo(durableEnd);
-        } else if (!lostPageCache) {
+        if (!lostPageCache) {
             assertThat(end).as("end of %s after a kill", partition).isEqualTo(end());
+        } else if (config.durability() == LogConfig.Durability.DISK) {
+            assertThat(end).as("end of %s after a power failure", partition).isGreaterThanOrEqualTo(durableEnd);
         }
     }
 

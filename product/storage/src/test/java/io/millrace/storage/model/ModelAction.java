@@ -48,7 +48,7 @@ interface ModelAction {
             new Weighted(4, "write-back starts or ends", run -> run.disk().congested(run.random.nextInt(3) == 0)),
             new Weighted(12, "append steadily", ModelAction::appendSteadily));
 
-    /** Each append gets a write of its own, as direct I/O needs. */
+    /** Each append gets a write and a flush of its own. */
     private static void appendSteadily(ModelRun run) {
         run.onRandomLog(model -> {
             for (int left = run.random.nextInt(16); left > 0 && !run.disk().hasCrashed(); left--) {

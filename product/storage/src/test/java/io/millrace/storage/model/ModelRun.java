@@ -3,7 +3,6 @@ package io.millrace.storage.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.storage.CleanerConfig;
-import io.millrace.storage.DirectIoConfig;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogConfig.Cleanup;
 import io.millrace.storage.LogConfig.Compaction;
@@ -47,8 +46,8 @@ final class ModelRun {
     final Random random;
     private final int actions;
     private final boolean preallocates;
+    private final boolean hasLongSegments;
     private final boolean ignoresCase;
-    private final DirectIoConfig directIo;
     private final Random diskRandom;
     private final Consumer<SimDisk> defects;
     private final List<LogModel> models = new ArrayList<>();
@@ -81,11 +80,7 @@ final class ModelRun {
         disk = ignoresCase ? SimDisk.ignoringCase(() -> nowMs, diskRandom) : new SimDisk(() -> nowMs, diskRandom);
         disk.shortWrites(random.nextBoolean());
         preallocates = seed % 3 != 0;
-        directIo = switch (Math.floorMod(seed, 6)) {
-            case 1 -> new DirectIoConfig(0, 0);
-            case 2 -> new DirectIoConfig(300, 0); // smaller appends are buffered
-            default -> DirectIoConfig.DISABLED;
-        };
+        hasLongSegments = seed % 6 == 1;
         defects.accept(disk);
         store = open();
         for (int i = 0; i < 3; i++) {
@@ -111,13 +106,11 @@ final class ModelRun {
         }
     }
 
-    /** Direct I/O and write buffers need a log without compaction, and many writes to one segment. */
     private LogConfig logConfig() {
-        boolean direct = !directIo.equals(DirectIoConfig.DISABLED);
         return new LogConfig(
                 random.nextInt(3) == 0 ? LogConfig.Durability.MEMORY : LogConfig.Durability.DISK,
-                direct ? Cleanup.DELETE : cleanup(),
-                1_500 + random.nextInt(direct ? 20_000 : 4_000),
+                cleanup(),
+                1_500 + random.nextInt(hasLongSegments ? 20_000 : 4_000),
                 60_000,
                 0,
                 random.nextBoolean() ? 10 << 20 : 64,
@@ -156,7 +149,6 @@ final class ModelRun {
                 1 + random.nextInt(3),
                 0,
                 preallocates,
-                directIo,
                 new CleanerConfig(
                         1 + random.nextInt(2),
                         Double.MAX_VALUE,

@@ -43,7 +43,6 @@ import io.millrace.simulation.runtime.SimulatedEventLoop;
 import io.millrace.simulation.runtime.SimulatedProcess;
 import io.millrace.simulation.runtime.Timeline;
 import io.millrace.storage.CleanerConfig;
-import io.millrace.storage.DirectIoConfig;
 import io.millrace.storage.LogDirectories;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
@@ -158,7 +157,6 @@ public final class BrokerComponents {
                 2,
                 0,
                 host.id() % 2 == 0,
-                DirectIoConfig.DEFAULTS,
                 new CleanerConfig(1, Double.MAX_VALUE, 1 << 16, 0.9, 0));
     }
 

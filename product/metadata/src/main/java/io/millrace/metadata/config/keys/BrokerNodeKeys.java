@@ -43,9 +43,8 @@ final class BrokerNodeKeys {
                                 + " makes appends faster on ext4 and XFS. Disable it if other programs read the"
                                 + " segment files of a running broker."),
                 broker(BrokerConfigs.LOG_DIRECT_IO_ENABLE, BOOLEAN, "true", ValidValues.any())
-                        .doc("At durability=disk, large appends to a busy partition with one replica bypass the page"
-                                + " cache if nobody has read it for a minute. This saves CPU and memory. Disable it if"
-                                + " consumers that start later should find those records in memory."));
+                        .doc("The key is accepted so that configurations with it stay valid. Segments"
+ + " are always written through the page cache.").withoutEffect());
     }
 
     static List<ConfigKey> network() {

@@ -12,7 +12,6 @@ import java.util.function.Consumer;
  *     the topic uses it. The buffer belongs to the log until {@code completion} is called
  * @param leaderEpoch the leader epoch of this append
  * @param transaction the verification state of the batches' transaction
- * @param deferrable whether nothing needs the records before they are durable, so that their write may wait for the next flush
  * @param writes starts the write. It may delay that until the caller has queued further appends
  * @param completion called once with the result. Records of a successful append can be read, but may not be durable yet. Runs on
  *     a thread of the log directory, or with durability=memory on any thread that appends at the time, including the caller's
@@ -22,7 +21,6 @@ public record LogAppend(
         int leaderEpoch,
         Origin origin,
         TransactionVerificationState transaction,
-        boolean deferrable,
         Executor writes,
         Consumer<AppendOutcome> completion) {
     /** An append whose write starts at once. */
@@ -32,7 +30,7 @@ public record LogAppend(
             Origin origin,
             TransactionVerificationState transaction,
             Consumer<AppendOutcome> completion) {
-        this(batches, leaderEpoch, origin, transaction, false, Runnable::run, completion);
+        this(batches, leaderEpoch, origin, transaction, Runnable::run, completion);
     }
 
     /** An append without a transaction. */

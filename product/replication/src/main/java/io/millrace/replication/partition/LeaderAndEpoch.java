@@ -68,13 +68,6 @@ public record LeaderAndEpoch(int brokerId, PartitionImage image, int leaderSince
         return valid ? Errors.NONE : Errors.NOT_LEADER_OR_FOLLOWER;
     }
 
-    /** Followers fetch records while the leader flushes them, and a producer with acks=0 waits for no flush. */
-    boolean isNeededOnlyWhenDurable(PartitionAppend append) {
-        return append.origin() == Origin.CLIENT
-                && append.acks() != PartitionAppend.ACKS_NONE
-                && image.replicas().size() == 1;
-    }
-
     boolean hasEnoughInSync(int minInSyncReplicas) {
         return hasEnoughInSync(image, minInSyncReplicas);
     }

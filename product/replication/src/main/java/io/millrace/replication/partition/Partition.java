@@ -227,7 +227,6 @@ public final class Partition implements LogListener {
                 current.leaderEpoch(),
                 append.origin(),
                 append.transactionTerms(),
-                current.isNeededOnlyWhenDurable(append),
                 append.writes(),
                 append));
     }

@@ -3,7 +3,6 @@ package io.millrace.replication.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.PartitionImage;
-import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogPosition;
 import java.util.List;
@@ -31,13 +30,6 @@ class PartitionRolesTest {
         fetched(5, 1, 1);
 
         assertThat(append.acknowledged()).isTrue();
-    }
-
-    @Test
-    void doesNotDeferWritesThatFollowersWaitFor() {
-        partition.append(new TestAppend(PartitionAppend.ACKS_ALL));
-
-        assertThat(log().queued).extracting(LogAppend::deferrable).containsExactly(false);
     }
 
     @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.replication.validation.RecordBatchValidationTest;
-import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.TransactionVerificationState;
@@ -47,15 +46,6 @@ class PartitionTest {
         log().write();
 
         assertThat(append.acknowledged()).isTrue();
-    }
-
-    @Test
-    void letsOnlyWritesWaitForTheNextFlushWhoseProducerDoes() {
-        append(PartitionAppend.ACKS_ALL);
-        append(PartitionAppend.ACKS_LEADER);
-        append(PartitionAppend.ACKS_NONE);
-
-        assertThat(log().queued).extracting(LogAppend::deferrable).containsExactly(true, true, false);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.millrace.storage.append;
 
-import io.millrace.storage.flush.DeferredWrites;
 import io.millrace.storage.log.LogState.Refusal;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.work.Inbox;
@@ -30,16 +29,8 @@ public final class LogTasks {
     private final LogWriter log;
     private final Volume volume;
     private final Appender appender;
-    private final DeferredWrites deferredWrites;
     private final Inbox<LogTask> inbox = new Inbox<>(LogTask.class);
     private final AtomicInteger role = new AtomicInteger(IDLE);
-
-    /** The kinds of threads that run rounds. */
-    private enum Runner {
-        /** An event loop or the flusher, which must not wait for the disk. */
-        CALLER,
-        APPENDER
-    }
 
     /** The next task, if it waits for a trim or for the appender. */
     private @Nullable LogTask postponed;
@@ -48,19 +39,14 @@ public final class LogTasks {
         this.log = log;
         this.volume = directory.volume();
         this.appender = directory.appender();
-        this.deferredWrites = directory.flusher().deferredWrites();
     }
 
     /** Queues a task for the appender. Safe for any thread. Never blocks. */
     public void put(LogTask task) {
         inbox.put(task);
-        startAppender();
-    }
-
-    private void startAppender() {
         if (takeRole()) {
-            appender.ready(this);
-        }
+ appender.ready(this);
+ }
     }
 
     /**
@@ -68,40 +54,11 @@ public final class LogTasks {
      */
     public void putAndRun(AppendTask task, Executor writes) {
         inbox.put(task);
-        writes.execute(() -> runUnlessTaken(task, MAX_ROUNDS_OF_CALLER));
-    }
-
-    /** Queues a task for the flusher's next round. It runs earlier if another task follows that does not wait. */
-    public void putForFlusher(AppendTask task, Executor writes) {
-        inbox.put(task);
-        var write = new DeferredAppend(task);
-        writes.execute(() -> deferredWrites.add(write, task.sizeInBytes()));
-    }
-
-    private final class DeferredAppend implements DeferredWrites.Write {
-        private final AppendTask task;
-
-        DeferredAppend(AppendTask task) {
-            this.task = task;
-        }
-
-        @Override
-        public void run() {
-            runUnlessTaken(task, 1);
-        }
-
-        @Override
-        public void passToAppender() {
-            if (!task.isTaken()) {
-                startAppender();
-            }
-        }
-    }
-
-    private void runUnlessTaken(AppendTask task, int roundsMax) {
-        if (!task.isTaken() && takeRole()) {
-            runRounds(roundsMax, Runner.CALLER);
-        }
+        writes.execute(() -> {
+ if (!task.isTaken() && takeRole()) {
+ runRounds(false);
+ }
+ });
     }
 
     /** Runs a round, or starts a resize. Called on the appender thread, which the writer role was passed to. */
@@ -110,7 +67,7 @@ public final class LogTasks {
         if (resize != null) {
             appender.diskTasks().start(resize, () -> resize(resize));
         } else {
-            runRounds(1, Runner.APPENDER);
+            runRounds(true);
         }
     }
 
@@ -149,12 +106,13 @@ public final class LogTasks {
     }
 
     /** Ends without the role: it is free if no work is left, and passed to the appender otherwise. */
-    private void runRounds(int roundsMax, Runner runner) {
+    private void runRounds(boolean onAppender) {
+ int roundsMax = onAppender ? 1 : MAX_ROUNDS_OF_CALLER;
         boolean returned = false;
         try {
             for (int round = 0; round < roundsMax && !returned; round++) {
                 role.set(BUSY);
-                runRound(runner);
+                runRound(onAppender);
                 if (postponed != null || dueResize() != null) {
                     break;
                 }
@@ -188,11 +146,11 @@ public final class LogTasks {
         return task;
     }
 
-    private void runRound(Runner runner) {
+    private void runRound(boolean onAppender) {
         try {
             @Nullable LogTask task;
             for (int taken = 0; taken < MAX_TASKS_PER_ROUND && (task = nextTask()) != null; taken++) {
-                run(task, runner);
+                run(task, onAppender);
                 if (postponed != null) {
                     break;
                 }
@@ -206,7 +164,7 @@ public final class LogTasks {
         }
     }
 
-    private void run(LogTask task, Runner runner) {
+    private void run(LogTask task, boolean onAppender) {
         boolean paused = log.isPaused();
         Refusal why = paused ? null : refusal();
         if (why != null) {
@@ -216,7 +174,7 @@ public final class LogTasks {
         try {
             if (paused) {
                 task.runPaused();
-            } else if (runner != Runner.CALLER) {
+            } else if (onAppender) {
                 task.run();
             } else if (!task.runWithoutFlush()) {
                 postponed = task;

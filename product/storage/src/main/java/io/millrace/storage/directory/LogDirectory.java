@@ -108,7 +108,6 @@ public final class LogDirectory {
 
     /** Stops the appender after it has processed everything queued before. */
     public void stopAppending() {
-        workers.flusher().deferredWrites().close();
         workers.appender().stop();
     }
 

@@ -18,12 +18,6 @@ public interface Disk {
     FileChannel openToWrite(Path file) throws IOException;
 
     /**
-     * Opens a file whose contents are not read soon, and creates it if it is missing. Writes bypass the page cache if the file system allows
-     * that. They need a flush all the same.
-     */
-    BlockFile openToWriteBlocks(Path file) throws IOException;
-
-    /**
      * Flushes a part of a file from {@link #openToWrite}, if the file system can. That only shortens the next {@link FileChannel#force}.
      *
      * @throws IOException if the flush has failed. The next one may not report that again

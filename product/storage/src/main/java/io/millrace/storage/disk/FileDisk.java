@@ -10,7 +10,6 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -38,29 +37,6 @@ public final class FileDisk implements Disk {
     @Override
     public FileChannel openToWrite(Path file) throws IOException {
         return FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
-    }
-
-    @Override
-    public BlockFile openToWriteBlocks(Path file) throws IOException {
-        try {
-            long blockBytes =
-                    Files.getFileStore(file.toAbsolutePath().resolveSibling("")).getBlockSize();
-            if (blockBytes > 0 && BlockFile.BLOCK_BYTES_MAX % blockBytes == 0) {
-                return new BlockFile(
-                        FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.CREATE, directIo()),
-                        (int) blockBytes);
-            }
-        } catch (IOException | UnsupportedOperationException | ReflectiveOperationException e) {
-            LOG.debug("{} is written through the page cache: {}", file, e.toString());
-        }
-        return new BlockFile(openToWrite(file), 1);
-    }
-
-    /** The option is in the module jdk.unsupported, which an application that embeds the broker may lack. */
-    private static OpenOption directIo() throws ReflectiveOperationException {
-        return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption")
-                .getField("DIRECT")
-                .get(null);
     }
 
     /** Java can flush a range only through a mapping. Its pages are never touched. */

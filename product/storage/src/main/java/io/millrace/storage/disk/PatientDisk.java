@@ -23,11 +23,6 @@ public record PatientDisk(Disk disk) implements Disk {
     }
 
     @Override
-    public BlockFile openToWriteBlocks(Path file) throws IOException {
-        return OsError.whenFilesCanBeOpened(() -> disk.openToWriteBlocks(file));
-    }
-
-    @Override
     public void forceRange(FileChannel file, long from, long bytes) throws IOException {
         disk.forceRange(file, from, bytes);
     }

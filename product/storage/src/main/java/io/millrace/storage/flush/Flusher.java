@@ -25,8 +25,6 @@ public final class Flusher implements Worker.Step {
     private final Inbox<Request> inbox = new Inbox<>(Request.class);
     private final List<LogFlush> round = new ArrayList<>();
     private final List<Request> settling = new ArrayList<>();
-    private final DirectFlushPolicy directFlushes = new DirectFlushPolicy();
-    private final DeferredWrites deferredWrites = new DeferredWrites(this::wake);
     private final BackgroundFlushes background;
 
     /** Requests from the inbox. Between rounds only those for the log that is being flushed in the background. */
@@ -63,11 +61,6 @@ public final class Flusher implements Worker.Step {
         worker.wake();
     }
 
-    /** Safe for any thread. */
-    public DeferredWrites deferredWrites() {
-        return deferredWrites;
-    }
-
     /** Requests a flush of everything written to a log so far. */
     public void request(LogFlush log) {
         if (log.request()) {
@@ -92,13 +85,12 @@ public final class Flusher implements Worker.Step {
 
     @Override
     public boolean isIdle() {
-        return inbox.isEmpty() && deferredWrites.isEmpty() && !background.hasFinished();
+        return inbox.isEmpty() && !background.hasFinished();
     }
 
     @Override
     public void died(Throwable cause) {
         volume.fail(cause);
-        deferredWrites.close();
     }
 
     @Override
@@ -107,7 +99,6 @@ public final class Flusher implements Worker.Step {
         if (hasWork) {
             finishBackgroundFlush();
         }
-        hasWork |= deferredWrites.runAll();
         @Nullable Request request;
         while ((request = inbox.take()) != null) {
             hasWork = true;
@@ -231,12 +222,6 @@ public final class Flusher implements Worker.Step {
     }
 
     private void flushRound() throws IOException {
-        long startMs = volume.nowMs();
-        if (directFlushes.startRound(round.size(), startMs) && Journal.hasSmallAppend(round.getFirst())) {
-            flush(round);
-            directFlushes.flushed(startMs, volume.nowMs());
-            return;
-        }
         List<LogFlush> remaining = journal.take(round);
         if (!remaining.isEmpty()) {
             flush(remaining);

@@ -2,7 +2,6 @@ package io.millrace.storage.flush;
 
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
-import io.millrace.storage.disk.HugePage;
 import io.millrace.storage.disk.PatientDisk;
 import io.millrace.storage.journal.JournalFile;
 import io.millrace.storage.log.Volume;
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Journal {
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
-    static final int MAX_APPEND_BYTES = 32 << 10;
+    private static final int MAX_APPEND_BYTES = 32 << 10;
 
     /** A round of several logs up to this size goes to the journal as a whole: to flush its larger appends directly would take a second flush. */
     private static final int MAX_WHOLE_ROUND_BYTES = 1 << 20;
@@ -51,10 +50,9 @@ public final class Journal {
     private final Volume volume;
     private final Disk disk;
 
-    /** Shared by both files. Another thread replaces it with a {@link HugePage} when the first file is full. */
-    private volatile @Nullable ByteBuffer buffer;
+    /** Shared by both files. */
+    private @Nullable ByteBuffer buffer;
 
-    private boolean hugePageRequested;
     private long generation;
     private long directRounds;
     private long switchedMs = -SWITCH_INTERVAL_MS;
@@ -103,11 +101,6 @@ public final class Journal {
                         || ++directRounds % DIRECT_ROUNDS_MAX == 0);
     }
 
-    /** Whether the journal could take the new data of a log that is alone in its round. */
-    static boolean hasSmallAppend(LogFlush log) {
-        return log.forJournal(MAX_APPEND_BYTES) != null;
-    }
-
     private static boolean isLarge(LogFlush.Unflushed append) {
         return append.bytes() > MAX_APPEND_BYTES;
     }
@@ -129,7 +122,6 @@ public final class Journal {
 
     private void write(List<LogFlush.Unflushed> appends, JournalPart part) throws IOException {
         JournalFile file = part.file();
-        file.use(buffer());
         long sizeBefore = file.size();
         for (LogFlush.Unflushed append : appends) {
             file.add(append.entry(), append.bytes(), append.writer()::read);
@@ -165,7 +157,6 @@ public final class Journal {
             }
             part.flushLogs(volume);
             switchedMs = volume.nowMs();
-            requestHugePage();
             other = part;
             part = next;
         }
@@ -178,20 +169,11 @@ public final class Journal {
                 || (fileBytes >= SWITCH_BYTES && Math.abs(volume.nowMs() - switchedMs) >= SWITCH_INTERVAL_MS);
     }
 
-    private void requestHugePage() {
-        if (!hugePageRequested) {
-            hugePageRequested = true;
-            volume.helpers().execute(() -> HugePage.allocate().ifPresent(page -> buffer = page));
-        }
-    }
-
     private ByteBuffer buffer() {
-        ByteBuffer shared = buffer;
-        if (shared == null) {
-            shared = JournalFile.buffer();
-            buffer = shared;
+        if (buffer == null) {
+            buffer = JournalFile.buffer();
         }
-        return shared;
+        return buffer;
     }
 
     private JournalPart createPart() throws IOException {

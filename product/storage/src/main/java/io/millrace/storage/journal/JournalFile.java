@@ -1,6 +1,5 @@
 package io.millrace.storage.journal;
 
-import io.millrace.storage.disk.BlockFile;
 import io.millrace.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,42 +20,29 @@ public final class JournalFile implements AutoCloseable {
 
     private static final int FRAME_BYTES_MAX = 512 << 10;
     private static final int NAME_BYTES_MAX = 1 << 10;
-    private static final byte[] ZEROS = new byte[BlockFile.BLOCK_BYTES_MAX];
 
     private final FileChannel channel;
-    private final int blockBytes;
 
-    /** Has the start of the file's last block, and behind it the frame that is being filled. */
-    private ByteBuffer buffer;
-
-    /** The start of the file's last block. It is written again with the next frame. */
-    private final byte[] lastBlock;
+    /** The frame that is being filled. */
+    private final ByteBuffer buffer;
 
     private boolean hasFrame;
     private long generation;
     private long size;
 
-    private JournalFile(BlockFile file, ByteBuffer buffer) {
-        this.channel = file.channel();
-        this.blockBytes = file.blockBytes();
-        this.lastBlock = new byte[blockBytes];
-        this.buffer = buffer;
+    private JournalFile(FileChannel channel, ByteBuffer buffer) {
+ this.channel = channel;
+ this.buffer = buffer;
     }
 
     /** Allocates a buffer, which all files of a journal can use one after the other. */
     public static ByteBuffer buffer() {
-        return BlockFile.buffer(FRAME_BYTES_MAX + NAME_BYTES_MAX + ENTRY_BYTES_MAX + BlockFile.BLOCK_BYTES_MAX);
-    }
-
-    /** Continues with another buffer, which is aligned like a {@link #buffer()} and at least as large. */
-    public void use(ByteBuffer other) throws IOException {
-        writeFrame();
-        buffer = other;
+        return ByteBuffer.allocateDirect(FRAME_BYTES_MAX + NAME_BYTES_MAX + ENTRY_BYTES_MAX);
     }
 
     /** Creates a file. Its name is durable when this returns. */
     public static JournalFile create(Disk disk, Path file, long generation, ByteBuffer buffer) throws IOException {
-        JournalFile journal = new JournalFile(disk.openToWriteBlocks(file), buffer);
+        JournalFile journal = new JournalFile(disk.openToWrite(file), buffer);
         journal.begin(generation);
         Path parent = file.getParent();
         if (parent != null) {
@@ -91,7 +77,7 @@ public final class JournalFile implements AutoCloseable {
     /** Adds an entry of at most {@link #ENTRY_BYTES_MAX}. {@link #force} makes it durable. */
     public void add(JournalEntry place, int bytes, Source source) throws IOException {
         if (!hasFrame) {
-            buffer.clear().put(lastBlock, 0, frameStart()).position(frameStart() + JournalFormatV1.FRAME_HEAD_BYTES);
+            buffer.clear().position(JournalFormatV1.FRAME_HEAD_BYTES);
             hasFrame = true;
         }
         TopicIdPartition log = place.partition();
@@ -112,33 +98,22 @@ public final class JournalFile implements AutoCloseable {
         }
     }
 
-    /** Where the next frame starts in its block, and in the buffer. */
-    private int frameStart() {
-        return (int) (size % blockBytes);
-    }
-
     /** Writes the entries that are only in memory. */
     public void writeFrame() throws IOException {
         if (hasFrame) {
             hasFrame = false;
-            int start = frameStart();
-            int entriesStart = start + JournalFormatV1.FRAME_HEAD_BYTES;
+            int entriesStart = JournalFormatV1.FRAME_HEAD_BYTES;
             ByteBuffer entries = buffer.slice(entriesStart, buffer.position() - entriesStart);
-            buffer.putInt(start, entries.remaining())
-                    .putInt(start + JournalFormatV1.FRAME_CRC, JournalFormatV2.crc(generation, entries));
+            buffer.putInt(0, entries.remaining())
+                    .putInt(JournalFormatV1.FRAME_CRC, JournalFormatV2.crc(generation, entries));
             writeBuffer();
         }
     }
 
-    /** Writes the buffer up to its position, and zeros to the end of the block. They are no valid frame. */
     private void writeBuffer() throws IOException {
-        long at = size - frameStart();
-        size = at + buffer.position();
-        int inLastBlock = frameStart();
-        buffer.get(buffer.position() - inLastBlock, lastBlock, 0, inLastBlock);
-        buffer.put(ZEROS, 0, (blockBytes - inLastBlock) % blockBytes).flip();
+        buffer.flip();
         while (buffer.hasRemaining()) {
-            at += channel.write(buffer, at);
+            size += channel.write(buffer, size);
         }
     }
 

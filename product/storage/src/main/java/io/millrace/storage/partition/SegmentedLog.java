@@ -129,8 +129,6 @@ public final class SegmentedLog {
         boolean isMemory = state.config().durability() == LogConfig.Durability.MEMORY;
         if (isMemory && append.origin() != LogAppend.Origin.COORDINATOR && !appendNeedsAFlush()) {
             writer.tasks().putAndRun(task, append.writes());
-        } else if (!isMemory && append.deferrable()) {
-            writer.tasks().putForFlusher(task, append.writes());
         } else {
             writer.tasks().put(task);
         }

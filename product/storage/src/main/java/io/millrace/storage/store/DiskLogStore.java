@@ -202,7 +202,6 @@ public final class DiskLogStore implements LogStore {
     /** Checks the free space, deletes files that are due, continues moves, and evicts producers above their budget. */
     public void tick() {
         for (LogDirectory directory : directories.all()) {
-            directory.workers().flusher().deferredWrites().passAllToAppender();
             directory.volume().checkSpace();
             directory.workers().maintenance().deleteDue();
         }

@@ -84,7 +84,6 @@ class LogTasksTest {
                     0,
                     Origin.CLIENT,
                     TransactionVerificationState.NONE,
-                    false,
                     writes::add,
                     outcomes::add));
         }

@@ -1,7 +1,6 @@
 package io.millrace.storage.flush;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.storage.Batches;
 import io.millrace.storage.LogAppend;
@@ -15,7 +14,6 @@ import io.millrace.storage.SimStore;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.FileDisk;
-import io.millrace.storage.disk.HugePage;
 import io.millrace.storage.journal.JournalEntry;
 import io.millrace.storage.journal.JournalFile;
 import io.millrace.storage.journal.JournalReader;
@@ -72,22 +70,6 @@ class JournalTest {
             channel.truncate(end - 1);
         }
         assertThat(positions(file)).containsExactly(0);
-    }
-
-    @Test
-    void continuesABlockInAHugePage() throws IOException {
-        assumeTrue(Files.exists(Path.of("/sys/kernel/mm/transparent_hugepage")), "the system has huge pages");
-        ByteBuffer page = HugePage.allocate().orElseThrow();
-        Path file = directory.resolve("1.journal");
-        try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
-            add(journal, 0);
-            journal.use(page);
-            add(journal, 1);
-            journal.force();
-        }
-
-        assertThat(positions(file)).containsExactly(0, 1);
-        assertThat(page.capacity()).isGreaterThan(JournalFile.buffer().capacity());
     }
 
     @Test
@@ -353,15 +335,11 @@ class JournalTest {
         assertThat(disk.list(DATA.resolve("journal"))).isEmpty();
     }
 
-    /** The clock advances each time it is read, so a flush takes at least that long. */
-    @ParameterizedTest
-    @CsvSource({"0, 0", "3, 1"})
-    void createsTheJournalForASingleLogUnderSteadyLoadIfTheDiskIsSlow(long flushMs, int journalFiles)
-            throws IOException {
+    @Test
+    void createsTheJournalForASingleLogUnderSteadyLoad() throws IOException {
         SimDisk disk = new SimDisk(() -> 1_000, random);
         ManualWorkers workers = new ManualWorkers();
-        var nowMs = new AtomicLong(1_000);
-        LogStoreConfig config = LogStoreConfig.of(DATA).withClock(() -> Instant.ofEpochMilli(nowMs.addAndGet(flushMs)));
+        LogStoreConfig config = LogStoreConfig.of(DATA);
         List<PartitionLog> logs =
                 logs(DiskLogStore.open(config, disk, workers), workers).subList(0, 1);
 
@@ -369,7 +347,7 @@ class JournalTest {
             appendToAll(logs, workers);
         }
 
-        assertThat(disk.list(DATA.resolve("journal"))).hasSize(journalFiles);
+        assertThat(disk.list(DATA.resolve("journal"))).hasSize(1);
         ManualWorkers fresh = new ManualWorkers();
         LogStore recovered = DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh);
         assertThat(logs(recovered, fresh).getFirst().end().offset()).isEqualTo(1_100);

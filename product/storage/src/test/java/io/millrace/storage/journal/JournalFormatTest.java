@@ -2,18 +2,14 @@ package io.millrace.storage.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.storage.disk.BlockFile;
 import io.millrace.storage.disk.FileDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -21,8 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class JournalFormatTest {
-    /** The heads of a frame and of its only entry, and the topic's name. */
-    private static final int FRAME_OVERHEAD = 8 + 46 + 5;
 
     private final Random random = new Random(1);
 
@@ -33,28 +27,13 @@ class JournalFormatTest {
     void framesOfAnEarlierGenerationAreIgnored() throws IOException {
         Path file = directory.resolve("1.journal");
         try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
-            add(journal, 0, bytesToEndOfBlock(journal));
-            assertThat(journal.size()).isEqualTo(BlockFile.BLOCK_BYTES_MAX);
+            add(journal, 0, 10);
             add(journal, 1, 10);
             journal.restart(2);
             assertThat(positions(file)).isEmpty();
-            add(journal, 10, bytesToEndOfBlock(journal)); // without zeros behind it: a frame of generation 1 follows
+            add(journal, 10, 10); // a frame of generation 1 follows
             assertThat(positions(file)).containsExactly(10);
         }
-    }
-
-    @Test
-    void framesSurviveTheRewritingOfTheirLastBlock() throws IOException {
-        Path file = directory.resolve("1.journal");
-        List<ByteBuffer> added = new ArrayList<>();
-        try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
-            for (int missing = -9; missing <= 9; missing++) {
-                added.add(add(journal, 0, bytesToEndOfBlock(journal) + BlockFile.BLOCK_BYTES_MAX + missing));
-                added.add(add(journal, 0, 1));
-            }
-        }
-
-        assertThat(contents(file)).isEqualTo(added);
     }
 
     @Test
@@ -72,20 +51,6 @@ class JournalFormatTest {
         assertThat(contents(file)).isEqualTo(added);
     }
 
-    /** A zip file system has neither blocks nor direct I/O. */
-    @Test
-    void worksWithoutDirectIo() throws IOException {
-        try (FileSystem zip = FileSystems.newFileSystem(directory.resolve("disk.zip"), Map.of("create", "true"))) {
-            Path file = zip.getPath("1.journal");
-            try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
-                add(journal, 4, 10);
-                add(journal, 5, 10);
-            }
-
-            assertThat(positions(file)).containsExactly(4, 5);
-        }
-    }
-
     /** Version 1 was written until feature level 5. A broker that was killed then has left such a file. */
     @Test
     void readsVersion1() throws IOException {
@@ -99,11 +64,6 @@ class JournalFormatTest {
         bytes.put(entry);
         Path file = Files.write(directory.resolve("1.journal"), bytes.array());
         assertThat(positions(file)).containsExactly(7);
-    }
-
-    /** Size of an entry whose frame ends at a multiple of every block size. */
-    private static int bytesToEndOfBlock(JournalFile journal) {
-        return Math.floorMod(-journal.size() - FRAME_OVERHEAD, BlockFile.BLOCK_BYTES_MAX);
     }
 
     private ByteBuffer add(JournalFile journal, int position, int bytes) throws IOException {

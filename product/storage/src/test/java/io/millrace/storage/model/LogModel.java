@@ -241,7 +241,6 @@ final class LogModel {
                 epoch,
                 origin,
                 TestStore.verified(log, bytes),
-                random.nextInt(8) > 0, // deferrable
                 writes,
                 outcome -> appended(log, batch, outcome)));
     }

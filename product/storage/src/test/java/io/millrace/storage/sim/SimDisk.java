@@ -1,6 +1,5 @@
 package io.millrace.storage.sim;
 
-import io.millrace.storage.disk.BlockFile;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.Preallocator;
 import java.io.IOException;
@@ -243,11 +242,6 @@ public final class SimDisk implements Disk {
             operate(SimOp.OPEN, file);
         }
         return new SimChannel(this, file, file(file));
-    }
-
-    @Override
-    public BlockFile openToWriteBlocks(Path file) throws IOException {
-        return new BlockFile(openToWrite(file), SimFile.SECTOR);
     }
 
     /** Has the faults of a flush. */

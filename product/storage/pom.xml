@@ -22,10 +22,6 @@
       <groupId>io.millrace</groupId>
       <artifactId>millrace-protocol</artifactId>
     </dependency>
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-    </dependency>
 
     <!-- The oracle: Kafka's own code, for tests alone. -->
     <dependency>

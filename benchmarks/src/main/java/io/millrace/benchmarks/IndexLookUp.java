@@ -3,7 +3,7 @@ package io.millrace.benchmarks;
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogConfig;
-import io.millrace.storage.LogDirectories;
+import io.millrace.storage.store.LogDirectories;
 import io.millrace.storage.LogSlice;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;

@@ -18,7 +18,7 @@ import io.millrace.replication.partition.TopicSettings;
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogConfig;
-import io.millrace.storage.LogDirectories;
+import io.millrace.storage.store.LogDirectories;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;

@@ -1,10 +1,12 @@
 package io.millrace.benchmarks.compare;
 
-import com.sun.jna.Function;
-import com.sun.jna.Memory;
-import com.sun.jna.Native;
-import com.sun.jna.Platform;
-import com.sun.jna.Pointer;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import java.lang.invoke.MethodHandle;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.Linker;
+import java.lang.foreign.FunctionDescriptor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,25 +17,27 @@ import java.time.Duration;
  * ago, as when Linux evicts old ones. Used by one thread at a time.
  */
 final class EvictedMemory implements AutoCloseable {
-    static final int PAGE_BYTES =
-            Function.getFunction(Platform.C_LIBRARY_NAME, "getpagesize").invokeInt(new Object[0]);
+    static final int PAGE_BYTES = (int) call(link("getpagesize", FunctionDescriptor.of(JAVA_INT)));
 
     private static final Duration INTERVAL = Duration.ofMillis(10);
     private static final int HUGE_PAGE_BYTES = 2 << 20;
     private static final int MADV_DONTNEED = 4;
     private static final int MADV_HUGEPAGE = 14;
 
-    private final Function madvise = Function.getFunction(Platform.C_LIBRARY_NAME, "madvise");
+    private final MethodHandle madvise = link("madvise", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
     private final long capacity;
-    private final Memory allocation;
-    private final Pointer start;
+    private final MemorySegment start;
     private long held;
 
     /** Takes no memory before {@link #fill}. */
     EvictedMemory(long bytes) {
         capacity = wholePages(bytes);
-        allocation = new Memory(capacity + HUGE_PAGE_BYTES);
-        start = allocation.align(HUGE_PAGE_BYTES);
+        // Unlike Arena.allocate, this does not write to the memory.
+        MemorySegment allocation = ((MemorySegment) call(link("aligned_alloc", FunctionDescriptor.of(ADDRESS, JAVA_LONG, JAVA_LONG)), (long) HUGE_PAGE_BYTES, capacity));
+        if (allocation.address() == 0) {
+            throw new IllegalStateException("Cannot reserve " + capacity + " bytes of memory");
+        }
+        start = allocation.reinterpret(capacity);
         if (!advise(0, capacity, MADV_HUGEPAGE)) {
             System.err.println("Linux has no huge pages here, so an emulated page cache takes more CPU from the loads");
         }
@@ -72,7 +76,7 @@ final class EvictedMemory implements AutoCloseable {
     }
 
     void takeAll() {
-        start.setMemory(held, capacity - held, (byte) 1);
+        start.asSlice(held).fill((byte) 1);
         held = capacity;
     }
 
@@ -105,7 +109,7 @@ final class EvictedMemory implements AutoCloseable {
         long kept = wholePages(bytes);
         if (kept < held) {
             if (!advise(kept, held - kept, MADV_DONTNEED)) {
-                throw new IOException("Cannot free memory: error " + Native.getLastError());
+                throw new IOException("Cannot free " + (held - kept) + " bytes: madvise has failed");
             }
             held = kept;
         }
@@ -116,11 +120,24 @@ final class EvictedMemory implements AutoCloseable {
     }
 
     private boolean advise(long from, long bytes, int advice) {
-        return madvise.invokeInt(new Object[] {Pointer.nativeValue(start) + from, bytes, advice}) == 0;
+        return (int) call(madvise, start.asSlice(from), bytes, advice) == 0;
+    }
+
+    private static MethodHandle link(String name, FunctionDescriptor signature) {
+        Linker linker = Linker.nativeLinker();
+        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature);
+    }
+
+    private static Object call(MethodHandle function, Object... arguments) {
+        try {
+            return function.invokeWithArguments(arguments);
+        } catch (Throwable e) {
+            throw new IllegalStateException("Cannot call the C library", e);
+        }
     }
 
     @Override
     public void close() {
-        allocation.close();
+        call(link("free", FunctionDescriptor.ofVoid(ADDRESS)), start);
     }
 }

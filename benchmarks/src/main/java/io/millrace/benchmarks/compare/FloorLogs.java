@@ -1,6 +1,5 @@
 package io.millrace.benchmarks.compare;
 
-import io.millrace.storage.LogConfig.Durability;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.FileDisk;
 import io.millrace.storage.disk.Preallocator;
@@ -26,11 +25,9 @@ final class FloorLogs implements AutoCloseable {
     private final long[] sizes;
     private final Optional<Preallocator> preallocator;
     private final PreallocatedTail[] tails;
-    private final Durability durability;
     private int last;
 
-    FloorLogs(Path directory, int count, Durability durability) throws IOException {
-        this.durability = durability;
+    FloorLogs(Path directory, int count) throws IOException {
         paths = new Path[count];
         files = new FileChannel[count];
         sizes = new long[count];
@@ -57,16 +54,15 @@ final class FloorLogs implements AutoCloseable {
         }
     }
 
-    /** Does what makes Millrace's appends cheaper: allocates space ahead, and creates the last block of a small write as one piece. */
+    /** Allocates space ahead, as Millrace does. */
     private void preallocate(Preallocator ahead, long end) throws IOException {
         if (end > tails[last].end()) {
-            tails[last].extend(ahead, paths[last], sizes[last], end + PREALLOCATED_BYTES / files.length, durability);
+            tails[last].extend(ahead, paths[last], sizes[last], end + PREALLOCATED_BYTES / files.length);
             if (files[last].size() < tails[last].end()) {
                 throw new IOException(
                         "Cannot preallocate " + paths[last] + ", so the floor would be too high. Is the volume full?");
             }
         }
-        tails[last].prepareWrite(files[last], sizes[last], end);
     }
 
     /** The file of the last append. */

@@ -1,6 +1,5 @@
 package io.millrace.benchmarks.compare;
 
-import io.millrace.storage.LogConfig.Durability;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardSocketOptions;
@@ -127,7 +126,7 @@ public final class FloorServer {
         ByteBuffer out = ByteBuffer.allocateDirect(READ_BYTES);
         CRC32C crc = new CRC32C();
         boolean byBatch = FILES > 1 && !flush && followers.isEmpty();
-        try (var logs = new FloorLogs(directory, byBatch ? FILES : 1, flush ? Durability.DISK : Durability.MEMORY)) {
+        try (var logs = new FloorLogs(directory, byBatch ? FILES : 1)) {
             while (awaitFrame(socket, in)) {
                 int end = 0;
                 int frames = 0;

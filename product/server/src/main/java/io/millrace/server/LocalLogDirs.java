@@ -11,7 +11,7 @@ import io.millrace.protocol.state.StateBudget;
 import io.millrace.replication.Replicas;
 import io.millrace.server.settings.StorageSettings;
 import io.millrace.server.settings.TopicSettingsResolver;
-import io.millrace.storage.LogDirectories;
+import io.millrace.storage.store.LogDirectories;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.OpenFileLimits;
 import io.millrace.storage.PreviousLogDirs;

@@ -1,7 +1,6 @@
 package io.millrace.storage;
 
-import com.sun.jna.Library;
-import com.sun.jna.Native;
+import io.millrace.storage.disk.Libc;
 import io.millrace.system.OsError;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,20 +31,15 @@ public final class LocalErrorTexts {
 
     private LocalErrorTexts() {}
 
-    /** The function of the C library. JNA implements it. */
-    public interface Strerror extends Library {
-        String strerror(int error);
-    }
-
-    /** Passes the texts to {@link OsError}. Must run before the errors occur, because loading JNA needs space and file descriptors. */
+    /** Passes the texts to {@link OsError}. Must run before the errors occur, because linking the library needs a file descriptor. */
     public static void load() {
         if (!"Linux".equals(System.getProperty("os.name")) || !mayBeTranslated()) {
             return;
         }
         try {
-            Strerror libc = Native.load(Strerror.class);
+            Libc libc = new Libc();
             Map<String, OsError> texts = new HashMap<>();
-            ERRORS.forEach((number, error) -> texts.put(libc.strerror(number), error));
+            ERRORS.forEach((number, error) -> texts.put(libc.errorText(number), error));
             OsError.addTranslations(texts);
         } catch (LinkageError | RuntimeException e) {
             LOG.warn(

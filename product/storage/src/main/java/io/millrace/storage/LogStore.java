@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 
-/** The logs of a broker in all of its log directories. Opened by {@link LogDirectories}. Safe for any thread. */
+/** The logs of a broker in all of its log directories. Opened by {@code store.LogDirectories}. Safe for any thread. */
 public interface LogStore extends AutoCloseable {
     /**
      * Returns a log, and opens or creates it if necessary. Recovery reads only what lies behind the last checkpoint, on a thread

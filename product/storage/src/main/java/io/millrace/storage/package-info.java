@@ -1,5 +1,5 @@
 /**
- * The logs of a broker. This package has the interface for other modules: {@link LogDirectories} opens a {@link LogStore}, which
+ * The logs of a broker. This package has the interface for other modules: {@code store.LogDirectories} opens a {@link LogStore}, which
  * has a {@link PartitionLog} for each partition. The packages below it have the implementation:
  *
  * <pre>

@@ -1,5 +1,6 @@
 package io.millrace.storage;
 
+import io.millrace.storage.store.LogDirectories;
 import io.millrace.storage.LogAppend.Origin;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.millrace.storage;
 
+import io.millrace.storage.store.LogDirectories;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.store.DiskLogStore;

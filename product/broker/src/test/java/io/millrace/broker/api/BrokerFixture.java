@@ -13,7 +13,7 @@ import io.millrace.replication.partition.TopicSettings;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogConfig.Cleanup;
 import io.millrace.storage.LogConfig.Compaction;
-import io.millrace.storage.LogDirectories;
+import io.millrace.storage.store.LogDirectories;
 import io.millrace.storage.LogSlice;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;

@@ -128,7 +128,7 @@ final class ActiveSegment {
         if (preallocator.isDiskCongested()) {
             policy().congested(volume.nowMs());
         } else if (bytes > 0 && volume.mayPreallocate(bytes)) {
-            segment.preallocate(preallocator, to, state.config().durability());
+            segment.preallocate(preallocator, to);
         }
     }
 

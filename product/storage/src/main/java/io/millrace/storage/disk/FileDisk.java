@@ -62,7 +62,6 @@ public final class FileDisk implements Disk {
     public Optional<Preallocator> preallocator(Path directory) throws IOException {
         return LinuxPreallocator.of(
                 System.getProperty("os.name"),
-                System.getProperty("os.version"),
                 fileStore(directory).type());
     }
 

@@ -1,7 +1,6 @@
 package io.millrace.storage.disk;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /** Allocates space for a file before it is written, on a file system whose appends gain from that. Safe for any thread. */
@@ -9,17 +8,11 @@ public interface Preallocator {
     /** A log decides about preallocation each time it has grown by this much. */
     int stepBytes();
 
-    /** Whether {@link #extend} and {@link #zeroBlock} can be called. Never waits. Once true, it stays true. */
+    /** Whether {@link #extend} can be called. Never waits. Once true, it stays true. */
     boolean isReady();
 
     /** Whether {@link #extend} or a truncation could take long at the moment. It may have to read from the disk, and writes to the file wait meanwhile. */
     boolean isDiskCongested();
-
-    /**
-     * Returns a new read-only view of the zeros for one block of the page cache, which is cheaper to create at once than by several small writes.
-     * At most 256 KB, and empty if the page cache has single pages only.
-     */
-    ByteBuffer zeroBlock();
 
     /** Extends an existing file with zeros, without writing them. The file may have grown even if the call fails. */
     void extend(Path file, long from, long to) throws IOException;

@@ -1,7 +1,6 @@
 package io.millrace.storage.segment;
 
 import io.millrace.protocol.RecordBatchFormat;
-import io.millrace.storage.LogConfig.Durability;
 import io.millrace.storage.disk.Preallocator;
 import io.millrace.storage.disk.Reads;
 import java.io.IOException;
@@ -17,10 +16,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class PreallocatedTail {
     private static final Logger LOG = LoggerFactory.getLogger(PreallocatedTail.class);
-    private static final ByteBuffer NO_BLOCK = ByteBuffer.allocate(0);
-
-    /** A flush writes the zeros too, so a file whose acknowledgements wait for flushes gets smaller blocks. */
-    private static final int FLUSHED_BLOCKS_PER_BLOCK = 4;
 
     /** The zeros reach at most to here. 0 if the file ends with its last batch. */
     private volatile long end;
@@ -28,47 +23,19 @@ public final class PreallocatedTail {
     /** Less than the end after a failed allocation. */
     private long allocatedEnd;
 
-    /** The zeros for one block of the page cache. Empty if blocks are not filled. */
-    private ByteBuffer zeroBlock = NO_BLOCK;
-
-    /** A larger write creates large blocks by itself. Zeros would be one more copy, and a flush would write their block twice. */
-    private int filledWriteBytesMax;
-
     public long end() {
         return end;
     }
 
     /** Extends the file. A failure is only logged, because appends work without the tail. */
-    public void extend(Preallocator preallocator, Path path, long writtenBytes, long to, Durability durability) {
+    public void extend(Preallocator preallocator, Path path, long writtenBytes, long to) {
         long from = Math.max(writtenBytes, allocatedEnd);
         end = to; // the file may grow even if the call fails
         try {
             preallocator.extend(path, from, to);
             allocatedEnd = to;
-            ByteBuffer zeros = preallocator.zeroBlock();
-            zeroBlock =
-                    durability == Durability.DISK ? zeros.slice(0, zeros.capacity() / FLUSHED_BLOCKS_PER_BLOCK) : zeros;
-            filledWriteBytesMax = zeros.capacity() / 2;
         } catch (IOException e) {
             LOG.debug("Cannot preallocate {} bytes", to - from, e);
-            zeroBlock = NO_BLOCK;
-        }
-    }
-
-    /**
-     * Called before a write. If that is small, and the first to touch its last block, fills the block with zeros. Linux then caches it as one piece,
-     * which later appends and fetches handle faster than the many small ones that the appends would create.
-     */
-    public void prepareWrite(FileChannel file, long from, long to) throws IOException {
-        long cacheBlockBytes = zeroBlock.capacity();
-        if (to - from > filledWriteBytesMax || cacheBlockBytes == 0) {
-            return;
-        }
-        long inBlock = to % cacheBlockBytes;
-        long block = to - inBlock;
-        if (inBlock > 0 && block >= from && block + cacheBlockBytes <= end) {
-            // The file has zeros there already, so a short write does no harm.
-            file.write(zeroBlock.clear(), block);
         }
     }
 

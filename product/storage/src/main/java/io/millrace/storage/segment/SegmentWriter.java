@@ -1,7 +1,6 @@
 package io.millrace.storage.segment;
 
 import io.millrace.protocol.RecordBatchFormat;
-import io.millrace.storage.LogConfig.Durability;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.PatientDisk;
@@ -160,9 +159,7 @@ public final class SegmentWriter {
 
     /** Writes the staged batches. They can be read when this returns. */
     public void write(ByteBuffer[] buffers, int count) throws IOException {
-        FileChannel file = openChannel();
-        tail.prepareWrite(file, segment.sizeInBytes(), position);
-        Writes.fully(file, buffers, count, segment.sizeInBytes());
+        Writes.fully(openChannel(), buffers, count, segment.sizeInBytes());
         if (!aborted.isEmpty()) {
             writeAborted();
         }
@@ -179,9 +176,9 @@ public final class SegmentWriter {
     }
 
     /** Extends the file with zeros, if it is open. They are removed by {@link #trim}, or by the flush of the sealed segment. */
-    public void preallocate(Preallocator preallocator, long to, Durability durability) {
+    public void preallocate(Preallocator preallocator, long to) {
         if (channel != null) {
-            tail.extend(preallocator, segment.log().path(), segment.sizeInBytes(), to, durability);
+            tail.extend(preallocator, segment.log().path(), segment.sizeInBytes(), to);
         }
     }
 

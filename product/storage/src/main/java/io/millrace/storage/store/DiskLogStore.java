@@ -4,7 +4,6 @@ import io.millrace.storage.AlterLogDirs;
 import io.millrace.storage.CleanerConfig;
 import io.millrace.storage.FlushTimes;
 import io.millrace.storage.LogConfig;
-import io.millrace.storage.LogDirectories;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
@@ -75,7 +74,7 @@ public final class DiskLogStore implements LogStore {
         return open(config, disk, workers, PreviousLogDirs.NONE);
     }
 
-    /** See {@link LogDirectories#open(LogStoreConfig, Disk, Workers, PreviousLogDirs)}. */
+    /** As {@link LogDirectories#open(LogStoreConfig, PreviousLogDirs)}, with the caller's disk and threads. */
     public static DiskLogStore open(LogStoreConfig config, Disk disk, Workers workers, PreviousLogDirs previous)
             throws IOException {
         OpenFiles openFiles = new OpenFiles(disk, config.openFiles().keptMax());

@@ -12,29 +12,18 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LinuxPreallocatorTest {
+    private static final int ENOENT = 2;
+
     @ParameterizedTest
-    @CsvSource({
-        "Linux, 6.12.48+deb13-amd64, ext4, 0",
-        "Linux, 6.16.0, ext4, 262144",
-        "Linux, 7.3.0-rc1, ext4, 262144",
-        "Linux, 5.14.0-570.el9.x86_64, xfs, 0",
-        "Linux, 6.6, xfs, 262144",
-        "Linux, unknown, xfs, 0",
-        "Linux, 7.3.0, btrfs, -1",
-        "Mac OS X, 26.1, ext4, -1"
-    })
-    void dependsOnFileSystemAndKernel(String osName, String osVersion, String fileSystem, int cacheBlockBytes) {
-        assertThat(LinuxPreallocator.of(osName, osVersion, fileSystem)
-                        .map(found -> ((LinuxPreallocator) found).cacheBlockBytes())
-                        .orElse(-1))
-                .isEqualTo(cacheBlockBytes);
+    @CsvSource({"Linux, ext4, true", "Linux, xfs, true", "Linux, btrfs, false", "Mac OS X, ext4, false"})
+    void dependsOnTheFileSystem(String osName, String fileSystem, boolean preallocates) {
+        assertThat(LinuxPreallocator.of(osName, fileSystem).isPresent()).isEqualTo(preallocates);
     }
 
     @Test
@@ -52,24 +41,7 @@ class LinuxPreallocatorTest {
         Path missing = directory.resolve("missing");
         assertThatThrownBy(() -> preallocator.extend(missing, 0, 1))
                 .isInstanceOf(IOException.class)
-                .hasMessageStartingWith(missing + ": ");
+                .hasMessage(missing + ": " + new Libc().errorText(ENOENT));
         assertThat(missing).doesNotExist();
-    }
-
-    @Test
-    @EnabledOnOs(OS.LINUX)
-    void givesEachCallerAWholeBlockOfZerosThatCannotBeChanged(@TempDir Path directory) throws IOException {
-        Preallocator preallocator =
-                LinuxPreallocator.of("Linux", "6.16", "ext4").orElseThrow();
-        await("the C library").atMost(Duration.ofMinutes(1)).until(preallocator::isReady);
-        Path path = directory.resolve("file");
-
-        try (var file = new FileDisk().openToWrite(path)) {
-            file.write(preallocator.zeroBlock());
-            file.write(preallocator.zeroBlock());
-        }
-
-        assertThat(path).hasBinaryContent(new byte[512 << 10]);
-        assertThat(preallocator.zeroBlock().isReadOnly()).isTrue();
     }
 }

@@ -2,7 +2,6 @@ package io.millrace.storage.sim;
 
 import io.millrace.storage.disk.Preallocator;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /** Preallocates on a {@link SimDisk}, in steps that suit the small logs of tests. */
@@ -20,11 +19,6 @@ record SimPreallocator(SimDisk disk) implements Preallocator {
     @Override
     public boolean isDiskCongested() {
         return disk.isCongested();
-    }
-
-    @Override
-    public ByteBuffer zeroBlock() {
-        return ByteBuffer.allocate(1024).asReadOnlyBuffer();
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.Batches;
 import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogConfig;
-import io.millrace.storage.LogDirectories;
 import io.millrace.storage.LogListener;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;

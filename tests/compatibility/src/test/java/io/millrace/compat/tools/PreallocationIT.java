@@ -64,10 +64,10 @@ final class PreallocationIT {
     }
 
     @Test
-    void warnsAndAppendsIfItsNativeLibraryIsMissing() throws Exception {
-        var options = "MILLRACE_JAVA_OPTS=-Djna.boot.library.name=missing -Djna.noclasspath=true";
+    void warnsAndAppendsIfTheJvmCannotCallTheCLibrary() throws Exception {
+        var options = "MILLRACE_JAVA_OPTS=-Djdk.internal.foreign.CABI=UNSUPPORTED";
         try (var broker =
-                StartedBroker.start(new Host(Host.LOCAL.address(), List.of("env", options)), "no-jna", Map.of())) {
+                StartedBroker.start(new Host(Host.LOCAL.address(), List.of("env", options)), "no-linker", Map.of())) {
             Prerequisite.fileSystem(broker.home(), "ext4", "xfs");
             assertAppendsWithoutATail(broker);
             await("the warning")

@@ -1,5 +1,6 @@
 package io.millrace.simulation.cluster;
 
+import io.millrace.storage.store.DiskLogStore;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.transactions.ProducerIds;
 import io.millrace.broker.groups.InternalTopicLog;
@@ -43,7 +44,6 @@ import io.millrace.simulation.runtime.SimulatedEventLoop;
 import io.millrace.simulation.runtime.SimulatedProcess;
 import io.millrace.simulation.runtime.Timeline;
 import io.millrace.storage.CleanerConfig;
-import io.millrace.storage.LogDirectories;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.OpenFileLimits;
@@ -128,7 +128,7 @@ public final class BrokerComponents {
     private LogStore openLogs(Cluster cluster, TopicSettingsSource settings) {
         ClusterImage image = metadata.image();
         try {
-            return LogDirectories.open(
+            return DiskLogStore.open(
                     storeConfig(settings),
                     host.disk(),
                     new SimulatedWorkers(process, cluster.randomFlushNanos()),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.api.TestCluster;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.TopicSettings;
-import io.millrace.storage.LogDirectories;
+import io.millrace.storage.store.LogDirectories;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.coordinator.group.shard.GroupCoordinatorFactory;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.TopicSettings;
-import io.millrace.storage.LogDirectories;
+import io.millrace.storage.store.LogDirectories;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import java.nio.file.Path;

@@ -3,30 +3,36 @@ package io.millrace.compat.crash;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Test;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedBroker;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Busy partitions that nobody reads keep their last small batches in memory and in the journal, if Linux is recent enough (decision 0035). */
-final class WriteBufferIT {
-    private static final int PARTITIONS = 8;
-    private static final int RECORDS_PER_PARTITION = 500;
+/** The segment files of a killed broker have all acknowledged records. Only a power failure needs the journal. */
+final class SegmentsAfterKillIT {
+    private static final int PARTITIONS = 4;
+    private static final int RECORDS_PER_PARTITION = 200;
 
-    @ParameterizedTest(name = "killed: {0}")
-    @ValueSource(booleans = {false, true})
-    void theFirstConsumerGetsAllAcknowledgedRecords(boolean killed) throws Exception {
-        try (var broker = StartedBroker.start("write-buffers", Map.of())) {
+    @Test
+    void busyPartitionsAreCompleteWithoutTheJournal() throws Exception {
+        try (var broker = StartedBroker.start("segments-after-kill", Map.of())) {
             var clients = new JavaClients(broker.bootstrap());
             var topic = clients.createTopic("unread", PARTITIONS);
             produce(clients, topic);
-            if (killed) {
-                broker.kill();
-                broker.startAgain();
+            broker.kill();
+            try (var journal = Files.list(broker.home().resolve("data/journal"))) {
+                List<Path> files = journal.toList();
+                assertThat(files).isNotEmpty();
+                for (Path file : files) {
+                    Files.delete(file);
+                }
             }
+            broker.startAgain();
             assertThat(clients.readAll(topic, PARTITIONS).stream()
                             .filter(read -> read.value().equals(value(read.partition(), read.offset())))
                             .count())

@@ -3,11 +3,12 @@ package io.millrace.benchmarks.compare;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
-import java.lang.invoke.MethodHandle;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.Linker;
-import java.lang.foreign.FunctionDescriptor;
+
 import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +34,10 @@ final class EvictedMemory implements AutoCloseable {
     EvictedMemory(long bytes) {
         capacity = wholePages(bytes);
         // Unlike Arena.allocate, this does not write to the memory.
-        MemorySegment allocation = ((MemorySegment) call(link("aligned_alloc", FunctionDescriptor.of(ADDRESS, JAVA_LONG, JAVA_LONG)), (long) HUGE_PAGE_BYTES, capacity));
+        MemorySegment allocation = ((MemorySegment) call(
+                link("aligned_alloc", FunctionDescriptor.of(ADDRESS, JAVA_LONG, JAVA_LONG)),
+                (long) HUGE_PAGE_BYTES,
+                capacity));
         if (allocation.address() == 0) {
             throw new IllegalStateException("Cannot reserve " + capacity + " bytes of memory");
         }

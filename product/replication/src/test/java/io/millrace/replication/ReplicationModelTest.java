@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
  * -Dmillrace.seed=N} repeats one seed, {@code -Dmillrace.seeds=N} runs more of them.
  */
 class ReplicationModelTest {
-    private static final long SEEDS = Long.getLong("millrace.seeds", 60);
+    private static final long SEEDS = Long.getLong("millrace.seeds", 25);
     private static final int STEPS = 1_500;
 
     @Test

@@ -1,7 +1,7 @@
 package io.millrace.storage;
 
-import io.millrace.storage.store.LogDirectories;
 import io.millrace.storage.LogAppend.Origin;
+import io.millrace.storage.store.LogDirectories;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;

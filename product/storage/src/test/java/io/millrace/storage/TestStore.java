@@ -1,9 +1,9 @@
 package io.millrace.storage;
 
-import io.millrace.storage.store.LogDirectories;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.store.DiskLogStore;
+import io.millrace.storage.store.LogDirectories;
 import io.millrace.storage.verification.Verification;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -90,8 +90,7 @@ final class ActiveSegment {
     /** Plans a preallocation if the log is busy and has little space left. Called before the staged batches are written. */
     void planPreallocation(SegmentWriter segment) {
         int writeBytes = segment.position() - segment.segment().sizeInBytes();
-        if (preallocator == null
-                || policy().grewBy(writeBytes, state.config()) < preallocator.stepBytes()) {
+        if (preallocator == null || policy().grewBy(writeBytes, state.config()) < preallocator.stepBytes()) {
             return;
         }
         var space = new PreallocationPolicy.Space(segment.position(), tailEnd(segment), segment.stableHash());

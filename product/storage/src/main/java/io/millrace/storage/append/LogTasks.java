@@ -45,8 +45,8 @@ public final class LogTasks {
     public void put(LogTask task) {
         inbox.put(task);
         if (takeRole()) {
- appender.ready(this);
- }
+            appender.ready(this);
+        }
     }
 
     /**
@@ -55,10 +55,10 @@ public final class LogTasks {
     public void putAndRun(AppendTask task, Executor writes) {
         inbox.put(task);
         writes.execute(() -> {
- if (!task.isTaken() && takeRole()) {
- runRounds(false);
- }
- });
+            if (!task.isTaken() && takeRole()) {
+                runRounds(false);
+            }
+        });
     }
 
     /** Runs a round, or starts a resize. Called on the appender thread, which the writer role was passed to. */
@@ -107,7 +107,7 @@ public final class LogTasks {
 
     /** Ends without the role: it is free if no work is left, and passed to the appender otherwise. */
     private void runRounds(boolean onAppender) {
- int roundsMax = onAppender ? 1 : MAX_ROUNDS_OF_CALLER;
+        int roundsMax = onAppender ? 1 : MAX_ROUNDS_OF_CALLER;
         boolean returned = false;
         try {
             for (int round = 0; round < roundsMax && !returned; round++) {

@@ -61,8 +61,7 @@ public final class FileDisk implements Disk {
     @Override
     public Optional<Preallocator> preallocator(Path directory) throws IOException {
         return LinuxPreallocator.of(
-                System.getProperty("os.name"),
-                fileStore(directory).type());
+                System.getProperty("os.name"), fileStore(directory).type());
     }
 
     @Override

@@ -36,7 +36,8 @@ public final class Libc {
      */
     public Libc() {
         Linker.Option errno = Linker.Option.captureCallState("errno");
-        open = link("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT), errno, Linker.Option.firstVariadicArg(2));
+        open = link(
+                "open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT), errno, Linker.Option.firstVariadicArg(2));
         fallocate = link("fallocate", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG), errno);
         close = link("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
         strerror = link("strerror", FunctionDescriptor.of(ADDRESS, JAVA_INT));

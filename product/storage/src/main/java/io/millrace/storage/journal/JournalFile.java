@@ -31,8 +31,8 @@ public final class JournalFile implements AutoCloseable {
     private long size;
 
     private JournalFile(FileChannel channel, ByteBuffer buffer) {
- this.channel = channel;
- this.buffer = buffer;
+        this.channel = channel;
+        this.buffer = buffer;
     }
 
     /** Allocates a buffer, which all files of a journal can use one after the other. */

@@ -1,8 +1,8 @@
 package io.millrace.storage.store;
 
-import io.millrace.storage.PreviousLogDirs;
-import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.LogStore;
+import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.disk.DirectoryInUseException;
 import io.millrace.storage.disk.FileDisk;
 import io.millrace.storage.work.ThreadWorkers;

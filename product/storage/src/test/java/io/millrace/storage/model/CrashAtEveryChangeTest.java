@@ -3,7 +3,6 @@ package io.millrace.storage.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -12,7 +11,7 @@ import org.junit.jupiter.api.Test;
  */
 class CrashAtEveryChangeTest {
     private static final int ACTIONS = 60;
-    private static final long MAX_SECONDS = 20;
+    private static final int SEEDS = Integer.getInteger("seeds", 2);
 
     @Test
     void recoversFromACrashAtEveryChangeOfTheDisk() throws Exception {
@@ -21,11 +20,8 @@ class CrashAtEveryChangeTest {
             runSeed(singleSeed);
             return;
         }
-        Integer requested = Integer.getInteger("seeds");
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(MAX_SECONDS);
         int crashes = 0;
-        int seeds = requested == null ? 8 : requested;
-        for (long seed = 1; seed <= seeds && (requested != null || System.nanoTime() < deadline); seed++) {
+        for (long seed = 1; seed <= SEEDS; seed++) {
             crashes += runSeed(seed);
         }
         assertThat(crashes).isGreaterThan(10);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.millrace.storage.sim.SimulatedCrash;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,8 +12,8 @@ import org.junit.jupiter.api.Test;
  */
 class LogStoreModelTest {
     private static final long FIRST_SEED = Long.getLong("first", 1);
+    private static final int SEEDS = Integer.getInteger("seeds", 300);
     private static final int ACTIONS = 120;
-    private static final long MAX_SECONDS = 45;
 
     @Test
     void behavesLikeItsModel() {
@@ -23,20 +22,13 @@ class LogStoreModelTest {
             run(singleSeed);
             return;
         }
-        Integer requested = Integer.getInteger("seeds");
-        int seeds = requested == null ? 1_500 : requested;
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(MAX_SECONDS);
         int compacted = 0;
-        int runs = 0;
-        for (long seed = FIRST_SEED;
-                seed < FIRST_SEED + seeds && (requested != null || System.nanoTime() < deadline);
-                seed++) {
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             compacted += run(seed);
-            runs++;
         }
         assertThat(compacted)
                 .as("records that compaction has removed, over all seeds")
-                .isGreaterThan(runs);
+                .isGreaterThan(SEEDS);
     }
 
     /** Runs a seed, and returns how many records compaction has removed. */

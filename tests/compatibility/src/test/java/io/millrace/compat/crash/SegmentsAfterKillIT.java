@@ -3,15 +3,15 @@ package io.millrace.compat.crash;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Test;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedBroker;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Test;
 
 /** The segment files of a killed broker have all acknowledged records. Only a power failure needs the journal. */
 final class SegmentsAfterKillIT {

@@ -1,6 +1,5 @@
 package io.millrace.simulation.cluster;
 
-import io.millrace.storage.store.DiskLogStore;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.transactions.ProducerIds;
 import io.millrace.broker.groups.InternalTopicLog;
@@ -49,6 +48,7 @@ import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.OpenFileLimits;
 import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.producer.ProducerBudget;
+import io.millrace.storage.store.DiskLogStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

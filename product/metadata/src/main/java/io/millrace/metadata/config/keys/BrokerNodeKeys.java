@@ -44,7 +44,8 @@ final class BrokerNodeKeys {
                                 + " segment files of a running broker."),
                 broker(BrokerConfigs.LOG_DIRECT_IO_ENABLE, BOOLEAN, "true", ValidValues.any())
                         .doc("The key is accepted so that configurations with it stay valid. Segments"
- + " are always written through the page cache.").withoutEffect());
+                                + " are always written through the page cache.")
+                        .withoutEffect());
     }
 
     static List<ConfigKey> network() {

@@ -1,6 +1,7 @@
 package io.millrace.compat.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,11 +11,14 @@ import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.Prerequisite;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Commands of {@code millrace} that have no equal among Kafka's tools. */
 class CommandsIT {
@@ -83,6 +87,31 @@ class CommandsIT {
                 .assertSucceeded();
         assertThat(loaded.out())
                 .contains(" org.apache.kafka.clients.admin.KafkaAdminClient source: shared objects file");
+    }
+
+    /** The JVM loads all classes of the AOT cache, so this also covers what the broker uses in the training run. */
+    @Test
+    void brokerStartsWithoutTheObjectMapperOfJackson(@TempDir Path data) {
+        var broker = ForkedCommand.of(
+                        Checkout.root().resolve("millrace").toString(),
+                        "start",
+                        "--data",
+                        data.toString(),
+                        "--listen",
+                        "127.0.0.1:0")
+                .environment("MILLRACE_CONSOLE_LISTEN", "127.0.0.1:0")
+                .environment("MILLRACE_JAVA_OPTS", "-Xlog:class+load")
+                .start();
+        try {
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() ->
+                            !broker.process().isAlive() || broker.outSoFar().contains("Console: "));
+            assertThat(broker.outSoFar().lines())
+                    .anyMatch(line -> line.contains("Console: "))
+                    .noneMatch(line -> line.contains("jackson.databind.ObjectMapper"));
+        } finally {
+            broker.process().destroyForcibly().onExit().join();
+        }
     }
 
     @Test

@@ -8,20 +8,17 @@
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
     </dependencySet>
-    <!-- Netty and JNA would copy their libraries to temporary files at each start. -->
+    <!-- Netty would copy its libraries to temporary files at each start. -->
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>io.netty:netty-transport-native-epoll</include>
-        <include>net.java.dev.jna:jna</include>
       </includes>
       <unpack>true</unpack>
       <unpackOptions>
         <includes>
           <include>META-INF/native/*.so</include>
-          <include>com/sun/jna/linux-x86-64/*.so</include>
-          <include>com/sun/jna/linux-aarch64/*.so</include>
         </includes>
       </unpackOptions>
     </dependencySet>

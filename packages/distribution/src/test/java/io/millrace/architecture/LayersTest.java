@@ -93,9 +93,10 @@ class LayersTest {
                 .that(resideOutsideOfPackages("io.millrace.storage.."))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("io.millrace.storage.*..")
-                        .and(resideOutsideOfPackages(
-                                "io.millrace.storage.verification", "io.millrace.storage.inspect")))
-                .because("other modules use storage through io.millrace.storage, .verification and .inspect")
+                        .and(resideOutsideOfPackages("io.millrace.storage.verification", "io.millrace.storage.inspect"))
+                        .and(not(name("io.millrace.storage.store.LogDirectories"))))
+                .because(
+                        "other modules use storage through io.millrace.storage, .verification, .inspect and LogDirectories")
                 .check(CLASSES);
     }
 

@@ -24,7 +24,7 @@ public class ResponseWriter implements Writable {
     static final int COPIED_SLICE_BYTES_MAX = 16 << 10;
 
     /** Enough for the responses to a producer's five requests in flight, so that the buffer does not have to grow. */
-    static final int BUFFER_BYTES_MIN = 512;
+    private static final int BUFFER_BYTES_MIN = 512;
 
     private final Channel channel;
     private final NetworkTraffic traffic;
@@ -87,13 +87,9 @@ public class ResponseWriter implements Writable {
     /** The buffer, with space for the given number of further bytes. */
     ByteBuf buffer(int bytes) {
         if (buffer == null) {
-            buffer = newBuffer(bytes);
+            buffer = channel.alloc().directBuffer(Math.max(BUFFER_BYTES_MIN, bytes));
         }
         return buffer.ensureWritable(bytes);
-    }
-
-    ByteBuf newBuffer(int bytes) {
-        return channel.alloc().directBuffer(Math.max(BUFFER_BYTES_MIN, bytes));
     }
 
     @Override

@@ -256,12 +256,12 @@ public final class LogWriter {
      *
      * @param deletableEnd the log's end if retention found that everything before it can be deleted, which needs a new segment;
      *     else -1
-     * @param done completes with the log start offset when it is durable. Fails if the offset is behind the log's end
+     * @param done completes with the log start offset when it is durable. Fails if the offset is beyond the log's end
      */
     public void advanceStart(long offset, long deletableEnd, CompletableFuture<Long> done) throws IOException {
         write();
         if (offset > appends.nextOffset()) {
-            done.completeExceptionally(new OffsetOutOfRangeException("offset " + offset + " is behind the end of "
+            done.completeExceptionally(new OffsetOutOfRangeException("offset " + offset + " is beyond the end of "
                     + state.partition().topicPartition() + ", " + appends.nextOffset()));
             return;
         }

@@ -34,6 +34,9 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -68,7 +71,13 @@ class ConsoleIT {
     static void start(@TempDir Path profile) throws IOException {
         Prerequisite.command("chromium");
         int port = FreePort.next();
-        broker = StartedBroker.start("ConsoleIT", Map.of("console.listen", Integer.toString(port)));
+        Map<String, String> settings = new HashMap<>(Map.of("console.listen", Integer.toString(port)));
+        settings.put("group.streams.initial.rebalance.delay.ms", "0");
+        for (String type : List.of("share", "streams")) {
+            settings.put("group." + type + ".min.heartbeat.interval.ms", "200");
+            settings.put("group." + type + ".heartbeat.interval.ms", "200");
+        }
+        broker = StartedBroker.start("ConsoleIT", settings);
         browser = new Browser(profile);
         address = awaitConsole(port);
     }
@@ -203,6 +212,27 @@ class ConsoleIT {
                 .toList();
     }
 
+    /** The first record exceeds ten seconds of the quota, so the request for the second one is refused for a moment. */
+    @Test
+    void continuesSearchAfterWaitingForTheQuota() throws Exception {
+        JavaClients clients = new JavaClients(broker.bootstrap());
+        String topic = clients.createTopic("throttled", 1);
+        var console = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "console"));
+        var limit = new ClientQuotaAlteration(console, List.of(new Op("consumer_byte_rate", 50_000.0)));
+        var noLimit = new ClientQuotaAlteration(console, List.of(new Op("consumer_byte_rate", null)));
+        try (var admin = clients.admin();
+                var producer = clients.producer(Map.of("compression.type", "none"))) {
+            admin.alterClientQuotas(List.of(limit)).all().get();
+            producer.send(new ProducerRecord<>(topic, "x".repeat(560_000))).get();
+            producer.send(new ProducerRecord<>(topic, "second")).get();
+            browser.open(address + "#/messages/" + topic + "?from=oldest");
+            browser.awaitText("2 found, 2 read");
+            admin.alterClientQuotas(List.of(noLimit)).all().get();
+        } finally {
+            delete(topic);
+        }
+    }
+
     @Test
     void resetsOffsetsOfGroup() throws Exception {
         JavaClients clients = new JavaClients(broker.bootstrap());
@@ -288,6 +318,7 @@ class ConsoleIT {
                 browser.open(address + "#/group/" + group);
                 await(group).atMost(JavaClients.LIMIT).pollInSameThread().until(() -> {
                     share.poll(Duration.ofMillis(200));
+                    browser.evaluate("dispatchEvent(new Event('changed'))"); // reloads the page's data at once
                     return browser.evaluate("document.body.innerText").asText().contains(topic + "-0");
                 });
             }

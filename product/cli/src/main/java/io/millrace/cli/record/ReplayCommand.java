@@ -70,7 +70,7 @@ public final class ReplayCommand extends ResultCommand {
             names = {"-g", "--group"},
             paramLabel = "GROUP",
             description =
-                    "Keep the position in this group: the next replay continues behind all records that this one has read.")
+                    "Keep the position in this group: the next replay continues after all records that this one has read.")
     @Nullable
     String group;
 

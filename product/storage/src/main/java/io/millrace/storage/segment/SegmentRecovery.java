@@ -76,7 +76,7 @@ public final class SegmentRecovery {
         int end = scan(from, observer);
         if (end < trusted.bytes()) {
             LOG.error(
-                    "{} has no valid batch at position {}, although it was flushed. Keeping the records behind the damaged part",
+                    "{} has no valid batch at position {}, although it was flushed. Keeping the records after the damaged part",
                     segment.log().path(),
                     end);
             nextOffset = trusted.nextOffset();

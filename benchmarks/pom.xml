@@ -44,6 +44,8 @@
           <execution>
             <id>default-compile</id>
             <configuration>
+              <!-- JMH needs its annotation processor with the profile fast, too -->
+              <proc>full</proc>
               <annotationProcessorPaths combine.children="append">
                 <path>
                   <groupId>org.openjdk.jmh</groupId>

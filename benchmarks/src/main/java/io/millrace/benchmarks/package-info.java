@@ -1,7 +1,4 @@
-/**
- * JMH benchmarks of performance-critical code. Run them with {@code benchmarks/jmh}. The other programs in that
- * directory measure whole brokers.
- */
+/** JMH benchmarks of performance-critical code. Run them with {@code benchmarks/run jmh}. */
 @NullMarked
 package io.millrace.benchmarks;
 

@@ -5,12 +5,11 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongConsumer;
 import org.HdrHistogram.Histogram;
 
 /**
  * Produces 10,000 records per second in batches of 10, and measures the time until a consumer has them. It counts from when a batch was due, so a
- * pause of the server delays all batches behind it (no coordinated omission). For the floor it ends with the acknowledgement.
+ * pause of the server delays all later batches (no coordinated omission).
  */
 final class DeliveryLoad {
     private static final ProduceLoad BATCHES = new ProduceLoad(10, 1024, 1, true);
@@ -33,16 +32,12 @@ final class DeliveryLoad {
     }
 
     /** Returns the latencies in nanoseconds. */
-    Histogram run(boolean consume) throws IOException {
+    Histogram run() throws IOException {
         try (var producer = new WireConnection(topic.leaderPorts().getFirst());
                 var threads = new LoadThreads()) {
             threads.start(() -> produce(producer));
-            if (consume) {
-                threads.start(() -> receiveAcknowledgements(producer, _ -> {}));
-                consume(threads);
-            } else {
-                receiveAcknowledgements(producer, this::arrived);
-            }
+            threads.start(() -> receiveAcknowledgements(producer));
+            consume(threads);
         }
         return latenciesNanos;
     }
@@ -60,10 +55,9 @@ final class DeliveryLoad {
         }
     }
 
-    private void receiveAcknowledgements(WireConnection producer, LongConsumer acknowledged) throws IOException {
+    private void receiveAcknowledgements(WireConnection producer) throws IOException {
         for (long batch = 0; batch < batches; batch++) {
             ProduceLoad.awaitAcknowledgement(producer);
-            acknowledged.accept(batch);
         }
     }
 

@@ -108,7 +108,7 @@ final class EvictedMemory implements AutoCloseable {
     void shrinkTo(long bytes) throws IOException {
         if (bytes < 0) {
             throw new IOException("A round has written more than the " + (capacity >> 20)
-                    + " MB of the emulated page cache. Lower DURATION, or set FILL_CACHE=no");
+                    + " MB of the emulated page cache. Lower --seconds, or use --page-cache no");
         }
         long kept = wholePages(bytes);
         if (kept < held) {

@@ -42,7 +42,7 @@ final class FullPageCache implements AutoCloseable {
                     .filter(mode -> mode.name().equalsIgnoreCase(value))
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException(
-                            "FILL_CACHE must be yes, no or emulated, but it is '" + value + "'."));
+                            "--page-cache must be yes, no or emulated, not '" + value + "'"));
         }
     }
 
@@ -104,11 +104,6 @@ final class FullPageCache implements AutoCloseable {
                 .orElseThrow();
         long bytes = Long.parseLong(threshold.replaceAll("\\D", "")) * EvictedMemory.PAGE_BYTES;
         return Math.max(BURST_BYTES_MIN, bytes * 4 / 5);
-    }
-
-    /** Bytes of a load that goes on during write-back, which by default starts at a tenth of the available memory. */
-    static long lastingBytes() {
-        return emulatedBytes() * 3 / 4;
     }
 
     /** The JVM knows the limit of a container, unlike /proc/meminfo. */

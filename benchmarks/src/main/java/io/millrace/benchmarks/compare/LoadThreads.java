@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** The threads of a load, and the bytes that they move. Closing waits for them, and throws the first failure. */
 final class LoadThreads implements AutoCloseable {
-    static final Duration NO_TIME_LIMIT = Duration.ofNanos(Long.MAX_VALUE);
+    private static final Duration NO_TIME_LIMIT = Duration.ofNanos(Long.MAX_VALUE);
 
     interface Task {
         void run() throws Exception;
@@ -67,6 +67,7 @@ final class LoadThreads implements AutoCloseable {
         long before = bytes.sum();
         long start = System.nanoTime();
         await(period, bytesMax);
+        awaitBytes(before + 1); // a rate needs at least one response
         long moved = bytes.sum() - before;
         return new Rates((servers.cpuSeconds() - cpu) * 1e9 / moved, moved * 1e3 / (System.nanoTime() - start));
     }

@@ -2,6 +2,8 @@ package io.millrace.benchmarks.compare;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -27,44 +30,70 @@ import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 
-/** One or three brokers of Apache Kafka or of Millrace. Each topic has a replica on every broker. */
-final class MeasuredCluster implements Contender {
-    static final String KAFKA = "Kafka";
-    static final String MILLRACE = "Millrace";
-    /** Another version of Millrace. */
-    static final String BASELINE = "Baseline";
-
-    private final String name;
+/** A cluster of Apache Kafka or of Millrace on loopback. Each topic has a replica on every broker, up to three. Used by one thread. */
+final class MeasuredCluster implements AutoCloseable {
+    private final BrokerProgram program;
     private final int port;
     private final int brokers;
+    private final int replicas;
     private final ServerProcesses processes;
     private int topics;
 
-    MeasuredCluster(String name, Path work, int port, int brokers) throws IOException {
-        this.name = name;
+    MeasuredCluster(BrokerProgram program, int port, int brokers) throws IOException {
+        this.program = program;
         this.port = port;
         this.brokers = brokers;
-        this.processes = new ServerProcesses(work, name);
+        this.replicas = Math.min(brokers, 3);
+        this.processes = new ServerProcesses(Options.path("data"), program.name());
     }
 
     /** Returns the milliseconds from the start of the processes until a Metadata response names all brokers. */
-    double start(BrokerPrograms programs) throws Exception {
+    double start() throws Exception {
         List<List<String>> commands = new ArrayList<>();
         for (int i = 0; i < brokers; i++) {
-            var place = new BrokerPrograms.Place(processes.directory(), port, i, brokers);
-            commands.add(name.equals(KAFKA) ? programs.kafka(place) : programs.millrace(place));
+            requireFree(port + i);
+            commands.add(program.command(place(i)));
         }
         long start = System.nanoTime();
         for (int i = 0; i < brokers; i++) {
             processes.start(commands.get(i));
-            int started = i + 1;
-            if (!name.equals(KAFKA) || started == brokers) {
-                processes.await(
-                        "the start of " + name,
-                        () -> metadata(port, List.of()).brokers().size() == started);
+            if (!program.isKafka() || i + 1 == brokers) {
+                awaitBrokers(port, i + 1);
             }
         }
         return (System.nanoTime() - start) / 1e6;
+    }
+
+    /** Starts a killed broker again, and waits until it serves. */
+    void restart(int broker) throws Exception {
+        processes.restart(broker);
+        awaitBrokers(port + broker, brokers);
+    }
+
+    private void awaitBrokers(int askedPort, int count) throws Exception {
+        processes.await(
+                "the start of " + name(),
+                () -> metadata(askedPort, List.of()).brokers().size() == count);
+    }
+
+    /** Otherwise the load would go to a server that this benchmark has not started. */
+    private static void requireFree(int port) throws IOException {
+        try (var socket = new ServerSocket()) {
+            socket.bind(WireConnection.address(port));
+        } catch (BindException e) {
+            throw new IOException(
+                    "Cannot listen on port " + port + ": " + e.getMessage() + ". Choose other ports with --port", e);
+        }
+    }
+
+    BrokerProgram.Place place(int broker) {
+        return new BrokerProgram.Place(processes.directory(), port, broker, brokers);
+    }
+
+    String bootstrapServers() {
+        return IntStream.range(0, brokers)
+                .mapToObj(i -> "127.0.0.1:" + (port + i))
+                .collect(Collectors.joining(","));
     }
 
     private static MetadataResponseData metadata(int brokerPort, List<MetadataRequestTopic> topics) throws IOException {
@@ -76,15 +105,15 @@ final class MeasuredCluster implements Contender {
         }
     }
 
-    @Override
-    public LoadTopic createTopic(int partitions, boolean durable) throws Exception {
+    /** @param durable whether a record is flushed before it is acknowledged */
+    LoadTopic createTopic(int partitions, boolean durable) throws Exception {
         var topic = new CreatableTopic()
                 .setName("load" + ++topics + "x")
                 .setNumPartitions(partitions)
-                .setReplicationFactor((short) brokers);
+                .setReplicationFactor((short) replicas);
         var configs =
                 new HashMap<>(Map.of("file.delete.delay.ms", "0", "min.insync.replicas", brokers > 1 ? "2" : "1"));
-        if (!name.equals(KAFKA)) {
+        if (!program.isKafka()) {
             configs.put("durability", durable ? "disk" : "memory");
         } else if (durable) {
             configs.put("flush.messages", "1");
@@ -115,10 +144,10 @@ final class MeasuredCluster implements Contender {
         MetadataResponseData metadata = metadata(port, List.of(new MetadataRequestTopic().setName(topic)));
         return new LoadTopic(
                 topic,
-                brokers,
+                replicas,
                 metadata.topics().find(topic).partitions().stream()
                         .filter(partition -> partition.leaderId() >= 0
-                                && partition.isrNodes().size() == brokers)
+                                && partition.isrNodes().size() == replicas)
                         .sorted(Comparator.comparingInt(MetadataResponsePartition::partitionIndex))
                         .map(partition ->
                                 metadata.brokers().find(partition.leaderId()).port())
@@ -149,8 +178,8 @@ final class MeasuredCluster implements Contender {
         return served == partitions && topic.partitions() == partitions;
     }
 
-    @Override
-    public void deleteTopic(LoadTopic topic) throws Exception {
+    /** Returns when the topic's files are deleted, so that they do not affect the next measurement. */
+    void deleteTopic(LoadTopic topic) throws Exception {
         try (var connection = connect()) {
             var request = new DeleteTopicsRequestData()
                     .setTopicNames(List.of(topic.name()))
@@ -169,18 +198,11 @@ final class MeasuredCluster implements Contender {
         });
     }
 
-    @Override
-    public boolean deliversRecords() {
-        return true;
+    String name() {
+        return program.name();
     }
 
-    @Override
-    public String name() {
-        return name;
-    }
-
-    @Override
-    public ServerProcesses processes() {
+    ServerProcesses processes() {
         return processes;
     }
 

@@ -8,30 +8,30 @@ import java.util.function.ObjDoubleConsumer;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/** The loads that {@link Comparison} puts on each contender. */
+/** The loads that {@link Comparison} puts on each cluster. */
 final class Measurements {
     private static final String CPU = "CPU-s per GB";
     private static final int PARTITIONS = 16;
-    private static final long FETCHED_BYTES = 1_000_000_000;
+    private static final long FETCHED_BYTES_MAX = 1_000_000_000;
     private static final Duration SETTLING = Duration.ofMillis(300);
 
     interface Load {
         /** Reports each figure with its unit. */
-        void run(Contender servers, LoadTopic topic, ObjDoubleConsumer<String> figures) throws Exception;
+        void run(MeasuredCluster servers, LoadTopic topic, ObjDoubleConsumer<String> figures) throws Exception;
     }
 
-    record Point(String name, int partitions, boolean durable, Load load, int uncountedFactor) {
-        Point(String name, int partitions, boolean durable, Load load) {
-            this(name, partitions, durable, load, 1);
+    record Point(String name, boolean durable, Load load, int uncountedFactor) {
+        Point(String name, boolean durable, Load load) {
+            this(name, durable, load, 1);
         }
 
         /** For a load with few requests per broker and round. The compilers would take a tenth or more of the CPU in the rounds that count. */
         Point warmedLonger(int factor) {
-            return new Point(name, partitions, durable, load, factor);
+            return new Point(name, durable, load, factor);
         }
 
-        void measure(Contender servers, ObjDoubleConsumer<String> figures) throws Exception {
-            LoadTopic topic = servers.createTopic(partitions, durable);
+        void measure(MeasuredCluster servers, ObjDoubleConsumer<String> figures) throws Exception {
+            LoadTopic topic = servers.createTopic(PARTITIONS, durable);
             ServerProcesses.run("sync");
             load.run(servers, topic, figures);
             servers.deleteTopic(topic);
@@ -48,39 +48,25 @@ final class Measurements {
 
     List<Point> ofOneBroker() {
         return List.of(
-                new Point("10,000 records/s, `memory`", PARTITIONS, false, this::deliver),
-                new Point("10,000 records/s, `disk`", PARTITIONS, true, this::deliver),
-                new Point("16 KB batches, `disk`", PARTITIONS, true, flushed(ProduceLoad.USUAL)).warmedLonger(4),
-                new Point("1 MB batches, `disk`", PARTITIONS, true, flushed(ProduceLoad.LARGE_BATCHES)).warmedLonger(4),
-                new Point("16 KB batches, `memory`", PARTITIONS, false, burst(ProduceLoad.USUAL)),
-                new Point(
-                        "16 KB batches of 100-byte records, `memory`",
-                        PARTITIONS,
-                        false,
-                        burst(ProduceLoad.SMALL_RECORDS)),
-                new Point(
-                        "16 KB batches, shared partitions, `memory`",
-                        PARTITIONS,
-                        false,
-                        burst(ProduceLoad.SHARED_PARTITIONS)),
-                new Point("16 KB batches, one partition, `memory`", 1, false, burst(ProduceLoad.USUAL)),
-                new Point("1 MB batches, `memory`", PARTITIONS, false, burst(ProduceLoad.LARGE_BATCHES)),
-                new Point(
-                        "1 MB batches, lasting load, `memory`", PARTITIONS, false, lasting(ProduceLoad.LARGE_BATCHES)),
-                new Point("Fetch from the page cache", PARTITIONS, false, this::fetch));
+                new Point("10,000 records/s, `memory`", false, this::deliver),
+                new Point("10,000 records/s, `disk`", true, this::deliver),
+                new Point("16 KB batches, `disk`", true, flushed(ProduceLoad.USUAL)).warmedLonger(4),
+                new Point("1 MB batches, `disk`", true, flushed(ProduceLoad.LARGE_BATCHES)).warmedLonger(4),
+                new Point("16 KB batches, `memory`", false, burst(ProduceLoad.USUAL)),
+                new Point("1 MB batches, `memory`", false, burst(ProduceLoad.LARGE_BATCHES)),
+                new Point("Fetch from the page cache", false, this::fetch));
     }
 
     List<Point> ofThreeBrokers() {
         return List.of(
-                new Point("Three brokers, 16 KB batches, `memory`", PARTITIONS, false, burst(ProduceLoad.USUAL))
-                        .warmedLonger(4),
-                new Point("Three brokers, 1 MB batches, `memory`", PARTITIONS, false, burst(ProduceLoad.LARGE_BATCHES))
+                new Point("Three brokers, 16 KB batches, `memory`", false, burst(ProduceLoad.USUAL)).warmedLonger(4),
+                new Point("Three brokers, 1 MB batches, `memory`", false, burst(ProduceLoad.LARGE_BATCHES))
                         .warmedLonger(10));
     }
 
     /** Sends many small requests, so that the servers' code is compiled. */
     static Point warmUp(Duration time) {
-        return new Point("Warm-up", PARTITIONS, false, (servers, topic, _) -> {
+        return new Point("Warm-up", false, (servers, topic, _) -> {
             try (LoadThreads threads = new ProduceLoad(2, 1024, 5, true).start(topic, new Recorder(1))) {
                 threads.measure(servers.processes(), time);
             }
@@ -88,21 +74,16 @@ final class Measurements {
     }
 
     private Load flushed(ProduceLoad load) {
-        return produce(load, period, () -> Long.MAX_VALUE);
+        return produce(load, () -> Long.MAX_VALUE);
     }
 
     /** Ends before write-back. In a fixed time only the faster servers would reach that, and their tail latency would look worse. */
     private Load burst(ProduceLoad load) {
-        return produce(load, period, FullPageCache::burstBytes);
-    }
-
-    /** Every server gets the same bytes, and so the same write-back. */
-    private Load lasting(ProduceLoad load) {
-        return produce(load, LoadThreads.NO_TIME_LIMIT, FullPageCache::lastingBytes);
+        return produce(load, FullPageCache::burstBytes);
     }
 
     /** @param writtenBytesMax of all replicas together */
-    private Load produce(ProduceLoad load, Duration timeMax, Callable<Long> writtenBytesMax) {
+    private Load produce(ProduceLoad load, Callable<Long> writtenBytesMax) {
         return (servers, topic, figures) -> {
             var latenciesNanos = new Recorder(3);
             LoadThreads.Rates rates;
@@ -112,7 +93,7 @@ final class Measurements {
                 long bytesMax = writtenBytesMax.call() / topic.replicas();
                 threads.await(SETTLING, bytesMax / 4);
                 latenciesNanos.reset();
-                rates = threads.measure(servers.processes(), timeMax, bytesMax);
+                rates = threads.measure(servers.processes(), period, bytesMax);
                 measuredNanos = latenciesNanos.getIntervalHistogram();
             }
             // After the load, which would go on while output to a file waits for write-back.
@@ -124,21 +105,17 @@ final class Measurements {
         };
     }
 
-    private void fetch(Contender servers, LoadTopic topic, ObjDoubleConsumer<String> figures) throws Exception {
+    /** The topic has 1 GB, or less for a measurement of less than a second. */
+    private void fetch(MeasuredCluster servers, LoadTopic topic, ObjDoubleConsumer<String> figures) throws Exception {
+        long bytes = Math.min(FETCHED_BYTES_MAX, FETCHED_BYTES_MAX * period.toMillis() / 1000);
         try (LoadThreads threads = ProduceLoad.USUAL.start(topic, new Recorder(1))) {
-            threads.awaitBytes(servers.deliversRecords() ? FETCHED_BYTES : 0);
+            threads.awaitBytes(bytes);
         }
         ServerProcesses.run("sync");
-        for (int consumers : List.of(1, 4)) {
-            try (var threads = new LoadThreads()) {
-                for (int i = 0; i < consumers; i++) {
-                    threads.start(() -> consumeRepeatedly(topic, threads));
-                }
-                threads.awaitBytes(2 * FETCHED_BYTES);
-                figures.accept(
-                        CPU + (consumers == 1 ? ", 1 consumer" : ", 4 consumers"),
-                        threads.measure(servers.processes(), period).cpuSecondsPerGb());
-            }
+        try (var threads = new LoadThreads()) {
+            threads.start(() -> consumeRepeatedly(topic, threads));
+            threads.awaitBytes(2 * bytes);
+            figures.accept(CPU, threads.measure(servers.processes(), period).cpuSecondsPerGb());
         }
     }
 
@@ -151,9 +128,9 @@ final class Measurements {
     }
 
     /** Takes longer than other loads, so that it meets the work that a broker does only every few seconds. */
-    private void deliver(Contender servers, LoadTopic topic, ObjDoubleConsumer<String> figures) throws Exception {
+    private void deliver(MeasuredCluster servers, LoadTopic topic, ObjDoubleConsumer<String> figures) throws Exception {
         try (var _ = pageCache.fillForSlowLoad()) {
-            Histogram latenciesNanos = new DeliveryLoad(topic, period.multipliedBy(4)).run(servers.deliversRecords());
+            Histogram latenciesNanos = new DeliveryLoad(topic, period.multipliedBy(4)).run();
             figures.accept("delivery p99, ms", latenciesNanos.getValueAtPercentile(99) / 1e6);
         }
     }

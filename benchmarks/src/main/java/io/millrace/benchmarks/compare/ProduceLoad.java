@@ -26,13 +26,11 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * @param sharesPartitions whether each connection writes to all partitions. Otherwise each has its own, if there are enough
  */
 record ProduceLoad(int recordsPerBatch, int recordBytes, int inFlight, boolean sharesPartitions) {
-    static final short VERSION = 11;
+    private static final short VERSION = 11;
     static final ProduceLoad USUAL = new ProduceLoad(15, 1024, 5, false);
-    static final ProduceLoad SHARED_PARTITIONS = new ProduceLoad(15, 1024, 5, true);
-    static final ProduceLoad SMALL_RECORDS = new ProduceLoad(148, 100, 5, false);
     static final ProduceLoad LARGE_BATCHES = new ProduceLoad(1000, 1024, 2, false);
 
-    MemoryRecords batch() {
+    private MemoryRecords batch() {
         Random random = new Random(1);
         SimpleRecord[] records = new SimpleRecord[recordsPerBatch];
         long nowMs = System.currentTimeMillis();

@@ -33,6 +33,10 @@ final class ResultTable {
         System.err.printf("%-9s %8s  %s%n", column, rounded(value, 3), row);
     }
 
+    boolean isEmpty() {
+        return rows.isEmpty();
+    }
+
     String markdown() {
         var text = new StringBuilder("|");
         columns.forEach(column -> text.append(" | ").append(column));

@@ -11,11 +11,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.utils.Utils;
 
-/** The processes of one contender, with a directory that is deleted when they end. */
+/** The processes of one cluster, with a directory that is deleted when they end. */
 final class ServerProcesses implements AutoCloseable {
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
 
     private final Path directory;
+    private final List<ProcessBuilder> commands = new ArrayList<>();
     private final List<Process> running = new ArrayList<>();
 
     ServerProcesses(Path parent, String name) throws IOException {
@@ -41,11 +42,20 @@ final class ServerProcesses implements AutoCloseable {
     }
 
     void start(List<String> command) throws IOException {
-        running.add(new ProcessBuilder(command)
+        commands.add(new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        directory.resolve("output").toFile()))
-                .start());
+                        directory.resolve("output").toFile())));
+        running.add(commands.getLast().start());
+    }
+
+    /** Sends SIGKILL, and waits for the end of the process. {@link #await} fails until it is restarted. */
+    void kill(int index) {
+        running.get(index).destroyForcibly().onExit().join();
+    }
+
+    void restart(int index) throws IOException {
+        running.set(index, commands.get(index).start());
     }
 
     /** Polls a condition. A connection that fails counts as false. */

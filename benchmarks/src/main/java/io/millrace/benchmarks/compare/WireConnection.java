@@ -6,7 +6,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.channels.SocketChannel;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.ResponseHeaderData;
@@ -27,7 +26,7 @@ final class WireConnection implements AutoCloseable {
     }
 
     /** Returns a buffer of at least this size that starts at a cache line, as those of the broker do. */
-    static ByteBuffer receiveBuffer(int bytes) {
+    private static ByteBuffer receiveBuffer(int bytes) {
         int cacheLineBytes = 64;
         return ByteBuffer.allocateDirect(bytes + 2 * cacheLineBytes).alignedSlice(cacheLineBytes);
     }
@@ -42,16 +41,7 @@ final class WireConnection implements AutoCloseable {
                 .setRequestApiKey(body.apiKey())
                 .setRequestApiVersion(version)
                 .setClientId("benchmark");
-        return frame(header, ApiKeys.forId(body.apiKey()).requestHeaderVersion(version), body, version);
-    }
-
-    /** Encodes a response with its size field. */
-    static ByteBuffer response(ApiMessage body, short version) {
-        return frame(
-                new ResponseHeaderData(), ApiKeys.forId(body.apiKey()).responseHeaderVersion(version), body, version);
-    }
-
-    private static ByteBuffer frame(ApiMessage header, short headerVersion, ApiMessage body, short version) {
+        short headerVersion = ApiKeys.forId(body.apiKey()).requestHeaderVersion(version);
         ByteBuffer bytes = RequestUtils.serialize(header, headerVersion, body, version);
         return ByteBuffer.allocate(Integer.BYTES + bytes.remaining())
                 .putInt(bytes.remaining())
@@ -75,17 +65,6 @@ final class WireConnection implements AutoCloseable {
         }
     }
 
-    /** Sends frames from a file, with sendfile. */
-    void send(FileChannel file, long from, long bytes) throws IOException {
-        transfer(file, from, bytes, socket);
-    }
-
-    static void transfer(FileChannel file, long from, long bytes, SocketChannel to) throws IOException {
-        for (long sent = 0; sent < bytes; ) {
-            sent += file.transferTo(from + sent, bytes - sent, to);
-        }
-    }
-
     /** Fills a response. Its records are valid until the next call. */
     <T extends ApiMessage> T receive(T response, short version) throws IOException {
         var frame = new ByteBufferAccessor(receiveFrame());
@@ -94,7 +73,7 @@ final class WireConnection implements AutoCloseable {
         return response;
     }
 
-    ByteBuffer receiveFrame() throws IOException {
+    private ByteBuffer receiveFrame() throws IOException {
         await(Integer.BYTES);
         int size = received.getInt();
         await(size);

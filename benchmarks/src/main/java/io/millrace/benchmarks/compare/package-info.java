@@ -1,7 +1,4 @@
-/**
- * Measures whole brokers over their sockets. {@link io.millrace.benchmarks.compare.Comparison} puts the same loads on Apache Kafka, on Millrace and on
- * a minimal server that shows the machine's floor. {@link io.millrace.benchmarks.compare.Growth} measures Millrace at one and ten times a usual size.
- */
+/** Measures whole brokers over their sockets. See benchmarks/README.md. */
 @NullMarked
 package io.millrace.benchmarks.compare;
 

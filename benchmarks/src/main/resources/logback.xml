@@ -1,8 +1,8 @@
-<!-- Logging of the benchmark programs: warnings and errors, to stderr. -->
+<!-- Logs only errors, to stderr. Kafka's clients would warn about each broker that a benchmark kills. -->
 <configuration>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder><pattern>%d %level %msg%n</pattern></encoder>
   </appender>
-  <root level="WARN"><appender-ref ref="stderr"/></root>
+  <root level="ERROR"><appender-ref ref="stderr"/></root>
 </configuration>

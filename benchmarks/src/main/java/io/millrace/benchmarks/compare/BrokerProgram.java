@@ -10,12 +10,19 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Configures brokers of Apache Kafka and of Millrace, and returns the commands that start them.
+ * Configures brokers of Apache Kafka or of one version of Millrace, and returns the commands that start them. Every benchmark starts its brokers so.
  *
+ * @param name the column in a table of results
  * @param root a built clone
+ * @param tls whether a single broker of Millrace has a second listener with TLS
  */
-record BrokerPrograms(Path root) {
+record BrokerProgram(String name, Path root, boolean tls) {
+    /** Ports that a cluster may use: one for each broker, one for each of Kafka's controllers, and one for TLS. */
+    static final int PORTS = 10;
+
     private static final int CONTROLLER_PORT_DISTANCE = 5;
+    private static final String KAFKA = "Kafka";
+    private static final String MILLRACE = "Millrace";
 
     /** One broker of a cluster whose ports follow each other. */
     record Place(Path directory, int firstPort, int index, int brokers) {
@@ -23,17 +30,54 @@ record BrokerPrograms(Path root) {
             return firstPort + index;
         }
 
+        int tlsPort() {
+            return firstPort + PORTS - 1;
+        }
+
         Path data() {
             return directory.resolve("data-" + index);
         }
     }
 
-    List<String> millrace(Place place) {
-        var command = new ArrayList<>(List.of(
-                root.resolve("packages/distribution/target/millrace/bin/millrace")
-                        .toString(),
-                "start"));
-        command.addAll(List.of("--data", place.data().toString(), "--listen", "127.0.0.1:" + place.port()));
+    static BrokerProgram millrace(boolean tls) {
+        return new BrokerProgram(MILLRACE, Options.path("clone"), tls);
+    }
+
+    /** Returns the programs that --servers and --baseline select. */
+    static List<BrokerProgram> selected() {
+        var all = new ArrayList<>(List.of(new BrokerProgram(KAFKA, Options.path("clone"), false), millrace(false)));
+        if (!Options.text("baseline").isEmpty()) {
+            all.add(new BrokerProgram("Baseline", Options.path("baseline"), false));
+        }
+        return all.stream()
+                .filter(program -> Options.selects("servers", program.name))
+                .toList();
+    }
+
+    /** Returns a table with a column for each program, and with the ratios of Millrace to the others. */
+    static ResultTable table(List<BrokerProgram> programs) {
+        List<String> names = programs.stream().map(BrokerProgram::name).toList();
+        return new ResultTable(
+                names,
+                names.stream()
+                        .filter(name -> names.contains(MILLRACE) && !name.equals(MILLRACE))
+                        .map(name -> new ResultTable.Ratio(MILLRACE, name))
+                        .toList());
+    }
+
+    boolean isKafka() {
+        return name.equals(KAFKA);
+    }
+
+    /** Prepares a new broker, and returns the command that starts and restarts it. */
+    List<String> command(Place place) throws IOException, InterruptedException {
+        return isKafka() ? kafkaCommand(place) : millraceCommand(place);
+    }
+
+    private List<String> millraceCommand(Place place) {
+        String listeners = "PLAINTEXT://127.0.0.1:" + place.port() + (tls ? ",SSL://127.0.0.1:" + place.tlsPort() : "");
+        var command = new ArrayList<>(List.of(root.resolve("millrace").toString(), "start"));
+        command.addAll(List.of("--data", place.data().toString(), "--listen", listeners));
         if (place.index() > 0) {
             command.addAll(List.of("--join", "127.0.0.1:" + place.firstPort()));
         }
@@ -41,7 +85,7 @@ record BrokerPrograms(Path root) {
     }
 
     /** Kafka has its default settings and the JVM options of its start script. It only deletes the files of topics sooner. */
-    List<String> kafka(Place place) throws IOException, InterruptedException {
+    private List<String> kafkaCommand(Place place) throws IOException, InterruptedException {
         String voters = IntStream.range(0, place.brokers())
                 .mapToObj(id -> id + "@127.0.0.1:" + (place.firstPort() + CONTROLLER_PORT_DISTANCE + id))
                 .collect(Collectors.joining(","));

@@ -1,0 +1,23 @@
+package io.millrace.benchmarks.compare;
+
+/** Runs a benchmark of whole brokers, and prints its table. Started by benchmarks/run. */
+public final class Main {
+    private Main() {}
+
+    /** Takes the name of the benchmark. */
+    public static void main(String[] args) throws Exception {
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+        ResultTable results = switch (args[0]) {
+            case "beside-kafka" -> new Comparison().run();
+            case "growth" -> new Growth().run();
+            case "failover" -> new Failover().run();
+            default -> throw new IllegalArgumentException("Unknown benchmark '" + args[0] + "'");
+        };
+        if (results.isEmpty()) {
+            throw new IllegalArgumentException("Nothing was measured. Check --loads, --servers and --rounds");
+        }
+        System.out.print(results.markdown());
+    }
+}

@@ -1,0 +1,44 @@
+package io.millrace.benchmarks.compare;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/** Reads the options of benchmarks/run. The script has their defaults, and passes all values as system properties. */
+final class Options {
+    private Options() {}
+
+    static String text(String option) {
+        return Objects.requireNonNull(
+                System.getProperty("benchmark." + option),
+                "--" + option + " is not set. Start this program with benchmarks/run");
+    }
+
+    static Path path(String option) {
+        return Path.of(text(option)).toAbsolutePath();
+    }
+
+    static int number(String option) {
+        return Integer.parseInt(matching(option, "\\d{1,9}", "a whole number"));
+    }
+
+    static Duration seconds(String option) {
+        double seconds = Double.parseDouble(matching(option, "\\d+(\\.\\d+)?", "a number of seconds"));
+        return Duration.ofMillis(Math.round(seconds * 1000));
+    }
+
+    /** Returns whether the option's regular expression occurs in a name. */
+    static boolean selects(String option, String name) {
+        return Pattern.compile(text(option)).matcher(name).find();
+    }
+
+    /** Returns the value, if it matches a regular expression. */
+    static String matching(String option, String pattern, String description) {
+        String value = text(option);
+        if (!value.matches(pattern)) {
+            throw new IllegalArgumentException("--" + option + " must be " + description + ", not '" + value + "'");
+        }
+        return value;
+    }
+}

@@ -129,12 +129,8 @@ final class ApacheKafkaProgram implements BrokerProgram {
     }
 
     private static List<String> javaCommand(String logging) {
-        return List.of(
-                Checkout.java(),
+        return Checkout.quickJava(
                 "-Xmx512m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
                 logging,
                 "-cp",
                 Checkout.classpath("apache-kafka") + File.pathSeparator + Checkout.testClasses());
@@ -154,6 +150,9 @@ final class ApacheKafkaProgram implements BrokerProgram {
     private static final String LOG_CONFIGURATION = """
             <Configuration><Appenders>
             <Console name="out"><PatternLayout pattern="[%d] %p %m (%c)%n"/></Console>
-            </Appenders><Loggers><Root level="INFO"><AppenderRef ref="out"/></Root></Loggers></Configuration>
+            </Appenders><Loggers>
+            <Logger name="kafka.server.KafkaRaftServer" level="INFO"/>
+            <Root level="WARN"><AppenderRef ref="out"/></Root>
+            </Loggers></Configuration>
             """;
 }

@@ -5,6 +5,8 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Paths of the source tree and of build results. */
 public final class Checkout {
@@ -43,6 +45,20 @@ public final class Checkout {
             throw new UncheckedIOException(
                     "Cannot read the class path " + file + ". Create it with: mvn package -DskipTests", e);
         }
+    }
+
+    /** Returns a {@code java} command for Apache Kafka or its clients, with these arguments after the options for a cheap start. */
+    public static List<String> quickJava(String... arguments) {
+        var command = new ArrayList<>(List.of(
+                java(),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:-UsePerfData",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote",
+                "--enable-native-access=ALL-UNNAMED"));
+        command.addAll(List.of(arguments));
+        return command;
     }
 
     /** Returns the path of the {@code java} command that runs this test. */

@@ -29,6 +29,8 @@ public final class StartedBroker implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
     private static final int RECENT_LINES = 25;
+    private static final Path ON_DISK = Checkout.moduleTarget().resolve("brokers");
+    private static final Path IN_MEMORY = Path.of("/dev/shm");
     /** Matches before each line that does not belong to the stack trace of the line above. */
     private static final Pattern LOG_ENTRY_START =
             Pattern.compile("\\n(?!\\s|Caused by: |[a-z]\\w*(\\.[\\w$]+)+(Exception|Error)\\b)");
@@ -62,7 +64,7 @@ public final class StartedBroker implements AutoCloseable {
 
     /** As {@link #start(String, Map)}, on another host. */
     public static StartedBroker start(Host host, String name, Map<String, String> settings) {
-        return start(BrokerProgram.underTest(), host, name, settings);
+        return started(prepared(BrokerProgram.underTest(), host, ON_DISK, name, settings));
     }
 
     /** As {@link #start(String, Map)}, but returns at once, even if the start is going to fail. */
@@ -72,14 +74,14 @@ public final class StartedBroker implements AutoCloseable {
 
     /** As {@link #launch(String, Map)}, on another host. */
     public static StartedBroker launch(Host host, String name, Map<String, String> settings) {
-        var broker = prepared(BrokerProgram.underTest(), host, name, settings);
+        var broker = prepared(BrokerProgram.underTest(), host, ON_DISK, name, settings);
         broker.launch();
         return broker;
     }
 
     /** As {@link #launch(String, Map)}, with an existing data directory, which is moved to the broker's folder. */
     public static StartedBroker launchOn(Path data, String name, Map<String, String> settings) {
-        var broker = prepared(BrokerProgram.underTest(), Host.LOCAL, name, settings);
+        var broker = prepared(BrokerProgram.underTest(), Host.LOCAL, ON_DISK, name, settings);
         try {
             Files.move(data, broker.home.resolve("data"));
         } catch (IOException e) {
@@ -91,10 +93,19 @@ public final class StartedBroker implements AutoCloseable {
 
     /** Starts Apache Kafka, independent of the program under test. */
     public static StartedBroker startOracle(String name, Map<String, String> settings) {
+        return startOracle(ON_DISK, name, settings);
+    }
+
+    /** As {@link #startOracle}, with the files in memory if there is room. Apache Kafka flushes several files for each new partition. */
+    public static StartedBroker startOracleInMemory(String name, Map<String, String> settings) {
+        return startOracle(IN_MEMORY.toFile().getUsableSpace() > 2L << 30 ? IN_MEMORY : ON_DISK, name, settings);
+    }
+
+    private static StartedBroker startOracle(Path folder, String name, Map<String, String> settings) {
         var all = new HashMap<>(settings);
         // On a busy machine the controller would fence its only broker.
         all.putIfAbsent("broker.session.timeout.ms", "600000");
-        return start(new ApacheKafkaProgram(), Host.LOCAL, name, all);
+        return started(prepared(new ApacheKafkaProgram(), Host.LOCAL, folder, name, all));
     }
 
     /** Starts one more broker in the cluster of this Apache Kafka node, with the same settings. */
@@ -104,8 +115,7 @@ public final class StartedBroker implements AutoCloseable {
         return startOracle(name, all);
     }
 
-    private static StartedBroker start(BrokerProgram program, Host host, String name, Map<String, String> settings) {
-        var broker = prepared(program, host, name, settings);
+    private static StartedBroker started(StartedBroker broker) {
         try {
             broker.startAgain();
             return broker;
@@ -115,9 +125,10 @@ public final class StartedBroker implements AutoCloseable {
         }
     }
 
-    private static StartedBroker prepared(BrokerProgram program, Host host, String name, Map<String, String> settings) {
+    private static StartedBroker prepared(
+            BrokerProgram program, Host host, Path folder, String name, Map<String, String> settings) {
         try {
-            var brokers = Files.createDirectories(Checkout.moduleTarget().resolve("brokers"));
+            var brokers = Files.createDirectories(folder);
             var broker = new StartedBroker(program, host, Files.createTempDirectory(brokers, name + "-"), settings);
             BrokerLogCheck.started(broker);
             return broker;
@@ -360,7 +371,9 @@ public final class StartedBroker implements AutoCloseable {
     /** Stops the broker, checks its log and deletes its files. The files are kept if the check fails. */
     @Override
     public void close() {
-        if (isAlive()) {
+        if (program instanceof ApacheKafkaProgram) {
+            killIfAlive(); // its shutdown is not under test, and flushes every partition
+        } else if (isAlive()) {
             stop();
         }
         assertNoUnexpectedFailure();

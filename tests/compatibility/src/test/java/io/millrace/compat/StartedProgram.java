@@ -26,12 +26,8 @@ public final class StartedProgram implements AutoCloseable {
 
     /** Starts a main class with the given class path, in a JVM configured for a short start and little memory. */
     public static StartedProgram java(Path log, String classpath, String main, List<String> arguments) {
-        var command = new ArrayList<>(List.of(
-                Checkout.java(),
+        var command = new ArrayList<>(Checkout.quickJava(
                 "-Xmx192m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
                 "-Dcompat.log=" + System.getProperty("compat.log", "WARN"),
                 "-Dlog4j2.level=" + System.getProperty("compat.log", "WARN"),
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=" + System.getProperty("compat.log", "WARN"),

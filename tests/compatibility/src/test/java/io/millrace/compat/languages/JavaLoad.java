@@ -80,15 +80,12 @@ final class JavaLoad {
         try (var out = Files.newBufferedWriter(file)) {
             properties.store(out, null);
         }
-        var command = ForkedCommand.of(
-                        Checkout.java(),
+        var command = ForkedCommand.of(Checkout.quickJava(
                         "-Xmx96m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
                         "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
                         JavaLoadProgram.class.getName(),
                         file.toString(),
-                        topic)
+                        topic))
                 .environment("CLASSPATH", classpath);
         return new Load.OfDriver(new Driver.Member(command.start()));
     }

@@ -56,6 +56,7 @@ final class Node {
     }
 
     static Driver driver(String client, String bootstrap) {
-        return new Driver(List.of("node", "driver.js", client), home(), bootstrap);
+        var cache = "NODE_COMPILE_CACHE=" + home().resolve("compile-cache");
+        return new Driver(List.of("env", cache, "node", "driver.js", client), home(), bootstrap);
     }
 }

@@ -19,17 +19,13 @@ final class OldJavaIT {
     @ValueSource(strings = {"old-client-2.1", "old-client-3.9"})
     void oldClientProducesConsumesAndAdministers(String client) {
         var classpath = Checkout.moduleTarget().resolve("test-classes") + ":" + Checkout.classpath(client);
-        var result = ForkedCommand.of(
-                        Checkout.java(),
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
+        var result = ForkedCommand.of(Checkout.quickJava(
                         "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-                        "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         classpath,
                         OldClientProgram.class.getName(),
                         BROKER.bootstrap(),
-                        BrokerUnderTest.unique(client))
+                        BrokerUnderTest.unique(client)))
                 .timeout(Duration.ofSeconds(150))
                 .run()
                 .assertSucceeded();

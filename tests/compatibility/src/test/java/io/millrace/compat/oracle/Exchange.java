@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
@@ -234,7 +235,7 @@ final class Exchange implements AutoCloseable {
                 awaitLeadersAnswer(topic, partitions);
                 return;
             }
-            pause();
+            pause(end);
         }
         throw new AssertionError("Topic " + topic + " still has partitions without a leader");
     }
@@ -263,7 +264,7 @@ final class Exchange implements AutoCloseable {
             if (metadata(topic).errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
                 return;
             }
-            pause();
+            pause(end);
         }
         throw new AssertionError("Topic " + topic + " has not been deleted");
     }
@@ -314,7 +315,7 @@ final class Exchange implements AutoCloseable {
             if (answer.errorCode() == 0) {
                 return answer.baseOffset();
             }
-            pause();
+            pause(end);
         }
         throw new AssertionError("Cannot append to " + topic + "-" + partition);
     }
@@ -327,7 +328,7 @@ final class Exchange implements AutoCloseable {
             if (condition.holds(response)) {
                 return response;
             }
-            pause();
+            pause(end);
         }
         throw new AssertionError("No response to " + key + " satisfied the condition within " + JavaClients.LIMIT);
     }
@@ -340,8 +341,9 @@ final class Exchange implements AutoCloseable {
         return System.nanoTime() + JavaClients.LIMIT.toNanos();
     }
 
-    private static void pause() {
-        java.util.concurrent.locks.LockSupport.parkNanos(20_000_000);
+    /** Pauses for a third of the time waited so far, so that short waits end soon and long ones cost the broker little. */
+    private static void pause(long end) {
+        LockSupport.parkNanos(Math.clamp((deadline() - end) / 3, 2_000_000, 200_000_000));
     }
 
     @Override

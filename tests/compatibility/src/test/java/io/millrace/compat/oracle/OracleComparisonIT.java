@@ -54,7 +54,7 @@ final class OracleComparisonIT {
             Map.entry("group.streams.assignment.interval.ms", "0"),
             Map.entry("group.streams.assignor.offload.enable", "false"));
 
-    private final StartedBroker oracle = StartedBroker.startOracle("oracle", SETTINGS);
+    private final StartedBroker oracle = StartedBroker.startOracleInMemory("oracle", SETTINGS);
     private final StartedBroker broker = StartedBroker.start("compared", SETTINGS);
 
     /** Runs scenarios on Apache Kafka while the test's thread runs them on the broker under test. */

@@ -1,49 +1,73 @@
 package io.millrace.compat;
 
-import java.nio.file.Path;
+import java.io.File;
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedDeque;
 
-/** Runs Apache Kafka's command line tools. They share a class data archive, because loading classes takes most of their time. */
-public final class KafkaTool {
-    private static final Path ARCHIVE = createArchive();
+/**
+ * A call of one of Apache Kafka's command line tools. It runs in a {@link KafkaToolProgram} that earlier calls have used, because loading
+ * classes takes most of a tool's time.
+ */
+public record KafkaTool(String mainClass, List<String> arguments, String input) {
+    private static final Deque<Jvm> IDLE = new ConcurrentLinkedDeque<>();
 
-    private KafkaTool() {}
-
-    public static ForkedCommand command(String mainClass, String... arguments) {
+    public static KafkaTool command(String mainClass, String... arguments) {
         return command(mainClass, List.of(arguments));
     }
 
-    public static ForkedCommand command(String mainClass, List<String> arguments) {
-        return java("-XX:SharedArchiveFile=" + ARCHIVE, mainClass, arguments);
+    public static KafkaTool command(String mainClass, List<String> arguments) {
+        return new KafkaTool(mainClass, arguments, "");
     }
 
-    private static Path createArchive() {
-        Path archive = Checkout.moduleTarget().resolve("kafka-tools.jsa");
-        try (var broker = StartedBroker.start("kafka-tools", Map.of())) {
-            var arguments = List.of("--bootstrap-server", broker.bootstrap(), "--create", "--topic", "any");
-            java("-XX:ArchiveClassesAtExit=" + archive, "org.apache.kafka.tools.TopicCommand", arguments)
-                    .run()
-                    .assertSucceeded();
-        }
-        return archive;
+    /** Sets the standard input. */
+    public KafkaTool input(String text) {
+        return new KafkaTool(mainClass, arguments, text);
     }
 
-    private static ForkedCommand java(String archiveOption, String mainClass, List<String> arguments) {
-        var command = new ArrayList<>(List.of(
-                Checkout.java(),
-                archiveOption,
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:-UsePerfData",
-                "--enable-native-access=ALL-UNNAMED",
-                "-Dlog4j2.level=ERROR",
-                "-cp",
-                Checkout.classpath("kafka-tools"),
-                mainClass));
+    public ForkedCommand.Result run() {
+        var command = new ArrayList<>(List.of(mainClass));
         command.addAll(arguments);
-        return ForkedCommand.of(command);
+        try {
+            var idle = IDLE.poll();
+            var jvm = idle == null ? Jvm.start() : idle;
+            var result = jvm.call(command, input);
+            if (!result.timedOut()) {
+                IDLE.push(jvm);
+            }
+            return result;
+        } catch (IOException | ClassNotFoundException e) {
+            throw new IllegalStateException("The JVM of Kafka's tools did not answer " + command, e);
+        }
+    }
+
+    private record Jvm(ObjectOutputStream calls, ObjectInputStream results) {
+        static Jvm start() throws IOException {
+            var process = new ProcessBuilder(Checkout.quickJava(
+                            "-Xmx256m",
+                            "-Xlog:disable", // warnings would go to the standard output
+                            "-Dlog4j2.level=ERROR",
+                            "-cp",
+                            Checkout.classpath("kafka-tools") + File.pathSeparator + Checkout.testClasses(),
+                            KafkaToolProgram.class.getName()))
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+            return new Jvm(
+                    new ObjectOutputStream(process.getOutputStream()), new ObjectInputStream(process.getInputStream()));
+        }
+
+        ForkedCommand.Result call(List<String> command, String input) throws IOException, ClassNotFoundException {
+            calls.writeObject(command.toArray(String[]::new));
+            calls.writeObject(input);
+            calls.flush();
+            int exitCode = results.readInt();
+            var out = (String) results.readObject();
+            var err = (String) results.readObject();
+            return new ForkedCommand.Result(command, exitCode, out, err, exitCode == KafkaToolProgram.TIMED_OUT);
+        }
     }
 }

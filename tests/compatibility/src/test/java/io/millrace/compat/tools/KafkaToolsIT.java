@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs Apache Kafka's command line tools. Each call starts a JVM, as the scripts of the distribution do. */
+/** Runs Apache Kafka's command line tools. */
 final class KafkaToolsIT {
     private static final String TOPICS = "org.apache.kafka.tools.TopicCommand";
     private static final String ACLS = "org.apache.kafka.tools.AclCommand";
@@ -50,7 +50,7 @@ final class KafkaToolsIT {
         return new JavaClients(BROKER.bootstrap());
     }
 
-    private static ForkedCommand tool(String mainClass, String... options) {
+    private static KafkaTool tool(String mainClass, String... options) {
         var command = new ArrayList<>(List.of("--bootstrap-server", BROKER.bootstrap()));
 
         command.addAll(List.of(options));

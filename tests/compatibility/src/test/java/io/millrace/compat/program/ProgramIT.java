@@ -21,9 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the command of the source tree and that of the package. */
 class ProgramIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    /** The first command of an installation creates the AOT caches, which takes minutes while other tests use the processors. */
-    private static final Duration FIRST_COMMAND_TIMEOUT = Duration.ofMinutes(8);
-
     private static final String LINE = "hello\n";
 
     /** The server socket stands for a broker that accepts connections but never answers. */
@@ -59,12 +56,9 @@ class ProgramIT {
                 .run()
                 .assertSucceeded();
         String millrace = onlyFolder(directory).resolve("bin/millrace").toString();
-        ForkedCommand.of(millrace, "--version")
-                .timeout(FIRST_COMMAND_TIMEOUT)
-                .run()
-                .assertSucceeded();
+        withoutAotCache(millrace, "--version").run().assertSucceeded();
         String address = "127.0.0.1:" + FreePort.next();
-        var broker = ForkedCommand.of(
+        var broker = withoutAotCache(
                         millrace,
                         "start",
                         "--listen",
@@ -76,11 +70,11 @@ class ProgramIT {
             await().atMost(TIMEOUT)
                     .until(() ->
                             !broker.process().isAlive() || broker.outSoFar().contains(address));
-            ForkedCommand.of(millrace, "produce", "greetings", "--bootstrap", address)
+            withoutAotCache(millrace, "produce", "greetings", "--bootstrap", address)
                     .input("hello\n")
                     .run()
                     .assertSucceeded();
-            var consumed = ForkedCommand.of(millrace, "consume", "greetings", "--count", "1", "--bootstrap", address)
+            var consumed = withoutAotCache(millrace, "consume", "greetings", "--count", "1", "--bootstrap", address)
                     .run()
                     .assertSucceeded();
             assertThat(consumed.lines()).isEqualTo(List.of("hello"));
@@ -89,6 +83,11 @@ class ProgramIT {
         } finally {
             broker.process().destroyForcibly();
         }
+    }
+
+    /** Creating the cache costs ten times as much as this test. All other tests run with a cache that the same script has created. */
+    private static ForkedCommand withoutAotCache(String... command) {
+        return ForkedCommand.of(command).environment("MILLRACE_AOT", "never");
     }
 
     /** Returns the position of a process in its standard input, which is a file. */

@@ -62,7 +62,10 @@ final class ExactlyOnceIT {
         var settings = new HashMap<>(Map.of(
                 "group.initial.rebalance.delay.ms", "0",
                 "group.streams.initial.rebalance.delay.ms", "0",
-                "group.min.session.timeout.ms", session));
+                "group.min.session.timeout.ms", session,
+                "offsets.topic.num.partitions", "3",
+                "transaction.state.log.num.partitions", "3",
+                "transaction.abort.timed.out.transaction.cleanup.interval.ms", "500"));
         for (var type : List.of("consumer", "streams")) {
             settings.put("group." + type + ".min.session.timeout.ms", session);
             settings.put("group." + type + ".session.timeout.ms", session);

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ClusterFaultsIT {
     private static final int PARTITIONS = 6;
     private static final int BROKERS = Integer.getInteger("compat.campaign.brokers", 3);
-    private static final int SECONDS = Integer.getInteger("compat.campaign.seconds", 60);
+    private static final int SECONDS = Integer.getInteger("compat.campaign.seconds", 90);
     private static final long PRODUCER_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final List<String> ENABLED_FAULTS = Pattern.compile(",")
             .splitAsStream(System.getProperty("compat.campaign.faults", ""))
@@ -45,6 +45,7 @@ final class ClusterFaultsIT {
 
     private final Random random = Seed.newRandom("ClusterFaultsIT");
     private final List<String> injected = new ArrayList<>();
+    private final List<String> remainingInRound = new ArrayList<>();
 
     /** With durability=memory, records survive the loss of one machine at a time. That part takes a quarter of the campaign. */
     @ParameterizedTest
@@ -111,11 +112,18 @@ final class ClusterFaultsIT {
         ReplicaFiles.assertEqual(cluster, topic, PARTITIONS);
     }
 
+    /** Each round has every kind of fault once, so that a short campaign has as many kinds as possible. */
+    private String nextFault(BrokerFaults faults) {
+        if (remainingInRound.isEmpty()) {
+            faults.names().stream()
+                    .filter(each -> ENABLED_FAULTS.isEmpty() || ENABLED_FAULTS.contains(each))
+                    .forEach(remainingInRound::add);
+        }
+        return remainingInRound.remove(random.nextInt(remainingInRound.size()));
+    }
+
     private void injectFault(BrokerFaults faults, ClientLoad load, JavaClients clients) {
-        var names = faults.names().stream()
-                .filter(each -> ENABLED_FAULTS.isEmpty() || ENABLED_FAULTS.contains(each))
-                .toList();
-        var name = names.get(random.nextInt(names.size()));
+        var name = nextFault(faults);
         var target = FaultTarget.random(random);
         int brokerId = target.find(clients, load, random);
         injected.add(LocalTime.now(ZoneOffset.UTC).truncatedTo(ChronoUnit.MILLIS) + " " + name + ", broker " + brokerId

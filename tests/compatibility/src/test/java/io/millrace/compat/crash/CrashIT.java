@@ -16,15 +16,17 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Kills a single broker repeatedly under load. {@code -Dcompat.crash.rounds} sets the number of kills, and
- * {@code -Dcompat.crash.seconds} limits the time.
+ * {@code -Dcompat.crash.seconds} limits the time. Without both, the limit is that of {@code -Dcompat.campaign.seconds}.
  */
 @Tag("campaign")
 final class CrashIT {
     private static final int PARTITIONS = 4;
     private static final int ROUNDS =
             Integer.getInteger("compat.crash.rounds", BrokerUnderTest.isApacheKafka() ? 10 : 100);
+    private static final int DEFAULT_SECONDS =
+            System.getProperty("compat.crash.rounds") == null ? Integer.getInteger("compat.campaign.seconds", 90) : 600;
     private static final long DURATION_MAX_NANOS =
-            TimeUnit.SECONDS.toNanos(Integer.getInteger("compat.crash.seconds", 600));
+            TimeUnit.SECONDS.toNanos(Integer.getInteger("compat.crash.seconds", DEFAULT_SECONDS));
 
     private final Random random = Seed.newRandom("CrashIT");
 

@@ -4,25 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The launcher of these tests reads {@code proc} and {@code sys} from the temporary clone. */
-class LauncherMemoryTest {
+class LauncherMemoryTest extends LauncherFixture {
     private static final String MEMORY_OPTION = "-Xmx.*|-XX:MaxRAM.*|-XX:MaxDirect.*|-XX:\\+Use.*GC";
 
-    private Sandbox sandbox;
-    private Path launcher;
-
     @BeforeEach
-    void createClone(@TempDir Path directory) throws IOException {
-        sandbox = new Sandbox(directory.toRealPath()).withMaven();
-        launcher = sandbox.clone.resolve("millrace");
+    void redirectSystemFiles() throws IOException {
         Files.writeString(launcher, Files.readString(launcher).replaceAll("/(proc|sys)/", sandbox.clone + "/$1/"));
         machineHas(16_384);
     }

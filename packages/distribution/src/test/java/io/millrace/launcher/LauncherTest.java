@@ -3,24 +3,13 @@ package io.millrace.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.launcher.Sandbox.Finished;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LauncherTest {
-    private Sandbox sandbox;
-    private Path launcher;
-
-    @BeforeEach
-    void createClone(@TempDir Path directory) throws IOException {
-        sandbox = new Sandbox(directory.toRealPath()).withMaven();
-        launcher = sandbox.clone.resolve("millrace");
-    }
-
+class LauncherTest extends LauncherFixture {
     @Test
     void buildsOnlyBeforeTheFirstStart() throws Exception {
         Finished first = sandbox.run(launcher, "start");

@@ -10,6 +10,7 @@ public final class AwaitilityDefaults implements BeforeAllCallback {
     @Override
     public void beforeAll(ExtensionContext context) {
         Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
+        Awaitility.setDefaultPollInterval(Duration.ofMillis(20));
         Awaitility.doNotCatchUncaughtExceptionsByDefault();
     }
 }

@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.cli.command.ExitCode;
-import io.millrace.server.BrokerConfig;
 import io.millrace.server.BrokerServer;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,25 +16,24 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands for consumer groups and share groups, with a broker whose topic has the records r0 to r4. */
 @Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GroupCommandsTest {
     private BrokerServer broker;
     private String bootstrap = "";
 
-    @BeforeEach
+    @BeforeAll
     void start(@TempDir Path data) throws Exception {
-        broker = BrokerServer.start(BrokerConfig.of(
-                Map.of(),
-                Map.of(),
-                Map.of("data.dir", data.toString(), "listen", "127.0.0.1:0", "console.listen", "off")));
-        bootstrap = "127.0.0.1:" + broker.addresses().values().iterator().next().getPort();
+        broker = InProcessCommands.broker(data, Map.of());
+        bootstrap = InProcessCommands.address(broker);
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", bootstrap), new StringSerializer(), new StringSerializer())) {
             for (int i = 0; i < 5; i++) {
@@ -46,18 +42,13 @@ class GroupCommandsTest {
         }
     }
 
-    @AfterEach
+    @AfterAll
     void close() {
         broker.close();
     }
 
     private String run(int exitCode, String command) {
-        StringWriter text = new StringWriter();
-        PrintWriter both = new PrintWriter(text);
-        assertThat(Main.run((command + " --bootstrap " + bootstrap).split(" "), both, both))
-                .as(text::toString)
-                .isEqualTo(exitCode);
-        return text.toString();
+        return InProcessCommands.of(broker).run(exitCode, command);
     }
 
     private String run(String command) {
@@ -80,9 +71,9 @@ class GroupCommandsTest {
 
     @Test
     void describesLockedDeliveredAndWaitingRecordsOfAShareGroup() {
-        run("consume jobs --share workers --release --count 1");
+        run("consume jobs --share crew --release --count 1");
         Map<String, Object> config =
-                Map.of("bootstrap.servers", bootstrap, "group.id", "workers", "share.acknowledgement.mode", "explicit");
+                Map.of("bootstrap.servers", bootstrap, "group.id", "crew", "share.acknowledgement.mode", "explicit");
         try (var member = new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
             member.subscribe(List.of("jobs"));
             List<ConsumerRecord<String, String>> records = new ArrayList<>();
@@ -93,11 +84,11 @@ class GroupCommandsTest {
             member.acknowledge(records.get(4));
             member.commitSync();
 
-            assertThat(run("group describe workers --json")).contains("\"locked\":3,\"delivered\":2,\"waiting\":0");
+            assertThat(run("group describe crew --json")).contains("\"locked\":3,\"delivered\":2,\"waiting\":0");
         }
 
         await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(run("group describe workers"))
+                .untilAsserted(() -> assertThat(run("group describe crew"))
                         .containsPattern("LOCKED +DELIVERED +WAITING\njobs +0 +0 +3 +0 +0 +2 +3\n"));
     }
 

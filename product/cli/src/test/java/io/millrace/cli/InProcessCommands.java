@@ -26,6 +26,8 @@ record InProcessCommands(String commonOptions) {
                 "127.0.0.1:0",
                 "console.listen",
                 "off",
+                "group.initial.rebalance.delay.ms",
+                "0",
                 "offsets.topic.num.partitions",
                 "2",
                 "share.coordinator.state.topic.num.partitions",
@@ -71,6 +73,6 @@ record InProcessCommands(String commonOptions) {
     }
 
     static void eventually(Runnable assertion) {
-        await().atMost(Duration.ofSeconds(60)).untilAsserted(assertion::run);
+        await().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(60)).untilAsserted(assertion::run);
     }
 }

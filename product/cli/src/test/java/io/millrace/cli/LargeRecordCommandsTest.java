@@ -14,12 +14,14 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs commands in JVMs of their own, with a heap that is smaller than one record of each partition. */
+@Tag("system")
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LargeRecordCommandsTest {

@@ -1,8 +1,13 @@
 package io.millrace.coordinator;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /** Simulated threads and clocks. All tasks run in order on the test's thread, and time passes only when the test says so. */
 public final class SimulatedWorld {
@@ -71,5 +76,18 @@ public final class SimulatedWorld {
             settle();
         }
         nowMs = endMs;
+    }
+
+    /** Makes a coordinator the leader of its shards, and lets it load them. */
+    public void elect(int shards, IntConsumer onElection) {
+        IntStream.range(0, shards).forEach(onElection);
+        settle();
+    }
+
+    /** Runs everything that is due now, and returns the reply, which has to be complete then. */
+    public <T> T await(CompletableFuture<T> reply) {
+        advance(0);
+        assertThat(reply).isDone();
+        return reply.join();
     }
 }

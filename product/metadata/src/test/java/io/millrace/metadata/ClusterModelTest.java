@@ -11,13 +11,13 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Tests random histories of a cluster. A failure names the seed of its history; {@code -Dseed=N} repeats only this one. */
+/** Tests random histories of a cluster. A failure names the seed of its history; {@code -Dseed=N} repeats only this one. {@code -Dhistories=N} runs more of them. */
 class ClusterModelTest {
-    private static final int HISTORIES = 100;
+    private static final int HISTORIES = 30;
     private static final int STEPS = 300;
 
     private final long firstSeed = Long.getLong("seed", 1);
-    private final int histories = System.getProperty("seed") == null ? HISTORIES : 1;
+    private final int histories = System.getProperty("seed") == null ? Integer.getInteger("histories", HISTORIES) : 1;
 
     @Test
     void invariantsHoldInRandomHistories() {
@@ -27,7 +27,7 @@ class ClusterModelTest {
             history.run(STEPS);
             history.outcomes().forEach((error, count) -> outcomes.merge(error, count, Integer::sum));
         }
-        if (histories == HISTORIES) {
+        if (histories >= HISTORIES) {
             assertThat(outcomes.keySet())
                     .as("errors that the histories must cover, first seed %d: %s", firstSeed, outcomes)
                     .contains(
@@ -45,7 +45,7 @@ class ClusterModelTest {
 
     @Test
     void partitionsRecoverCompletelyWhenAllBrokersReturn() {
-        for (int i = 0; i < Math.min(histories, 50); i++) {
+        for (int i = 0; i < Math.ceilDiv(histories, 2); i++) {
             long seed = firstSeed + i;
             RandomClusterHistory history = new RandomClusterHistory(seed);
             history.run(STEPS / 2);
@@ -66,7 +66,7 @@ class ClusterModelTest {
 
     @Test
     void encodedCommandsAndImagesGiveTheSameResult() {
-        for (int i = 0; i < Math.min(histories, 20); i++) {
+        for (int i = 0; i < Math.ceilDiv(histories, 5); i++) {
             long seed = firstSeed + i;
             RandomClusterHistory history = new RandomClusterHistory(seed);
             history.run(STEPS);

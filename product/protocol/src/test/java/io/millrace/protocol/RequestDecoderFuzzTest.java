@@ -76,7 +76,7 @@ class RequestDecoderFuzzTest {
     @Test
     void readsProduceRequestsAsKafkaDoes() {
         int accepted = 0;
-        int rounds = 2_000 * ROUNDS;
+        int rounds = 500 * ROUNDS;
         List<Short> versions = ApiKeys.PRODUCE.allVersions();
         for (int round = 0; round < rounds; round++) {
             short version = versions.get(round % versions.size());

@@ -1,5 +1,10 @@
 package io.millrace.server;
 
+import static io.millrace.server.TestLogins.OPEN;
+import static io.millrace.server.TestLogins.WITH_LOGIN;
+import static io.millrace.server.TestLogins.createUser;
+import static io.millrace.server.TestLogins.login;
+import static io.millrace.server.TestLogins.withoutLogin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -20,9 +25,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
-import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -43,9 +46,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Connects administrators, users and clients without a login to a broker in this process. */
 @Timeout(300)
 class AccessControlTest {
-    private static final String PASSWORD = "ann's password";
-    private static final String OPEN = "PLAINTEXT://127.0.0.1:0";
-    private static final String WITH_LOGIN = "SASL_PLAINTEXT://127.0.0.1:0";
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
 
     @TempDir
@@ -57,7 +57,7 @@ class AccessControlTest {
     void start() throws Exception {
         broker = start("data", Map.of("listen", OPEN + "," + WITH_LOGIN));
         try (Admin administrator = anonymous()) {
-            createAnn(administrator);
+            createUser(administrator, "ann", ScramMechanism.SCRAM_SHA_256);
         }
     }
 
@@ -72,36 +72,16 @@ class AccessControlTest {
         broker.close();
     }
 
-    private String address(String listener) {
-        return "127.0.0.1:" + port(listener);
-    }
-
     private int port(String listener) {
         return Objects.requireNonNull(broker.addresses().get(listener)).getPort();
     }
 
     private Admin anonymous() {
-        return Admin.create(Map.of("bootstrap.servers", address("PLAINTEXT")));
+        return Admin.create(withoutLogin(broker));
     }
 
     private Admin ann() {
-        return Admin.create(Map.of(
-                "bootstrap.servers",
-                address("SASL_PLAINTEXT"),
-                "security.protocol",
-                "SASL_PLAINTEXT",
-                "sasl.mechanism",
-                "SCRAM-SHA-256",
-                "sasl.jaas.config",
-                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"ann\" password=\""
-                        + PASSWORD + "\";"));
-    }
-
-    private static void createAnn(Admin admin) throws ExecutionException, InterruptedException {
-        admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
-                        "ann", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), PASSWORD)))
-                .all()
-                .get();
+        return Admin.create(login(broker, "ann"));
     }
 
     private static void create(Admin admin, String topic) throws ExecutionException, InterruptedException {
@@ -175,7 +155,7 @@ class AccessControlTest {
         broker.close();
         broker = start("in-use", Map.of("listen", OPEN));
         try (Admin admin = anonymous()) {
-            createAnn(admin);
+            createUser(admin, "ann", ScramMechanism.SCRAM_SHA_256);
             create(admin, "orders");
         }
         broker.close();

@@ -1,5 +1,11 @@
 package io.millrace.server;
 
+import static io.millrace.server.TestLogins.OPEN;
+import static io.millrace.server.TestLogins.PASSWORD;
+import static io.millrace.server.TestLogins.WITH_LOGIN;
+import static io.millrace.server.TestLogins.createUser;
+import static io.millrace.server.TestLogins.login;
+import static io.millrace.server.TestLogins.withoutLogin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -20,10 +26,8 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
-import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -51,9 +55,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tries changes that would leave a broker in this process without an administrator, and the way back in. */
 @Timeout(300)
 class LockoutTest {
-    private static final String OPEN = "PLAINTEXT://127.0.0.1:0";
-    private static final String WITH_LOGIN = "SASL_PLAINTEXT://127.0.0.1:0";
-    private static final String PASSWORD = "password of the test";
     private static final String SUPER_USERS = "super.users";
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
 
@@ -80,31 +81,12 @@ class LockoutTest {
         broker().close();
     }
 
-    private String address(String listener) {
-        return "127.0.0.1:"
-                + Objects.requireNonNull(broker().addresses().get(listener)).getPort();
-    }
-
     private Admin anonymous() {
-        return Admin.create(Map.of("bootstrap.servers", address("PLAINTEXT")));
+        return Admin.create(withoutLogin(broker()));
     }
 
     private Admin user(String name) {
-        String module = "org.apache.kafka.common.security.scram.ScramLoginModule";
-        return Admin.create(Map.of(
-                "bootstrap.servers",
-                address("SASL_PLAINTEXT"),
-                "security.protocol",
-                "SASL_PLAINTEXT",
-                "sasl.mechanism",
-                "SCRAM-SHA-256",
-                "sasl.jaas.config",
-                module + " required username=\"" + name + "\" password=\"" + PASSWORD + "\";"));
-    }
-
-    private static void create(Admin admin, String user, ScramMechanism mechanism) throws Exception {
-        var upsertion = new UserScramCredentialUpsertion(user, new ScramCredentialInfo(mechanism, 4096), PASSWORD);
-        admin.alterUserScramCredentials(List.of(upsertion)).all().get();
+        return Admin.create(login(broker(), name));
     }
 
     private static UserScramCredentialDeletion deletion(String user) {
@@ -167,7 +149,7 @@ class LockoutTest {
     void refusesToRemoveLastSuperUser() throws Exception {
         start(OPEN + "," + WITH_LOGIN, "sasl.enabled.mechanisms", "SCRAM-SHA-256");
         try (Admin admin = anonymous()) {
-            create(admin, "disabled", ScramMechanism.SCRAM_SHA_512);
+            createUser(admin, "disabled", ScramMechanism.SCRAM_SHA_512);
             assertRefused(resetSuperUsers(admin, false), "Keep super.users=User:ANONYMOUS");
             assertRefused(resetSuperUsers(admin, true), "without a super user");
             assertRefused(set(admin, SUPER_USERS, " ; "), "without a super user");
@@ -186,7 +168,7 @@ class LockoutTest {
     void refusesFirstSuperUserThatCannotLogIn() throws Exception {
         start(OPEN);
         try (Admin admin = anonymous()) {
-            create(admin, "ann", ScramMechanism.SCRAM_SHA_256);
+            createUser(admin, "ann", ScramMechanism.SCRAM_SHA_256);
             assertRefused(set(admin, SUPER_USERS, "User:ann"), "can log in");
             resetSuperUsers(admin, false).get();
             assertAdministrator(admin);
@@ -231,8 +213,8 @@ class LockoutTest {
     void refusesToDeletePasswordOfLastSuperUser() throws Exception {
         start(WITH_LOGIN);
         try (Admin admin = user("admin")) {
-            create(admin, "ann", ScramMechanism.SCRAM_SHA_256);
-            create(admin, "bob", ScramMechanism.SCRAM_SHA_256);
+            createUser(admin, "ann", ScramMechanism.SCRAM_SHA_256);
+            createUser(admin, "bob", ScramMechanism.SCRAM_SHA_256);
             assertRefused(
                     admin.alterUserScramCredentials(List.of(deletion("admin"))).all(), "is the last super user");
             admin.createAcls(List.of(onCluster("User:admin", AclOperation.ALTER)))
@@ -288,7 +270,7 @@ class LockoutTest {
 
         start(WITH_LOGIN + "," + OPEN, SUPER_USERS, "User:ANONYMOUS");
         try (Admin rescue = anonymous()) {
-            create(rescue, "ops", ScramMechanism.SCRAM_SHA_256);
+            createUser(rescue, "ops", ScramMechanism.SCRAM_SHA_256);
             set(rescue, SUPER_USERS, "User:ops").get();
         }
         broker().close();

@@ -1,5 +1,11 @@
 package io.millrace.server;
 
+import static io.millrace.server.TestLogins.OPEN;
+import static io.millrace.server.TestLogins.WITH_LOGIN;
+import static io.millrace.server.TestLogins.address;
+import static io.millrace.server.TestLogins.createUser;
+import static io.millrace.server.TestLogins.login;
+import static io.millrace.server.TestLogins.withoutLogin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,9 +26,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
-import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
@@ -35,8 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster with ACLs whose brokers use no TLS among each other. */
 @Timeout(300)
 class PlaintextClusterTest {
-    private static final String LISTENERS = "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0";
-    private static final String PASSWORD = "ann's password";
+    private static final String LISTENERS = OPEN + "," + WITH_LOGIN;
 
     @TempDir
     private Path data;
@@ -57,18 +60,10 @@ class PlaintextClusterTest {
         brokers.forEach(BrokerServer::close);
     }
 
-    private static String address(BrokerServer broker, String listener) {
-        return "127.0.0.1:"
-                + Objects.requireNonNull(broker.addresses().get(listener)).getPort();
-    }
-
     /** Makes ann the only super user, so that clients without a login are restricted. */
     private static void restrict(BrokerServer broker) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", address(broker, "PLAINTEXT")))) {
-            admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
-                            "ann", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), PASSWORD)))
-                    .all()
-                    .get();
+        try (Admin admin = Admin.create(withoutLogin(broker))) {
+            createUser(admin, "ann", ScramMechanism.SCRAM_SHA_256);
             admin.incrementalAlterConfigs(Map.of(
                             new ConfigResource(ConfigResource.Type.BROKER, ""),
                             List.of(new AlterConfigOp(
@@ -76,19 +71,6 @@ class PlaintextClusterTest {
                     .all()
                     .get();
         }
-    }
-
-    private static Map<String, Object> ann(BrokerServer broker) {
-        return Map.of(
-                "bootstrap.servers",
-                address(broker, "SASL_PLAINTEXT"),
-                "security.protocol",
-                "SASL_PLAINTEXT",
-                "sasl.mechanism",
-                "SCRAM-SHA-256",
-                "sasl.jaas.config",
-                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"ann\" password=\""
-                        + PASSWORD + "\";");
     }
 
     private static int firstByteOfAnswer(BrokerServer broker) throws IOException {
@@ -108,7 +90,7 @@ class PlaintextClusterTest {
         Path key = data.resolve("first/meta/broker.key");
         await().until(() -> Files.exists(key));
         start("second", Map.of("join", address(first, "PLAINTEXT"), "join.key.file", key.toString()));
-        Map<String, Object> ann = ann(first);
+        Map<String, Object> ann = login(first, "ann");
         try (Admin admin = Admin.create(ann);
                 KafkaProducer<String, String> producer =
                         new KafkaProducer<>(ann, new StringSerializer(), new StringSerializer())) {

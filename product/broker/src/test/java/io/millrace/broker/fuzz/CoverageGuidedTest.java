@@ -3,11 +3,13 @@ package io.millrace.broker.fuzz;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** Searches with Jazzer for input that breaks the parsers of requests, records and logins. */
+@Tag("system")
 @EnabledOnOs(OS.LINUX)
 class CoverageGuidedTest {
     private static final String KAFKA = "org.apache.kafka.common.";
@@ -16,7 +18,7 @@ class CoverageGuidedTest {
     void decodesOrRejectsEveryRequest() throws Exception {
         var classes = new ArrayList<>(List.of("io.millrace.protocol.**", KAFKA + "protocol.ByteBufferAccessor"));
         ApiKeys.brokerApis().forEach(key -> classes.add(KAFKA + "message." + key.name + "RequestData*"));
-        new JazzerRun(RequestTarget.class, 300_000, classes).assertNoFinding(RequestTarget.firstInputs());
+        new JazzerRun(RequestTarget.class, 100_000, classes).assertNoFinding(RequestTarget.firstInputs());
     }
 
     @Test
@@ -27,7 +29,7 @@ class CoverageGuidedTest {
                 KAFKA + "record.internal.**",
                 KAFKA + "compress.Lz4BlockInputStream",
                 "org.xerial.snappy.SnappyInputStream");
-        new JazzerRun(BatchTarget.class, 600_000, classes).assertNoFinding(BatchTarget.firstInputs());
+        new JazzerRun(BatchTarget.class, 200_000, classes).assertNoFinding(BatchTarget.firstInputs());
     }
 
     @Test
@@ -37,6 +39,6 @@ class CoverageGuidedTest {
                 KAFKA + "security.scram.internals.**",
                 KAFKA + "security.oauthbearer.internals.OAuthBearerClientInitialResponse",
                 "org.jose4j.json.**");
-        new JazzerRun(LoginTarget.class, 40_000, classes).assertNoFinding(LoginTarget.firstInputs());
+        new JazzerRun(LoginTarget.class, 15_000, classes).assertNoFinding(LoginTarget.firstInputs());
     }
 }

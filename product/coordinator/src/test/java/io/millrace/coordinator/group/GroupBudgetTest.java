@@ -51,14 +51,7 @@ class GroupBudgetTest {
     }
 
     private void lead() {
-        IntStream.range(0, SHARDS).forEach(shard -> coordinator.onElection(shard, 1));
-        world.settle();
-    }
-
-    private <T> T await(CompletableFuture<T> reply) {
-        world.advance(0);
-        assertThat(reply).isDone();
-        return reply.join();
+        world.elect(SHARDS, shard -> coordinator.onElection(shard, 1));
     }
 
     private Errors join(String type, String group, String member) {
@@ -67,7 +60,7 @@ class GroupBudgetTest {
                     case "classic" -> joinClassic(group, 100);
                     case "consumer" -> consumerHeartbeat(group, member, 0);
                     case "share" ->
-                        await(coordinator.shareGroupHeartbeat(
+                        world.await(coordinator.shareGroupHeartbeat(
                                         CLIENT,
                                         new ShareGroupHeartbeatRequestData()
                                                 .setGroupId(group)
@@ -92,7 +85,7 @@ class GroupBudgetTest {
     }
 
     private short consumerHeartbeat(String group, String member, int epoch) {
-        return await(coordinator.consumerGroupHeartbeat(
+        return world.await(coordinator.consumerGroupHeartbeat(
                         CLIENT,
                         new ConsumerGroupHeartbeatRequestData()
                                 .setGroupId(group)
@@ -106,7 +99,7 @@ class GroupBudgetTest {
 
     private short joinStreams(String group, String member) {
         var subtopology = new Subtopology().setSubtopologyId("0").setSourceTopics(List.of("t"));
-        return await(coordinator.streamsGroupHeartbeat(
+        return world.await(coordinator.streamsGroupHeartbeat(
                         CLIENT,
                         new StreamsGroupHeartbeatRequestData()
                                 .setGroupId(group)
@@ -134,7 +127,7 @@ class GroupBudgetTest {
 
     private Errors error(CompletableFuture<OffsetCommitResponseData> reply) {
         return Errors.forCode(
-                await(reply).topics().getFirst().partitions().getFirst().errorCode());
+                world.await(reply).topics().getFirst().partitions().getFirst().errorCode());
     }
 
     private Errors commit(String group, int partition) {
@@ -165,7 +158,7 @@ class GroupBudgetTest {
         assertThat(budget.limitedCount()).isEqualTo(2);
 
         world.advance(400_000);
-        await(coordinator.deleteGroups(
+        world.await(coordinator.deleteGroups(
                 CLIENT, IntStream.range(0, groups).mapToObj(i -> "g" + i).toList()));
         assertThat(budget.usedBytes()).isZero();
     }
@@ -211,7 +204,7 @@ class GroupBudgetTest {
 
         world.advance(100_000);
 
-        assertThat(await(coordinator.describeConsumerGroups(List.of("g")))
+        assertThat(world.await(coordinator.describeConsumerGroups(List.of("g")))
                         .getFirst()
                         .groupState())
                 .isEqualTo("Empty");
@@ -245,7 +238,7 @@ class GroupBudgetTest {
                         CLIENT, new TransactionalProducer(id, (short) 0, null), offset("g", 0))));
 
         for (int id = 0; id < producers; id++) {
-            assertThat(await(coordinator.completeTransaction(
+            assertThat(world.await(coordinator.completeTransaction(
                             coordinator.partitionFor("g"),
                             id,
                             (short) 0,
@@ -269,7 +262,7 @@ class GroupBudgetTest {
 
         assertThat(budget.usedBytes()).isEqualTo(accepted);
         assertThat(commit("g0", 0)).isEqualTo(Errors.NONE);
-        assertThat(await(coordinator.deleteGroups(CLIENT, List.of("g0")))
+        assertThat(world.await(coordinator.deleteGroups(CLIENT, List.of("g0")))
                         .getFirst()
                         .errorCode())
                 .isZero();

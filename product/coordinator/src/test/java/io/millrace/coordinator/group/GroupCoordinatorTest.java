@@ -67,14 +67,7 @@ class GroupCoordinatorTest {
             CONFIG, world.environment(), () -> UUID.randomUUID().toString());
 
     private void lead() {
-        IntStream.range(0, SHARDS).forEach(shard -> coordinator.onElection(shard, 1));
-        world.settle();
-    }
-
-    private <T> T await(CompletableFuture<T> reply) {
-        world.advance(0);
-        assertThat(reply).isDone();
-        return reply.join();
+        world.elect(SHARDS, shard -> coordinator.onElection(shard, 1));
     }
 
     private CompletableFuture<OffsetCommitResponseData> commit(String group, Uuid id, String topic, int partitions) {
@@ -99,7 +92,7 @@ class GroupCoordinatorTest {
     }
 
     private OffsetFetchResponseGroup fetch(String group, Uuid id, String topic) {
-        return await(coordinator.fetchOffsets(
+        return world.await(coordinator.fetchOffsets(
                 CLIENT,
                 new OffsetFetchRequestGroup()
                         .setGroupId(group)
@@ -113,7 +106,7 @@ class GroupCoordinatorTest {
     private JoinGroupResponseData join(String group, byte[] metadata) {
         JoinGroupRequestProtocolCollection protocols = new JoinGroupRequestProtocolCollection();
         protocols.add(new JoinGroupRequestProtocol().setName("range").setMetadata(metadata));
-        return await(coordinator.joinGroup(
+        return world.await(coordinator.joinGroup(
                 CLIENT,
                 new JoinGroupRequestData()
                         .setGroupId(group)
@@ -124,7 +117,7 @@ class GroupCoordinatorTest {
     }
 
     private SyncGroupResponseData sync(String group, JoinGroupResponseData joined, byte[] assignment) {
-        return await(coordinator.syncGroup(
+        return world.await(coordinator.syncGroup(
                 CLIENT,
                 new SyncGroupRequestData()
                         .setGroupId(group)
@@ -150,10 +143,10 @@ class GroupCoordinatorTest {
     void listsGroupsOfAllShardsThatThisBrokerLeads() {
         lead();
         List<String> groups = IntStream.range(0, 20).mapToObj(i -> "group-" + i).toList();
-        groups.forEach(group -> await(commit(group, Uuid.ZERO_UUID, "t", 1)));
+        groups.forEach(group -> world.await(commit(group, Uuid.ZERO_UUID, "t", 1)));
         coordinator.onResignation(0);
 
-        List<String> listed = await(coordinator.listGroups(CLIENT, new ListGroupsRequestData())).groups().stream()
+        List<String> listed = world.await(coordinator.listGroups(CLIENT, new ListGroupsRequestData())).groups().stream()
                 .map(group -> group.groupId())
                 .toList();
 
@@ -170,16 +163,16 @@ class GroupCoordinatorTest {
         CompletableFuture<Short> error =
                 coordinator.listGroups(CLIENT, new ListGroupsRequestData()).thenApply(reply -> reply.errorCode());
 
-        assertThat(await(error)).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
+        assertThat(world.await(error)).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
     }
 
     @Test
     void describesGroupsInTheOrderOfTheRequest() {
         lead();
         List<String> groups = List.of("d", "a", "c", "b", "unknown");
-        groups.subList(0, 4).forEach(group -> await(commit(group, Uuid.ZERO_UUID, "t", 1)));
+        groups.subList(0, 4).forEach(group -> world.await(commit(group, Uuid.ZERO_UUID, "t", 1)));
 
-        List<DescribedGroup> described = await(coordinator.describeGroups(CLIENT, groups));
+        List<DescribedGroup> described = world.await(coordinator.describeGroups(CLIENT, groups));
 
         assertThat(described).extracting(DescribedGroup::groupId).isEqualTo(groups);
         assertThat(described)
@@ -191,7 +184,7 @@ class GroupCoordinatorTest {
     void acceptsHeartbeatsWhileTheShardIsLoading() {
         IntStream.range(0, SHARDS).forEach(shard -> coordinator.onElection(shard, 1));
 
-        short error = await(coordinator
+        short error = world.await(coordinator
                 .heartbeat(CLIENT, new HeartbeatRequestData().setGroupId("g").setMemberId("m"))
                 .thenApply(reply -> reply.errorCode()));
 
@@ -202,7 +195,7 @@ class GroupCoordinatorTest {
     void ignoresOffsetsOfAnotherTopicWithTheSameName() {
         lead();
         Uuid id = Uuid.randomUuid();
-        OffsetCommitResponseData committed = await(commit("g", id, "t", 1));
+        OffsetCommitResponseData committed = world.await(commit("g", id, "t", 1));
 
         assertThat(committed.topics().getFirst().topicId()).isEqualTo(id);
         assertThat(offset(fetch("g", id, "t"))).isEqualTo(100);
@@ -219,7 +212,7 @@ class GroupCoordinatorTest {
     void rejectsAllOffsetsOfACommitLargerThanABatch() {
         lead();
 
-        assertThat(error(await(commit("g", Uuid.ZERO_UUID, "t", 200)))).isEqualTo(Errors.UNKNOWN_SERVER_ERROR.code());
+        assertThat(error(world.await(commit("g", Uuid.ZERO_UUID, "t", 200)))).isEqualTo(Errors.UNKNOWN_SERVER_ERROR.code());
         assertThat(offset(fetch("g", Uuid.ZERO_UUID, "t"))).isEqualTo(-1);
     }
 
@@ -227,14 +220,14 @@ class GroupCoordinatorTest {
     void deletesGroupWithMoreOffsetsThanFitInABatch() {
         lead();
         for (int i = 0; i < 20; i++) {
-            await(commit("g", Uuid.ZERO_UUID, "topic-" + i, 20));
+            world.await(commit("g", Uuid.ZERO_UUID, "topic-" + i, 20));
         }
 
         short error =
-                await(coordinator.deleteGroups(CLIENT, List.of("g"))).getFirst().errorCode();
+                world.await(coordinator.deleteGroups(CLIENT, List.of("g"))).getFirst().errorCode();
 
         assertThat(error).isEqualTo(Errors.NONE.code());
-        assertThat(await(coordinator.fetchOffsets(
+        assertThat(world.await(coordinator.fetchOffsets(
                                 CLIENT,
                                 new OffsetFetchRequestGroup().setGroupId("g").setTopics(null),
                                 false))
@@ -259,7 +252,7 @@ class GroupCoordinatorTest {
         lead();
 
         assertThat(join("g", new byte[5_000]).errorCode()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR.code());
-        assertThat(await(coordinator.describeGroups(CLIENT, List.of("g")))
+        assertThat(world.await(coordinator.describeGroups(CLIENT, List.of("g")))
                         .getFirst()
                         .groupState())
                 .isEqualTo("Dead");
@@ -268,8 +261,8 @@ class GroupCoordinatorTest {
     @Test
     void rejectsDeletionOfOffsetsOfSubscribedTopics() {
         lead();
-        await(commit("g", Uuid.ZERO_UUID, "subscribed", 1));
-        await(commit("g", Uuid.ZERO_UUID, "other", 1));
+        world.await(commit("g", Uuid.ZERO_UUID, "subscribed", 1));
+        world.await(commit("g", Uuid.ZERO_UUID, "other", 1));
         sync("g", join("g", subscription("subscribed")), new byte[0]);
 
         OffsetDeleteRequestTopicCollection topics = new OffsetDeleteRequestTopicCollection();
@@ -278,7 +271,7 @@ class GroupCoordinatorTest {
                         .setName(topic)
                         .setPartitions(List.of(new OffsetDeleteRequestPartition().setPartitionIndex(0)))));
         List<Short> errors = new ArrayList<>();
-        await(coordinator.deleteOffsets(
+        world.await(coordinator.deleteOffsets(
                         CLIENT, new OffsetDeleteRequestData().setGroupId("g").setTopics(topics)))
                 .topics()
                 .forEach(
@@ -292,8 +285,8 @@ class GroupCoordinatorTest {
     @Test
     void expiresOffsetsOfTopicsThatAStableGroupDoesNotSubscribeTo() {
         lead();
-        await(commit("g", Uuid.ZERO_UUID, "subscribed", 1));
-        await(commit("g", Uuid.ZERO_UUID, "other", 1));
+        world.await(commit("g", Uuid.ZERO_UUID, "subscribed", 1));
+        world.await(commit("g", Uuid.ZERO_UUID, "other", 1));
         JoinGroupResponseData joined = join("g", subscription("subscribed"));
         sync("g", joined, new byte[0]);
         outlastRetention("g", joined);
@@ -305,7 +298,7 @@ class GroupCoordinatorTest {
     @Test
     void keepsOffsetsOfAStableGroupWithUnreadableSubscriptions() {
         lead();
-        await(commit("g", Uuid.ZERO_UUID, "t", 1));
+        world.await(commit("g", Uuid.ZERO_UUID, "t", 1));
         JoinGroupResponseData joined = join("g", new byte[] {0, 1, 127, 127, 127, 127});
         sync("g", joined, new byte[0]);
         outlastRetention("g", joined);
@@ -321,7 +314,7 @@ class GroupCoordinatorTest {
                 .setGenerationId(joined.generationId());
         for (int i = 0; i < 800; i++) {
             world.advance(6_000);
-            assertThat(await(coordinator.heartbeat(CLIENT, heartbeat)).errorCode())
+            assertThat(world.await(coordinator.heartbeat(CLIENT, heartbeat)).errorCode())
                     .isEqualTo(Errors.NONE.code());
         }
     }
@@ -333,7 +326,7 @@ class GroupCoordinatorTest {
         IntStream.range(0, SHARDS).forEach(coordinator::onResignation);
         lead();
 
-        assertThat(error(await(commit("g", Uuid.ZERO_UUID, "t", 1)))).isEqualTo(Errors.NONE.code());
+        assertThat(error(world.await(commit("g", Uuid.ZERO_UUID, "t", 1)))).isEqualTo(Errors.NONE.code());
     }
 
     @Test
@@ -345,8 +338,8 @@ class GroupCoordinatorTest {
 
         coordinator.close();
 
-        assertThat(error(await(pending))).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
-        assertThat(error(await(commit("g", Uuid.ZERO_UUID, "t", 1))))
+        assertThat(error(world.await(pending))).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
+        assertThat(error(world.await(commit("g", Uuid.ZERO_UUID, "t", 1))))
                 .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
     }
 }

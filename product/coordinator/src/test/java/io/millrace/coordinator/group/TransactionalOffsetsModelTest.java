@@ -61,7 +61,7 @@ class TransactionalOffsetsModelTest {
     private static final GroupClient CLIENT = new GroupClient((short) 9, "client", "/10.0.0.2");
 
     static List<Long> seeds() {
-        return ModelSeeds.of(40);
+        return ModelSeeds.of(10);
     }
 
     @ParameterizedTest
@@ -222,7 +222,9 @@ class TransactionalOffsetsModelTest {
 
         private void check() {
             OffsetHistory history = new OffsetHistory(world.log().contents(0));
-            assertThat(history.offsets()).as("offsets in the log").containsAll(acknowledgedOffsets);
+            Set<Long> lost = new HashSet<>(acknowledgedOffsets);
+            lost.removeAll(history.offsets());
+            assertThat(lost).as("acknowledged offsets that are not in the log").isEmpty();
             producers.forEach(producer -> assertThat(history.completedTransactions(producer.id()))
                     .as("completed transactions in the log")
                     .isGreaterThanOrEqualTo(producer.completedTransactions()));

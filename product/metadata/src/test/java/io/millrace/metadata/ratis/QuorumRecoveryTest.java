@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,8 +30,7 @@ class QuorumRecoveryTest {
 
     private TestQuorum group = new TestQuorum(Path.of(""));
 
-    @BeforeEach
-    void startTwoBrokers() throws Exception {
+    private void startTwoBrokers() throws Exception {
         group = new TestQuorum(directory);
         RatisMetadataLog first = group.create(0, ClusterImage.EMPTY);
         apply(first, new CreateCluster(group.settings(0).identity().clusterId(), 3));
@@ -53,6 +51,7 @@ class QuorumRecoveryTest {
 
     @Test
     void recoversAllAcknowledgedChangesAndAcceptsNewBrokers() throws Exception {
+        startTwoBrokers();
         apply(group.log(1), new AllocateProducerIds(0, 1000));
         group.kill(0);
         group.kill(1);
@@ -68,6 +67,7 @@ class QuorumRecoveryTest {
 
     @Test
     void ignoresATornWrite() throws Exception {
+        startTwoBrokers();
         apply(group.log(1), new AllocateProducerIds(0, 1000));
         group.kill(0);
         group.log(1).close();
@@ -80,6 +80,7 @@ class QuorumRecoveryTest {
 
     @Test
     void completesAnInterruptedRecovery() throws Exception {
+        startTwoBrokers();
         apply(group.log(1), new AllocateProducerIds(0, 1000));
         group.kill(0);
         group.kill(1);
@@ -100,7 +101,8 @@ class QuorumRecoveryTest {
     }
 
     @Test
-    void rejectsARunningBroker() {
+    void rejectsARunningBroker() throws Exception {
+        startTwoBrokers();
         assertThatThrownBy(() -> QuorumRecovery.plan(group.metaDirectory(1))).hasMessage("The broker is running");
     }
 

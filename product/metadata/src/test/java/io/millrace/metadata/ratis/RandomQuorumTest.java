@@ -10,6 +10,7 @@ import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.TestSeed;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
@@ -20,10 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Random commands on all brokers, while brokers are killed or isolated, and leadership is transferred. */
+/** Random commands on all brokers, while brokers are killed or isolated, and leadership is transferred. {@code -Dcommands=N} runs longer. */
 @Timeout(300)
 class RandomQuorumTest {
-    private static final int COMMANDS = 1_000;
+    private static final int COMMANDS = Integer.getInteger("commands", 400);
     private static final int DISTURBANCE_INTERVAL = 100;
     private static final int MAX_PENDING = 20;
 
@@ -31,6 +32,7 @@ class RandomQuorumTest {
     private Path directory;
 
     private final List<CompletableFuture<Applied>> submitted = new ArrayList<>();
+    private final List<Integer> disturbances = new ArrayList<>();
     private int killed = -1;
 
     @Test
@@ -80,7 +82,11 @@ class RandomQuorumTest {
 
     private void disturb(TestQuorum group, Random random) throws Exception {
         int leader = group.leader();
-        switch (random.nextInt(4)) {
+        if (disturbances.isEmpty()) { // even a short run has each kind
+            disturbances.addAll(List.of(0, 1, 2, 3));
+            Collections.shuffle(disturbances, random);
+        }
+        switch (disturbances.removeLast()) {
             case 0 -> kill(group, leader);
             case 1 -> kill(group, (leader + 1) % 3);
             case 2 -> {

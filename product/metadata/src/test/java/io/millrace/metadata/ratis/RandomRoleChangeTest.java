@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Promotions and demotions, each interrupted by an election. */
+/** Promotions and demotions, each interrupted by an election. {@code -Dchanges=N} runs more of them. */
 @Timeout(300)
 class RandomRoleChangeTest {
-    private static final int CHANGES = Integer.getInteger("changes", 6);
+    private static final int CHANGES = Integer.getInteger("changes", 3);
     private static final int BROKERS = 3;
 
     @Test

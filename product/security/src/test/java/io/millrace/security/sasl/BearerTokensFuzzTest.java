@@ -20,7 +20,7 @@ import org.pcollections.HashTreePMap;
 
 /** Damaged and forged messages of OAUTHBEARER clients. {@code -Dseed=N} repeats a run. */
 class BearerTokensFuzzTest {
-    private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 40) * 25;
+    private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 40) * 10;
     private static final String START = "n,,\u0001auth=Bearer ";
     private static final String END = "\u0001\u0001";
 

@@ -70,15 +70,15 @@ class AssignorsTest {
         assertThat(assignment.keySet()).as("seed %d", seed).isEqualTo(members.keySet());
         Map<AssignedPartition, String> owners = new HashMap<>();
         assignment.forEach((memberId, partitions) -> partitions.forEach(partition -> {
-            assertThat(Objects.requireNonNull(members.get(memberId)).topics())
-                    .as("seed %d", seed)
-                    .contains(partition.topicId());
+            assertThat(Objects.requireNonNull(members.get(memberId)).topics().contains(partition.topicId()))
+.as("seed %d: %s subscribes to the topic of %s", seed, memberId, partition)
+.isTrue();
             assertThat(owners.put(partition, memberId))
                     .as("seed %d: second owner of %s", seed, partition)
                     .isNull();
         }));
         Set<AssignedPartition> subscribed = new HashSet<>();
-        members.values().forEach(member -> member.topics().forEach(topicId -> subscribed.addAll(partitions(topicId))));
+        members.values().stream().flatMap(member -> member.topics().stream()).distinct().forEach(topicId -> subscribed.addAll(partitions(topicId)));
         assertThat(owners.keySet()).as("seed %d", seed).isEqualTo(subscribed);
     }
 

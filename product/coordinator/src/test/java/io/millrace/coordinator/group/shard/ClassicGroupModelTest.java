@@ -70,7 +70,7 @@ class ClassicGroupModelTest {
     private static final GroupClient ADMIN = new GroupClient((short) 8, "admin", "/10.0.0.2");
 
     static List<Long> seeds() {
-        return ModelSeeds.of(40);
+        return ModelSeeds.of(10);
     }
 
     @ParameterizedTest

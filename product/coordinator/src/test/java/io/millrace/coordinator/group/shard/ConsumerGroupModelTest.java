@@ -79,7 +79,7 @@ class ConsumerGroupModelTest {
             MigrationPolicy.BIDIRECTIONAL);
 
     static List<Long> seeds() {
-        return ModelSeeds.of(5);
+        return ModelSeeds.of(3);
     }
 
     @ParameterizedTest

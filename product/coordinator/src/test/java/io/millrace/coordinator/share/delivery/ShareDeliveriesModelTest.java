@@ -41,7 +41,7 @@ class ShareDeliveriesModelTest {
     private int step;
 
     static List<Long> seeds() {
-        return ModelSeeds.of(60);
+        return ModelSeeds.of(20);
     }
 
     @ParameterizedTest

@@ -48,11 +48,6 @@ import org.slf4j.LoggerFactory;
 final class Connection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
     private static final RateLimitedLogger CLOSES = new RateLimitedLogger(LOG);
-    /**
-     * How long a partly received request or a partly sent response may make no progress while others wait for its
-     * memory.
-     */
-    private static final long STALLED_MS_MAX = 10_000;
 
     private final Listener listener;
     private final Channel channel;
@@ -470,7 +465,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             CloseReason.IDLE.mark(channel);
             LOG.debug("Closed connection {} from {}: idle for {} ms", id(), clientAddress, idleMs);
             close();
-        } else if (idleMs >= STALLED_MS_MAX) {
+        } else if (idleMs >= listener.config().connections().stalledMsMax()) {
             closeIfOthersWait(idleMs);
         }
     }

@@ -30,6 +30,8 @@ public record NetworkConfig(
      * @param connectionsMax {@code max.connections}
      * @param connectionsPerIpMax {@code max.connections.per.ip}
      * @param idleMsMax {@code connections.max.idle.ms}
+     * @param stalledMsMax how long a partly received request or a partly sent response may make no progress while
+     *     others wait for its memory. At least 100. Connections are checked at least twice in this time
      * @param quotaWindows over which the use of client quotas is measured
      */
     public record ConnectionLimits(
@@ -38,10 +40,20 @@ public record NetworkConfig(
             int connectionsMax,
             int connectionsPerIpMax,
             long idleMsMax,
+            long stalledMsMax,
             QuotaWindows quotaWindows) {
+        private static final long STALLED_MS_MAX = 10_000;
+
         public ConnectionLimits(
                 int queuedBytesMax, int requestsMax, int connectionsMax, int connectionsPerIpMax, long idleMsMax) {
-            this(queuedBytesMax, requestsMax, connectionsMax, connectionsPerIpMax, idleMsMax, QuotaWindows.DEFAULTS);
+            this(
+                    queuedBytesMax,
+                    requestsMax,
+                    connectionsMax,
+                    connectionsPerIpMax,
+                    idleMsMax,
+                    STALLED_MS_MAX,
+                    QuotaWindows.DEFAULTS);
         }
     }
 

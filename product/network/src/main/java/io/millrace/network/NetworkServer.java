@@ -55,8 +55,8 @@ public final class NetworkServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkServer.class);
     private static final int BACKLOG = 1024;
     private static final long SHUTDOWN_MS_MAX = 500;
-    private static final long CHECK_INTERVAL_MS_MAX = 5_000;
     private static final long CHECK_INTERVAL_MS_MIN = 50;
+    private static final long CERTIFICATE_CHECK_INTERVAL_MS = 5_000;
 
     private final NetworkConfig config;
     private final PeerConnections brokers;
@@ -114,7 +114,7 @@ public final class NetworkServer implements AutoCloseable {
         IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         this.eventLoops =
                 new MultiThreadIoEventLoopGroup(config.eventLoops(), new DefaultThreadFactory("network", true), io);
-        long intervalMs = Math.clamp(limits.idleMsMax() / 4, CHECK_INTERVAL_MS_MIN, CHECK_INTERVAL_MS_MAX);
+        long intervalMs = Math.clamp(limits.idleMsMax() / 4, CHECK_INTERVAL_MS_MIN, limits.stalledMsMax() / 2);
         var _ = eventLoops.scheduleWithFixedDelay(
                 this::checkConnections, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
     }
@@ -189,8 +189,8 @@ public final class NetworkServer implements AutoCloseable {
             tlsListeners.put(listenerName, tls);
             var _ = eventLoops.scheduleWithFixedDelay(
                     () -> blocking.execute(tls::reloadCertificates),
-                    CHECK_INTERVAL_MS_MAX,
-                    CHECK_INTERVAL_MS_MAX,
+                    CERTIFICATE_CHECK_INTERVAL_MS,
+                    CERTIFICATE_CHECK_INTERVAL_MS,
                     TimeUnit.MILLISECONDS);
         }
         return (InetSocketAddress) bound.channel().localAddress();

@@ -39,7 +39,7 @@ class LargeResponsesTest {
     private static final int VERSION = 4;
     private static final int MEMORY_BYTES = 4 << 20;
     /** Groups in a response of 6 MB. */
-    private static final int MANY_GROUPS = 60_000;
+    private static final int MANY_GROUPS = 6_000;
 
     private final boolean epoll;
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
@@ -53,8 +53,12 @@ class LargeResponsesTest {
 
     @BeforeEach
     void start() throws IOException {
+        listen(NetworkConfig.DEFAULTS.connections());
+    }
+
+    private void listen(NetworkConfig.ConnectionLimits limits) throws IOException {
         server = new NetworkServer(
-                new NetworkConfig(2, 1 << 20, MEMORY_BYTES, NetworkConfig.DEFAULTS.connections(), -1, -1, true),
+                new NetworkConfig(2, 1 << 20, MEMORY_BYTES, limits, -1, -1, true),
                 (magic, socket) -> {},
                 new BlockingPool("request", BlockingPool.MANY_TASKS),
                 epoll,
@@ -138,6 +142,8 @@ class LargeResponsesTest {
 
     @Test
     void closesClientThatNeverReadsWhileAnotherWaitsForItsMemory() throws IOException {
+        server.close();
+        listen(TestLimits.FREQUENT_CHECKS);
         try (TestClient stalled = new TestClient(address, 8 << 10);
                 TestClient waiting = new TestClient(address)) {
             list(stalled, 1);
@@ -182,7 +188,7 @@ class LargeResponsesTest {
 
     private static List<ListedGroup> groups(int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> new ListedGroup().setGroupId("group-" + i).setProtocolType("p".repeat(90)))
+                .mapToObj(i -> new ListedGroup().setGroupId("group-" + i).setProtocolType("p".repeat(990)))
                 .toList();
     }
 

@@ -54,7 +54,9 @@ class SaslLoginTest {
     private final List<ApiHandler<?>> handlers =
             new ArrayList<>(List.of(new SaslHandshakeHandler(), new SaslAuthenticateHandler()));
     private final NetworkServer server = new NetworkServer(
-            NetworkConfig.DEFAULTS, (magic, socket) -> {}, new BlockingPool("request", BlockingPool.MANY_TASKS));
+            new NetworkConfig(2, 100 << 20, 64 << 20, TestLimits.FREQUENT_CHECKS, -1, -1, true),
+            (magic, socket) -> {},
+            new BlockingPool("request", BlockingPool.MANY_TASKS));
 
     @BeforeEach
     void serve() throws Exception {

@@ -50,7 +50,13 @@ class BrokerMonitoringTest {
     @BeforeEach
     void start() throws Exception {
         broker = BrokerServer.start(BrokerConfig.of(
-                Map.of("group.initial.rebalance.delay.ms", "0", "offsets.topic.num.partitions", "2", "share.coordinator.state.topic.num.partitions", "2"),
+                Map.of(
+                        "group.initial.rebalance.delay.ms",
+                        "0",
+                        "offsets.topic.num.partitions",
+                        "2",
+                        "share.coordinator.state.topic.num.partitions",
+                        "2"),
                 Map.of(),
                 Map.of("data.dir", data.toString(), "listen", "127.0.0.1:0", "metrics.listen", "0")));
         int port = broker.addresses().values().iterator().next().getPort();

@@ -18,7 +18,8 @@ final class TestLogins {
     private TestLogins() {}
 
     static String address(BrokerServer broker, String listener) {
-        return "127.0.0.1:" + Objects.requireNonNull(broker.addresses().get(listener)).getPort();
+        return "127.0.0.1:"
+                + Objects.requireNonNull(broker.addresses().get(listener)).getPort();
     }
 
     static Map<String, Object> withoutLogin(BrokerServer broker) {
@@ -34,10 +35,12 @@ final class TestLogins {
                 "sasl.mechanism",
                 "SCRAM-SHA-256",
                 "sasl.jaas.config",
-                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + user + "\" password=\"" + PASSWORD + "\";");
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + user + "\" password=\""
+                        + PASSWORD + "\";");
     }
 
-    static void createUser(Admin admin, String user, ScramMechanism mechanism) throws ExecutionException, InterruptedException {
+    static void createUser(Admin admin, String user, ScramMechanism mechanism)
+            throws ExecutionException, InterruptedException {
         var upsertion = new UserScramCredentialUpsertion(user, new ScramCredentialInfo(mechanism, 4096), PASSWORD);
         admin.alterUserScramCredentials(List.of(upsertion)).all().get();
     }

@@ -120,13 +120,14 @@ class BackupCommandsTest {
     void restoresMoreAclsThanFitIntoOneRequest(@TempDir Path directory) throws Exception {
         try (var old = new LocalCluster(directory.resolve("old"), Map.of());
                 var fresh = new LocalCluster(directory.resolve("fresh"), Map.of())) {
-            var entry =
-                    new AccessControlEntry("User:" + "u".repeat(9_000), "*", AclOperation.READ, AclPermissionType.ALLOW);
+            var entry = new AccessControlEntry(
+                    "User:" + "u".repeat(9_000), "*", AclOperation.READ, AclPermissionType.ALLOW);
             List<AclBinding> acls = IntStream.range(0, 1_000)
                     .mapToObj(index -> new AclBinding(
                             new ResourcePattern(ResourceType.TOPIC, "t" + index, PatternType.LITERAL), entry))
                     .toList();
-            for (List<AclBinding> piece : Pieces.of(acls, acl -> acl.entry().principal().length())) {
+            for (List<AclBinding> piece :
+                    Pieces.of(acls, acl -> acl.entry().principal().length())) {
                 old.logs().admin().createAcls(piece).all().get();
             }
             old.run("backup " + directory);

@@ -212,7 +212,8 @@ class GroupCoordinatorTest {
     void rejectsAllOffsetsOfACommitLargerThanABatch() {
         lead();
 
-        assertThat(error(world.await(commit("g", Uuid.ZERO_UUID, "t", 200)))).isEqualTo(Errors.UNKNOWN_SERVER_ERROR.code());
+        assertThat(error(world.await(commit("g", Uuid.ZERO_UUID, "t", 200))))
+                .isEqualTo(Errors.UNKNOWN_SERVER_ERROR.code());
         assertThat(offset(fetch("g", Uuid.ZERO_UUID, "t"))).isEqualTo(-1);
     }
 
@@ -223,8 +224,9 @@ class GroupCoordinatorTest {
             world.await(commit("g", Uuid.ZERO_UUID, "topic-" + i, 20));
         }
 
-        short error =
-                world.await(coordinator.deleteGroups(CLIENT, List.of("g"))).getFirst().errorCode();
+        short error = world.await(coordinator.deleteGroups(CLIENT, List.of("g")))
+                .getFirst()
+                .errorCode();
 
         assertThat(error).isEqualTo(Errors.NONE.code());
         assertThat(world.await(coordinator.fetchOffsets(

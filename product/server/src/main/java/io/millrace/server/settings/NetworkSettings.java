@@ -39,6 +39,7 @@ public final class NetworkSettings {
                         values.intValue(BrokerConfigs.MAX_CONNECTIONS),
                         values.intValue(BrokerConfigs.MAX_CONNECTIONS_PER_IP),
                         idleMs < 0 ? Long.MAX_VALUE : idleMs,
+                        defaults.connections().stalledMsMax(),
                         QuotaWindows.of(
                                 values.intValue(BrokerQuotaKeys.WINDOWS),
                                 values.intValue(BrokerQuotaKeys.WINDOW_SECONDS),

@@ -71,14 +71,17 @@ class AssignorsTest {
         Map<AssignedPartition, String> owners = new HashMap<>();
         assignment.forEach((memberId, partitions) -> partitions.forEach(partition -> {
             assertThat(Objects.requireNonNull(members.get(memberId)).topics().contains(partition.topicId()))
-.as("seed %d: %s subscribes to the topic of %s", seed, memberId, partition)
-.isTrue();
+                    .as("seed %d: %s subscribes to the topic of %s", seed, memberId, partition)
+                    .isTrue();
             assertThat(owners.put(partition, memberId))
                     .as("seed %d: second owner of %s", seed, partition)
                     .isNull();
         }));
         Set<AssignedPartition> subscribed = new HashSet<>();
-        members.values().stream().flatMap(member -> member.topics().stream()).distinct().forEach(topicId -> subscribed.addAll(partitions(topicId)));
+        members.values().stream()
+                .flatMap(member -> member.topics().stream())
+                .distinct()
+                .forEach(topicId -> subscribed.addAll(partitions(topicId)));
         assertThat(owners.keySet()).as("seed %d", seed).isEqualTo(subscribed);
     }
 

@@ -3,6 +3,7 @@ package io.millrace.cli;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -18,6 +19,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
@@ -54,7 +56,11 @@ class ConsoleDownloadTest {
         try (var broker = BrokerServer.start(BrokerConfig.of(Map.of(), Map.of(), options))) {
             var commands = InProcessCommands.of(broker);
             commands.run("produce old --format json --file " + Files.write(directory.resolve("input"), lines));
-            Path download = Files.write(directory.resolve("old.jsonl"), records(broker, "old"));
+            // On a busy machine the console returns fewer records, because it reads for a limited time.
+            List<String> records = await().pollDelay(Duration.ZERO)
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> records(broker, "old"), page -> page.size() == lines.size());
+            Path download = Files.write(directory.resolve("old.jsonl"), records);
 
             assertThat(commands.run(ExitCode.USAGE, "produce new --format json --file " + download))
                     .contains("Line 10 is invalid and was not sent: the download has only some of its headers");

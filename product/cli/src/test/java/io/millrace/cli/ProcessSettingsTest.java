@@ -68,11 +68,19 @@ class ProcessSettingsTest {
     static final class PrintAddressCache {
         private PrintAddressCache() {}
 
-        public static void main(String[] args) throws ReflectiveOperationException {
+        public static void main(String[] args) {
+            Runtime.getRuntime().addShutdownHook(new Thread(PrintAddressCache::print));
             Main.main(new String[] {"start", "--help"});
-            Class<?> policy = Class.forName("sun.net.InetAddressCachePolicy");
-            System.out.println("seconds: " + policy.getMethod("get").invoke(null) + " "
-                    + policy.getMethod("getNegative").invoke(null));
+        }
+
+        private static void print() {
+            try {
+                Class<?> policy = Class.forName("sun.net.InetAddressCachePolicy");
+                System.out.println("seconds: " + policy.getMethod("get").invoke(null) + " "
+                        + policy.getMethod("getNegative").invoke(null));
+            } catch (ReflectiveOperationException e) {
+                throw new LinkageError("Cannot read the JDK's address cache policy", e);
+            }
         }
     }
 

@@ -123,7 +123,8 @@ class QuorumLogRecoveryTest {
 
     @Test
     void rejectsADamagedEntryBeforeValidOnes() throws Exception {
-        for (int at = 0; at < boundaries.get(11); at += 7) {
+        written = segment(3, 130);
+        for (int at = 0; at < boundaries.get(2); at++) {
             byte[] damaged = written.clone();
             damaged[at] ^= 0x10;
             int position = at < HEADER_BYTES ? 0 : startOfEntry(at);

@@ -1,0 +1,82 @@
+# shellcheck shell=bash
+# The programs that './check --system' needs, and their installation. Part of ./check.
+
+has_python() { [ -x /usr/bin/python3 ] && /usr/bin/python3 -c "import $1" 2>/dev/null; }
+
+has_node() {
+  command -v node >/dev/null && command -v npm >/dev/null &&
+    node -e 'const [a, b] = process.versions.node.split("."); process.exit(a > 22 || (a == 22 && b >= 22) ? 0 : 1)'
+}
+
+# The tests of the packages install and run them in namespaces of their own, which only root can create.
+can_test_packages() { command -v dpkg-deb >/dev/null && unshare --mount --net --pid --fork true 2>/dev/null; }
+
+# Prints the Debian packages of the programs that are missing.
+missing_packages() {
+  local each
+  for each in kcat:kcat node:nodejs npm:npm go:golang-go prometheus:prometheus chromium:chromium shellcheck:shellcheck curl:curl openssl:openssl; do
+    command -v "${each%:*}" >/dev/null || echo "${each#*:}"
+  done
+  for each in confluent_kafka:confluent-kafka kafka:kafka snappy:snappy lz4.frame:lz4 zstandard:zstandard; do
+    has_python "${each%:*}" || echo "python3-${each#*:}"
+  done
+  [ -d /usr/share/gocode/src/github.com/Shopify/sarama ] || echo golang-github-shopify-sarama-dev
+  compgen -G '/usr/lib/*/rsyslog/omkafka.so' >/dev/null || echo rsyslog-kafka
+  [ -x /usr/sbin/nginx ] || echo nginx-light
+  if can_test_packages; then
+    command -v ip >/dev/null || echo iproute2
+    command -v systemd-notify >/dev/null || echo systemd
+  fi
+}
+
+# Asks on a terminal. Elsewhere the option --system is the consent.
+may_install() {
+  local answer
+  [ "${CHECK_INSTALL-}" != never ] || return 1
+  message "   installing $1"
+  [ -t 0 ] || return 0
+  read -r -p '   Continue? [Y/n] ' answer && [[ $answer != [nN]* ]]
+}
+
+# The tests run their own nginx, rsyslogd and Prometheus. Debian starts the service of a new package unless policy-rc.d forbids it. An existing
+# policy stays in force.
+install_debian_packages() (
+  if [ ! -e /usr/sbin/policy-rc.d ]; then
+    trap 'rm -f /usr/sbin/policy-rc.d' EXIT
+    printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d
+    chmod +x /usr/sbin/policy-rc.d
+  fi
+  export DEBIAN_FRONTEND=noninteractive
+  apt-get update -q
+  apt-get install -y -q --no-install-recommends "$@" ||
+    for package in "$@"; do apt-get install -y -q --no-install-recommends "$package"; done
+)
+
+# Installs what is missing, if it can: Debian packages on the machine, Node and Helm in target/tools. Takes the directory for the logs.
+install_tools() {
+  local missing tools=$PWD/target/tools
+  mapfile -t missing < <(missing_packages)
+  if [ ${#missing[@]} -gt 0 ] && command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] && may_install "on this machine, with apt-get: ${missing[*]}"; then
+    install_debian_packages "${missing[@]}" >"$1/apt.log" 2>&1 </dev/null
+  fi
+  PATH=$tools/node/bin:$PATH:$tools/helm/bin
+  command -v micromamba >/dev/null || return 0
+  if ! has_node && may_install 'Node 22 from conda-forge, in target/tools'; then
+    micromamba create -y -q -p "$tools/node" -c conda-forge 'nodejs>=22.22,<23' >"$1/node.log" 2>&1 </dev/null
+  fi
+  if can_test_packages && ! command -v helm >/dev/null && may_install 'Helm from conda-forge, in target/tools'; then
+    micromamba create -y -q -p "$tools/helm" -c conda-forge kubernetes-helm >"$1/helm.log" 2>&1 </dev/null
+  fi
+  hash -r
+}
+
+# Prints a line for each kind of test that cannot run here.
+tests_without_tools() {
+  missing_packages | sed 's/.*/tests with &. Install it: apt install &/'
+  has_node || echo 'tests with Node. Install Node 22.22 or newer, with npm'
+  if ! can_test_packages; then
+    echo "tests of the packages. Run './check --system' as root on Debian or Ubuntu"
+  elif ! command -v helm >/dev/null; then
+    echo 'tests of the packages. Install Helm'
+  fi
+}

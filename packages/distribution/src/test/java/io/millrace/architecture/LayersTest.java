@@ -47,7 +47,7 @@ class LayersTest {
             entry("monitoring", List.of("network", "http")),
             entry("console", List.of("monitoring", "formats")),
             entry("server", List.of("console")),
-            entry("migration", List.of("storage", "metadata")),
+            entry("migration", List.of("metadata")),
             entry("cli", List.of("server", "migration")));
 
     private static final JavaClasses CLASSES = new ClassFileImporter()

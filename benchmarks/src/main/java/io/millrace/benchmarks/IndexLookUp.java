@@ -23,6 +23,7 @@ import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
@@ -37,9 +38,12 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 1)
 @Fork(1)
 public class IndexLookUp {
-    private static final int BATCHES = 256_000;
     private static final int RECORDS = 9;
     private static final int BATCHES_IN_FLIGHT = 1_000;
+
+    /** A multiple of {@link #BATCHES_IN_FLIGHT}. */
+    @Param("256000")
+    private int batches;
 
     private final SplittableRandom random = new SplittableRandom(1);
     private @Nullable TemporaryDirectory temporary;
@@ -55,7 +59,7 @@ public class IndexLookUp {
         store = opened;
         PartitionLog written = opened.open(new TopicIdPartition(Uuid.randomUuid(), 0, "t"), LogConfig.DEFAULTS)
                 .join();
-        for (int i = 0; i < BATCHES; i += BATCHES_IN_FLIGHT) {
+        for (int i = 0; i < batches; i += BATCHES_IN_FLIGHT) {
             CompletableFuture<AppendOutcome> last = new CompletableFuture<>();
             for (int k = i; k < i + BATCHES_IN_FLIGHT; k++) {
                 boolean isLast = k == i + BATCHES_IN_FLIGHT - 1;
@@ -84,7 +88,7 @@ public class IndexLookUp {
 
     @Benchmark
     public Optional<TimestampedOffset> time() {
-        return log().firstAtOrAfter(1_000_000L + random.nextInt(BATCHES), end);
+        return log().firstAtOrAfter(1_000_000L + random.nextInt(batches), end);
     }
 
     private PartitionLog log() {

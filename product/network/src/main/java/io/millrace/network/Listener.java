@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 record Listener(
         String name,
-        boolean encrypted,
         NetworkConfig config,
         MemoryBudget requestMemory,
         ResponseMemory responseMemory,

@@ -162,7 +162,6 @@ public final class NetworkServer implements AutoCloseable {
             throws IOException {
         Listener listener = new Listener(
                 listenerName,
-                tls != null,
                 config,
                 requestMemory,
                 responseMemory,

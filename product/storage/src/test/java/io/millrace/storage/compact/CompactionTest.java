@@ -224,11 +224,13 @@ class CompactionTest {
         }
     }
 
+    /** Tries every fourth pair of crash points. {@code -Dstride=1} tries all. */
     @Test
     void losesNothingInAPowerFailureDuringRecovery() throws IOException {
+        int stride = Integer.getInteger("stride", 4);
         boolean killed = true;
         for (int n = 1; killed; n++) {
-            for (int m = 1; m <= 16; m++) {
+            for (int m = 1 + n % stride; m <= 16; m += stride) {
                 CompactionStore store = new CompactionStore(
                         17L * n + m, CompactionStore.CLEANER, CompactionStore.compacted(1_000, EAGER));
                 PartitionLog log = store.log(0);

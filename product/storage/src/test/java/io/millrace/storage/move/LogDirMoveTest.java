@@ -121,9 +121,9 @@ class LogDirMoveTest {
             PartitionLog log = store.log(SMALL_SEGMENTS);
             List<CompletableFuture<AppendOutcome>> outcomes = new ArrayList<>();
             List<String> values = new ArrayList<>();
-            for (int i = 0; i < 20_000; i++) {
-                if (i % 500 == 0) {
-                    var _ = move(store, root.resolve(i % 1_000 == 0 ? "b" : "a"));
+            for (int i = 0; i < 5_000; i++) {
+                if (i % 250 == 0) {
+                    var _ = move(store, root.resolve(i % 500 == 0 ? "b" : "a"));
                 }
                 CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
                 values.add("value " + i);

@@ -52,7 +52,7 @@ public final class CommandErrors {
                 failure(
                         ExitCode.FAILED,
                         e,
-                        "Authentication failed: " + message
+                        "Authentication failed: " + message.replaceFirst("^Authentication failed: ", "")
                                 + ". Put the login into a properties file for Kafka's Java clients, and name the file"
                                 + " with --client-config.");
             case AuthorizationException e -> failure(ExitCode.FAILED, e, "Not authorized: " + message + '.');

@@ -12,8 +12,9 @@ public record DirectoryLock(FileChannel channel) implements Closeable {
         FileChannel channel = FileChannel.open(directory.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (!tryLock(channel)) {
             channel.close();
-            throw new IOException("The metadata directory " + directory.path()
-                    + " is in use by another process. Is a broker already running on this data directory?");
+            throw new IOException(
+                    "The metadata directory " + directory.path()
+                            + " is in use by another process. Stop the broker that runs on this data directory, or choose another");
         }
         return new DirectoryLock(channel);
     }

@@ -59,8 +59,9 @@ final class QuorumLogRecovery {
     private static void acquire(FileChannel lock, Path metaDirectory) throws IOException {
         for (int attempt = 1; !DirectoryLock.tryLock(lock); attempt++) {
             if (attempt == LOCK_ATTEMPTS) {
-                throw new IOException("The metadata directory " + metaDirectory
-                        + " is in use by another process. Is a broker already running on this data directory?");
+                throw new IOException(
+                        "The metadata directory " + metaDirectory
+                                + " is in use by another process. Stop the broker that runs on this data directory, or choose another");
             }
             LockSupport.parkNanos(LOCK_PAUSE.toNanos());
         }

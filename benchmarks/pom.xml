@@ -44,9 +44,7 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <!-- JMH needs its annotation processor with the profile fast, too -->
-              <proc>full</proc>
-              <annotationProcessorPaths combine.children="append">
+              <annotationProcessorPaths>
                 <path>
                   <groupId>org.openjdk.jmh</groupId>
                   <artifactId>jmh-generator-annprocess</artifactId>

@@ -77,14 +77,14 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <annotationProcessorPaths combine.children="append">
+              <annotationProcessorPaths>
                 <path>
                   <groupId>info.picocli</groupId>
                   <artifactId>picocli-codegen</artifactId>
                   <version>${picocli.version}</version>
                 </path>
               </annotationProcessorPaths>
-              <compilerArgs combine.children="append">
+              <compilerArgs>
                 <arg>-Adisable.proxy.config</arg>
                 <arg>-Adisable.reflect.config</arg>
                 <arg>-Adisable.resource.config</arg>

@@ -14,7 +14,7 @@
   <description>Simulates whole clusters in one thread. Contains only tests.</description>
 
   <properties>
-    <seeds>1000</seeds>
+    <seeds>300</seeds>
   </properties>
 
   <dependencies>

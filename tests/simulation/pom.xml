@@ -13,10 +13,6 @@
   <name>Millrace simulation</name>
   <description>Simulates whole clusters in one thread. Contains only tests.</description>
 
-  <properties>
-    <seeds>300</seeds>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
@@ -35,17 +31,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <seeds>${seeds}</seeds>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

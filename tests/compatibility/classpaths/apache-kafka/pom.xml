@@ -8,7 +8,7 @@
   <artifactId>millrace-classpath-apache-kafka</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
-  <name>Millrace compat-tests classpath apache-kafka</name>
+  <name>Millrace class path of apache-kafka</name>
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>

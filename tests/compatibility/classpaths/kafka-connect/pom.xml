@@ -8,7 +8,7 @@
   <artifactId>millrace-classpath-kafka-connect</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
-  <name>Millrace compat-tests classpath kafka-connect</name>
+  <name>Millrace class path of kafka-connect</name>
   <dependencies>
     <!-- Of one version with the file connectors: newer ones of those were not to be had. -->
     <dependency>

@@ -8,7 +8,7 @@
   <artifactId>millrace-classpath-kafka-tools</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
-  <name>Millrace compat-tests classpath kafka-tools</name>
+  <name>Millrace class path of kafka-tools</name>
   <dependencies>
     <!-- Up to 4.3 the command for configurations is with the broker. -->
     <dependency>

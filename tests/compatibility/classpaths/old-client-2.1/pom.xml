@@ -8,7 +8,7 @@
   <artifactId>millrace-classpath-old-client-2.1</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
-  <name>Millrace compat-tests classpath old-client-2.1</name>
+  <name>Millrace class path of old-client-2.1</name>
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>

@@ -8,7 +8,7 @@
   <artifactId>millrace-classpath-old-client-3.9</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
-  <name>Millrace compat-tests classpath old-client-3.9</name>
+  <name>Millrace class path of old-client-3.9</name>
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>

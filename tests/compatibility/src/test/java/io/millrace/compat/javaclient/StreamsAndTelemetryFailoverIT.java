@@ -131,18 +131,16 @@ class StreamsAndTelemetryFailoverIT {
 
             cluster.broker(first).kill();
 
-            eventually()
-                    .until(() -> producer.send(new ProducerRecord<>(topic, "x"))
-                                    .get()
-                                    .hasOffset()
-                            && !receivers(instance).isEmpty());
+            producer.send(new ProducerRecord<>(topic, "x")).get();
+            eventually().until(() -> receivers(instance), ids -> !ids.isEmpty());
         }
     }
 
+    /** The kill has to fall between two pushes. If it interrupts one, Kafka's client sends no metrics for five minutes. */
     private void subscribe() {
         List<AlterConfigOp> changes = Stream.of(
                         new ConfigEntry("metrics", "org.apache.kafka.producer.record.send"),
-                        new ConfigEntry("interval.ms", "1000"),
+                        new ConfigEntry("interval.ms", "10000"),
                         new ConfigEntry("match", "client_id=pusher"))
                 .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
                 .toList();

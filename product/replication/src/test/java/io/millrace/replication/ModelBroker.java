@@ -5,9 +5,9 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.replication.follower.DurableOffsetField;
 import io.millrace.replication.follower.ReplicationEnvironment;
 import io.millrace.replication.follower.SingleLogStore;
-import io.millrace.replication.partition.DelayedFetch;
 import io.millrace.replication.partition.FetchIsolation;
 import io.millrace.replication.partition.FollowerPosition;
+import io.millrace.replication.partition.GrowthWatch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.storage.LogConfig;
@@ -129,8 +129,8 @@ final class ModelBroker {
                 result.complete(first);
             } else {
                 Runnable again = () -> result.complete(read(server, partition, open, request, target, false));
-                DelayedFetch delayed = new DelayedFetch(1, 0, 1, () -> cluster.time.execute(again));
-                delayed.watch(partition, FetchIsolation.LOG_END, open.end(), 1 << 20);
+                new GrowthWatch(partition, () -> cluster.time.execute(again))
+                        .startBehind(open.end(), FetchIsolation.LOG_END);
                 var _ = cluster.time.schedule(again, request.maxWaitMs(), TimeUnit.MILLISECONDS);
             }
             return result.thenApply(data -> {

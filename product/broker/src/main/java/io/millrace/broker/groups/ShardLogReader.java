@@ -1,8 +1,8 @@
 package io.millrace.broker.groups;
 
 import io.millrace.protocol.RecordBatchFormat;
-import io.millrace.replication.partition.DelayedFetch;
 import io.millrace.replication.partition.FetchIsolation;
+import io.millrace.replication.partition.GrowthWatch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;
@@ -49,7 +49,7 @@ final class ShardLogReader {
     private LogPosition readAll(PartitionLog log, Consumer<ByteBuffer> sink) {
         LogPosition end = log.end();
         long offset = log.logStartOffset();
-        ByteBuffer chunk = ByteBuffer.allocate(chunkBytes);
+        ByteBuffer chunk = ByteBuffer.allocate(0); // most shards have far less than a chunk
         while (offset < end.offset()) {
             Partition partition = leaderPartition.get();
             try {
@@ -64,9 +64,8 @@ final class ShardLogReader {
     }
 
     /** Reads at least one whole batch, starting at this offset, into the given buffer or a larger one. */
-    private static ByteBuffer read(PartitionLog log, long offset, LogPosition end, ByteBuffer buffer)
-            throws IOException {
-        LogSlice slice = log.read(offset, buffer.capacity(), end, true);
+    private ByteBuffer read(PartitionLog log, long offset, LogPosition end, ByteBuffer buffer) throws IOException {
+        LogSlice slice = log.read(offset, chunkBytes, end, true);
         try {
             ByteBuffer chunk = slice.sizeInBytes() <= buffer.capacity()
                     ? buffer.clear()
@@ -115,12 +114,12 @@ final class ShardLogReader {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> wakeUp = new CompletableFuture<>();
-        DelayedFetch delayedFetch = new DelayedFetch(1, 0, 1, () -> wakeUp.complete(null));
-        delayedFetch.watch(partition, FetchIsolation.HIGH_WATERMARK, committed, Integer.MAX_VALUE);
+        GrowthWatch watch = new GrowthWatch(partition, () -> wakeUp.complete(null));
+        watch.startBehind(committed, FetchIsolation.HIGH_WATERMARK);
         return CompletableFuture.anyOf(wakeUp, closed)
                 .thenComposeAsync(
                         _ -> {
-                            delayedFetch.close();
+                            watch.stop();
                             return awaitCommitted(end);
                         },
                         reader);

@@ -8,8 +8,8 @@ import io.millrace.coordinator.share.delivery.Acknowledgement;
 import io.millrace.coordinator.share.delivery.AcquiredRange;
 import io.millrace.coordinator.share.delivery.DeadLetters;
 import io.millrace.coordinator.share.delivery.ShareDeliveries;
-import io.millrace.replication.partition.DelayedFetch;
 import io.millrace.replication.partition.FetchIsolation;
+import io.millrace.replication.partition.GrowthWatch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.LogPosition;
@@ -58,7 +58,7 @@ public final class SharePartition {
     private int stateEpoch;
     private boolean closed;
     /** Wakes a waiter when the log grows. */
-    private @Nullable DelayedFetch growth;
+    private @Nullable GrowthWatch growth;
     /** The log has no records from this offset to {@link #emptyBefore}. */
     private long emptyFrom;
 
@@ -341,10 +341,10 @@ public final class SharePartition {
         if (isDeliverable(current, limit)) {
             wakeOne();
         } else if (growth == null) {
-            DelayedFetch watch =
-                    new DelayedFetch(1, 0, 1, () -> environment.blocking().execute(this::onGrowth));
+            GrowthWatch watch =
+                    new GrowthWatch(partition, () -> environment.blocking().execute(this::onGrowth));
             growth = watch;
-            watch.watch(partition, FetchIsolation.of(isolation), limit, Integer.MAX_VALUE);
+            watch.startBehind(limit, FetchIsolation.of(isolation));
         }
     }
 
@@ -376,7 +376,7 @@ public final class SharePartition {
 
     private void stopWatching() {
         if (growth != null) {
-            growth.close();
+            growth.stop();
             growth = null;
         }
     }

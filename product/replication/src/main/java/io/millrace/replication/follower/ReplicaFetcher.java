@@ -4,7 +4,9 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.throttle.ByteRate;
 import io.millrace.replication.throttle.ReplicationThrottle;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +47,9 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     private final Supplier<ReplicaState> replicaState;
     private final Map<ReplicaId, FollowerPartition> partitions = new HashMap<>();
     private final FollowerFetchSession session;
+
+    /** The partitions of the last response, and those of earlier ones whose records may not be written yet. */
+    private final Set<FollowerPartition> received = new HashSet<>();
     /** Number of the latest fetch. Responses to earlier ones are ignored. */
     private long latestFetch;
 
@@ -260,8 +265,8 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
         if (appends != null) {
             appends.detach();
             appends = null;
-            partitions.values().stream()
-                    .filter(FollowerPartition::isWriting)
+            received.stream()
+                    .filter(partition -> partition.isWriting() && isCurrent(partition))
                     .forEach(writing -> session.remove(writing.id()));
         }
     }
@@ -306,7 +311,7 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
         }
         for (FetchableTopicResponse topic : fetched.response().responses()) {
             for (PartitionData data : topic.partitions()) {
-                FollowerPartition partition = partition(new ReplicaId(topic.topicId(), data.partitionIndex()));
+                FollowerPartition partition = receive(new ReplicaId(topic.topicId(), data.partitionIndex()));
                 if (partition != null) {
                     handleResponse(partition, data, newAppends);
                 }
@@ -326,6 +331,7 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
                 fetching = false;
                 failures = 0;
                 appends = newAppends;
+                received.removeIf(partition -> !partition.isWriting());
                 busySinceNanos = environment.nanoTime().getAsLong();
                 return true;
             }
@@ -334,8 +340,12 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
         return false;
     }
 
-    private synchronized @Nullable FollowerPartition partition(ReplicaId id) {
-        return partitions.get(id);
+    private synchronized @Nullable FollowerPartition receive(ReplicaId id) {
+        FollowerPartition partition = partitions.get(id);
+        if (partition != null) {
+            received.add(partition);
+        }
+        return partition;
     }
 
     /** An unexpected failure of one partition does not stop the others. */

@@ -1,5 +1,6 @@
 package io.millrace.replication.partition;
 
+import io.millrace.storage.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -14,16 +15,16 @@ final class DelayedRequests {
     private final ReentrantLock lock;
     private final PartitionRole role;
     private final HighWatermarkTracker offsets;
-    private final DelayedFetches fetches;
+    private final PartitionWatches watches;
     private final DelayedProduces durableProduces = new DelayedProduces();
     private final DelayedProduces committedProduces = new DelayedProduces();
 
     /** @param lock the partition's */
-    DelayedRequests(ReentrantLock lock, PartitionRole role, HighWatermarkTracker offsets, DelayedFetches fetches) {
+    DelayedRequests(ReentrantLock lock, PartitionRole role, HighWatermarkTracker offsets, PartitionWatches watches) {
         this.lock = lock;
         this.role = role;
         this.offsets = offsets;
-        this.fetches = fetches;
+        this.watches = watches;
     }
 
     /** Completes an append that is in the log, as soon as its acks setting is satisfied. */
@@ -93,31 +94,37 @@ final class DelayedRequests {
         return all;
     }
 
-    void add(DelayedFetchPartition fetch) {
+    /** See {@link PartitionWatch#start}. */
+    LogPosition add(PartitionWatch watch, FetchIsolation isolation, int maxBytes) {
         lock.lock();
         try {
-            fetches.add(fetch);
-            fetch.advanced(offsets.limit(fetch.isolation()));
-            boolean notLeader = fetch.isolation() == FetchIsolation.LOG_END && role.leader() == null;
-            if (role.stopped() != Errors.NONE || notLeader) {
-                fetch.partitionChanged();
+            LogPosition limit = offsets.limit(isolation);
+            watch.startedAt(isolation, limit, maxBytes);
+            boolean notLeader = isolation == FetchIsolation.LOG_END && role.leader() == null;
+            if ((role.stopped() == Errors.NONE && !notLeader) || watch.changed(PartitionWatch.ENOUGH_BYTES)) {
+                watches.add(watch);
             }
+            return limit;
         } finally {
             lock.unlock();
         }
     }
 
-    void remove(DelayedFetchPartition fetch) {
+    void remove(PartitionWatch watch) {
         lock.lock();
         try {
-            fetches.remove(fetch);
+            watches.remove(watch);
         } finally {
             lock.unlock();
         }
     }
 
-    /** Completes all waiting fetches, since the role or the log start offset has changed. The caller holds the lock. */
-    void completeFetches() {
-        fetches.partitionChanged();
+    /**
+     * Reports a change of the partition's state or log start offset to fetches. The caller holds the lock.
+     *
+     * @param endsWaits whether the fetches that wait respond now
+     */
+    void partitionChanged(boolean endsWaits) {
+        watches.changed(endsWaits);
     }
 }

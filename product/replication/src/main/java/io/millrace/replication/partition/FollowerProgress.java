@@ -78,7 +78,8 @@ final class FollowerProgress {
         if (durableOffset >= logEndOffset) {
             caughtUpNanos = nowNanos;
         } else if (durableOffset >= markOffset) {
-            caughtUpNanos = markNanos;
+            // The mark of an idle partition is old, because fetches skip it.
+            caughtUpNanos = markNanos - caughtUpNanos > 0 ? markNanos : caughtUpNanos;
         }
         if (durableOffset >= markOffset || markOffset == NO_MARK) {
             markOffset = logEndOffset;

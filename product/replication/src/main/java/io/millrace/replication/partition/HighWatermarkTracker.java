@@ -9,28 +9,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the durable end offset and the high watermark of one partition, and reports growth to the delayed fetches. Any
+ * Tracks the durable end offset and the high watermark of one partition, and reports growth to its watches. Any
  * thread may read the offsets; they change under the partition's lock.
  */
 final class HighWatermarkTracker {
     private static final Logger LOG = LoggerFactory.getLogger(HighWatermarkTracker.class);
-    private static final LogPosition START = new LogPosition(0, 0, 0);
+    static final LogPosition START = new LogPosition(0, 0, 0);
 
     private final TopicIdPartition id;
     private final ReentrantLock lock;
     private final PartitionRole role;
-    private final DelayedFetches fetches;
+    private final PartitionWatches watches;
     private final RecentOffsets recentEnds = new RecentOffsets();
     private volatile LogPosition highWatermark = START;
     private volatile @Nullable PartitionLog log;
     private LogPosition durableEnd = START;
 
     /** @param lock the partition's */
-    HighWatermarkTracker(TopicIdPartition id, ReentrantLock lock, PartitionRole role, DelayedFetches fetches) {
+    HighWatermarkTracker(TopicIdPartition id, ReentrantLock lock, PartitionRole role, PartitionWatches watches) {
         this.id = id;
         this.lock = lock;
         this.role = role;
-        this.fetches = fetches;
+        this.watches = watches;
     }
 
     /** Null until the log is open. */
@@ -93,7 +93,7 @@ final class HighWatermarkTracker {
         lock.lock();
         try {
             recentEnds.add(end);
-            fetches.advanced(FetchIsolation.LOG_END, end);
+            watches.appended(end);
         } finally {
             lock.unlock();
         }
@@ -122,6 +122,7 @@ final class HighWatermarkTracker {
                     highWatermark.offset());
             highWatermark = end;
         }
+        watches.changed(false);
     }
 
     /** Advances the high watermark if this broker leads and the in-sync replicas have more durable records. */
@@ -150,9 +151,8 @@ final class HighWatermarkTracker {
         }
         highWatermark = committed;
         open.committed(committed.offset());
-        if (!fetches.isEmpty()) {
-            fetches.advanced(FetchIsolation.HIGH_WATERMARK, committed);
-            fetches.advanced(FetchIsolation.TXN_COMMITTED, open.stableBefore(committed));
+        if (!watches.isEmpty()) {
+            watches.committed(committed, open.stableBefore(committed));
         }
     }
 }

@@ -80,8 +80,8 @@ public final class InSyncReplicas {
             LeaderState leader = role.leader();
             if (leader != null && leader.hasFollowers()) {
                 leader.logStartAdvanced(logStartOffset);
-                requests.completeFetches();
             }
+            requests.partitionChanged(hasFollowers());
         } finally {
             lock.unlock();
         }

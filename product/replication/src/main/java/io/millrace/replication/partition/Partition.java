@@ -45,10 +45,10 @@ public final class Partition implements LogListener {
         this.logs = logs;
         this.settings = settings;
         ReentrantLock lock = new ReentrantLock();
-        DelayedFetches fetches = new DelayedFetches();
+        PartitionWatches watches = new PartitionWatches();
         this.role = new PartitionRole(leaderAndEpoch, settings.minInSyncReplicas());
-        this.offsets = new HighWatermarkTracker(id, lock, role, fetches);
-        this.requests = new DelayedRequests(lock, role, offsets, fetches);
+        this.offsets = new HighWatermarkTracker(id, lock, role, watches);
+        this.requests = new DelayedRequests(lock, role, offsets, watches);
         this.roleChanges = new RoleChanges(lock, role, offsets, requests);
         this.inSyncReplicas = new InSyncReplicas(id, lock, role, offsets, requests);
         this.pendingAppends =

@@ -30,9 +30,7 @@ final class RoleChanges {
         lock.lock();
         try {
             boolean wasLeader = role.leaderAndEpoch().isLeader();
-            if (role.change(next, minInSyncReplicas)) {
-                requests.completeFetches();
-            }
+            requests.partitionChanged(role.change(next, minInSyncReplicas));
             LeaderState leader = role.leader();
             PartitionLog open = offsets.log();
             if (leader != null) {
@@ -58,7 +56,7 @@ final class RoleChanges {
         try {
             role.stop(error);
             failed = requests.removeProduces();
-            requests.completeFetches();
+            requests.partitionChanged(true);
         } finally {
             lock.unlock();
         }

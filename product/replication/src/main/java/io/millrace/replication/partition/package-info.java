@@ -8,6 +8,7 @@
  * HighWatermarkTracker  durable end offset and high watermark
  * InSyncReplicas        followers' fetches and the in-sync set, as leader
  * DelayedRequests       produce and fetch requests that wait for an offset
+ * PartitionWatch        reports changes to a fetch or a fetch session
  * </pre>
  */
 @NullMarked

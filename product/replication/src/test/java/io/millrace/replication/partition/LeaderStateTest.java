@@ -115,6 +115,18 @@ class LeaderStateTest {
     }
 
     @Test
+    void followerOfAnIdlePartitionIsNotBehindWhenRecordsComeAgain() {
+        var follower = new FollowerProgress(2);
+        follower.fetched(new FollowerFetch(2, 20, new FollowerPosition(EPOCH, 0, 10, 10), true), 10, 10, 0);
+        long later = 2 * LAG_MAX_NANOS;
+        assertThat(follower.isLagging(10, later, LAG_MAX_NANOS)).isFalse();
+
+        follower.fetched(new FollowerFetch(2, 20, new FollowerPosition(EPOCH, 0, 11, 11), true), 12, 10, later + 1);
+
+        assertThat(follower.isLagging(12, later + 2, LAG_MAX_NANOS)).isFalse();
+    }
+
+    @Test
     void stopsWaitingForFollowerThatNoLongerFetches() {
         state = leader(1);
         highWatermark(100, 1);

@@ -9,6 +9,7 @@ import io.millrace.storage.LogConfig;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.TransactionVerificationState;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -178,16 +179,14 @@ class PartitionTest {
     }
 
     @Test
-    void completesDelayedFetchOnceWhenEnoughBytesAreCommitted() {
+    void reportsGrowthOnce() {
         AtomicInteger completions = new AtomicInteger();
-        DelayedFetch fetch = delayedFetch(2 * FakeLog.RECORD_BYTES, 0, completions);
-        commitRecord();
+        awaitGrowth(completions);
         assertThat(completions).hasValue(0);
         commitRecord();
         assertThat(completions).hasValue(1);
         commitRecord();
         assertThat(completions).hasValue(1);
-        assertThat(fetch.expire()).isFalse();
     }
 
     @Test
@@ -196,8 +195,7 @@ class PartitionTest {
         var readLimit = partition.highWatermark();
         commitRecord();
         AtomicInteger completions = new AtomicInteger();
-        DelayedFetch fetch = new DelayedFetch(1, 0, 1, completions::incrementAndGet);
-        fetch.watch(partition, FetchIsolation.HIGH_WATERMARK, readLimit, 1000);
+        new GrowthWatch(partition, completions::incrementAndGet).startBehind(readLimit, FetchIsolation.HIGH_WATERMARK);
 
         assertThat(completions).hasValue(1);
     }
@@ -226,52 +224,71 @@ class PartitionTest {
     }
 
     private void delayFetch(IsolationLevel isolation, AtomicInteger completions) {
-        new DelayedFetch(1, 0, 1, completions::incrementAndGet)
-                .watch(partition, FetchIsolation.of(isolation), partition.limit(isolation), 1_000);
+        new GrowthWatch(partition, completions::incrementAndGet)
+                .startBehind(partition.limit(isolation), FetchIsolation.of(isolation));
     }
 
     @Test
     void countsNoMoreBytesThanFetchTakesOfPartition() {
-        AtomicInteger completions = new AtomicInteger();
-        DelayedFetch fetch = new DelayedFetch(150, 0, 1, completions::incrementAndGet);
         open();
-        fetch.watch(partition, FetchIsolation.HIGH_WATERMARK, partition.highWatermark(), 120);
+        List<Integer> added = watch(FetchIsolation.HIGH_WATERMARK, FakeLog.RECORD_BYTES + 20, true);
         commitRecord();
         commitRecord();
         commitRecord();
 
-        assertThat(completions).hasValue(0);
+        assertThat(added).containsExactly(FakeLog.RECORD_BYTES, 20, 0);
     }
 
     @Test
-    void doesNotCompleteClosedFetch() {
-        AtomicInteger completions = new AtomicInteger();
-        delayedFetch(1, 0, completions).close();
+    void reportsHighWatermarkToFollowersWithoutBytes() {
+        open();
+        List<Integer> added = watch(FetchIsolation.LOG_END, 1000, true);
         commitRecord();
 
-        assertThat(completions).hasValue(0);
+        assertThat(added).containsExactly(0);
     }
 
     @Test
-    void closingOneDelayedFetchKeepsTheOthers() {
+    void dropsAWatchThatDoesNotGoOn() {
+        open();
+        List<Integer> added = watch(FetchIsolation.HIGH_WATERMARK, 1000, false);
+        commitRecord();
+        commitRecord();
+
+        assertThat(added).containsExactly(FakeLog.RECORD_BYTES);
+    }
+
+    /** Returns the bytes of each reported change. */
+    private List<Integer> watch(FetchIsolation isolation, int maxBytes, boolean goesOn) {
+        List<Integer> added = new ArrayList<>();
+        new PartitionWatch(partition) {
+            @Override
+            protected boolean changed(int addedBytes) {
+                added.add(addedBytes);
+                return goesOn;
+            }
+        }.start(isolation, maxBytes);
+        return added;
+    }
+
+    @Test
+    void stoppingOneWatchKeepsTheOthers() {
         AtomicInteger[] completions = {new AtomicInteger(), new AtomicInteger(), new AtomicInteger()};
-        DelayedFetch[] fetches = {
-            delayedFetch(1, 0, completions[0]), delayedFetch(1, 0, completions[1]), delayedFetch(1, 0, completions[2])
-        };
-        fetches[1].close();
+        GrowthWatch[] watches = {awaitGrowth(completions[0]), awaitGrowth(completions[1]), awaitGrowth(completions[2])};
+        watches[1].stop();
         commitRecord();
 
         assertThat(completions).extracting(AtomicInteger::get).containsExactly(1, 0, 1);
     }
 
     @Test
-    void completesDelayedFetchesWhenPartitionIsStopped() {
+    void endsWaitsWhenPartitionIsStopped() {
         AtomicInteger completions = new AtomicInteger();
-        delayedFetch(1000, 0, completions);
+        awaitGrowth(completions);
         partition.stop(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         assertThat(completions).hasValue(1);
 
-        delayedFetch(1000, 0, completions);
+        awaitGrowth(completions);
         assertThat(completions).hasValue(2);
     }
 
@@ -284,11 +301,11 @@ class PartitionTest {
         assertThat(log().config()).isEqualTo(compacted);
     }
 
-    private DelayedFetch delayedFetch(int minBytes, long foundBytes, AtomicInteger completions) {
+    private GrowthWatch awaitGrowth(AtomicInteger completions) {
         open();
-        DelayedFetch fetch = new DelayedFetch(minBytes, foundBytes, 1, completions::incrementAndGet);
-        fetch.watch(partition, FetchIsolation.HIGH_WATERMARK, partition.highWatermark(), Integer.MAX_VALUE);
-        return fetch;
+        GrowthWatch watch = new GrowthWatch(partition, completions::incrementAndGet);
+        watch.startBehind(partition.highWatermark(), FetchIsolation.HIGH_WATERMARK);
+        return watch;
     }
 
     private void open() {

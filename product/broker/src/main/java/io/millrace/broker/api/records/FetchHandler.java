@@ -81,17 +81,15 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     private FetchContext fullFetch(FetchRequestData request, boolean byTopicId) {
         sessions.remove(request.sessionId());
         List<FetchedPartition> partitions = FetchedPartition.allOf(request);
-        return request.sessionEpoch() == FINAL_EPOCH
-                ? new FetchContext.Sessionless(partitions)
-                : new FetchContext.Full(partitions, sessions, byTopicId);
+        return new FetchContext.Full(partitions, request.sessionEpoch() == FINAL_EPOCH ? null : sessions, byTopicId);
     }
 
     private FetchContext incrementalFetch(FetchSession session, FetchRequestData request) {
         if (session.size() == 0) {
             sessions.remove(session.id());
-            return new FetchContext.Sessionless(List.of());
+            return new FetchContext.Full(List.of(), null, false);
         }
-        return new FetchContext.Incremental(session, request.sessionEpoch(), session.partitions());
+        return new FetchContext.Incremental(session, request.sessionEpoch());
     }
 
     private CompletableFuture<FetchResponseData> start(

@@ -1,42 +1,69 @@
 package io.millrace.broker.api.records;
 
 import io.millrace.protocol.state.HeapSizes;
+import io.millrace.replication.partition.FetchIsolation;
+import io.millrace.replication.partition.Partition;
+import io.millrace.storage.LogPosition;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
-import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An incremental fetch session (KIP-227): remembers the partitions that a client fetches, so that its requests only
  * contain changes. Partitions are read in their order in the session; those that returned records move to the end.
- * Guarded by its own lock.
+ *
+ * <p>A fetch reads only the partitions that are due: those that its request names, that have reported a change, or that were not idle at
+ * the last fetch. So idle partitions cost it nothing.
+ *
+ * <p>Guarded by its own lock, which is taken before that of a partition. A follower may send a request while the one before it is still being
+ * handled. Only the latest one changes the session.
  */
 final class FetchSession {
-    private static final int PARTITION_BYTES = 190;
+    private static final int PARTITION_BYTES = 260;
+
+    /** All partitions are read at this interval, for what none reports: retention, and the replica that a consumer should prefer. */
+    static final long READ_ALL_INTERVAL_MS = 5_000;
+
+    private static final Comparator<FetchedPartition> READ_ORDER = Comparator.comparingLong(each -> each.order);
 
     private final int id;
     private final boolean usesTopicIds;
     private final long createdMs;
-    private final Map<FetchedPartition.Key, FetchedPartition> partitions = new LinkedHashMap<>();
+    private final Map<FetchedPartition.Key, FetchedPartition> partitions = new HashMap<>();
+    private final PartitionChanges changes = new PartitionChanges();
+    private final List<FetchedPartition> due = new ArrayList<>();
+    private long nextOrder;
+    private @Nullable Conditions conditions;
+    private long readAllMs;
+    private boolean closed;
     private int epoch = 1;
     private volatile long lastUsedMs;
     private volatile int size;
     private volatile long heapBytes;
+
+    /**
+     * What the results of all partitions depend on.
+     *
+     * @param imageVersion of the cluster metadata, which has the ACLs
+     */
+    record Conditions(FetchIsolation isolation, long imageVersion) {}
 
     FetchSession(int id, boolean usesTopicIds, List<FetchedPartition> initialPartitions, long nowMs) {
         this.id = id;
         this.usesTopicIds = usesTopicIds;
         this.createdMs = nowMs;
         this.lastUsedMs = nowMs;
-        initialPartitions.forEach(partition -> partitions.put(partition.key(), partition));
+        initialPartitions.forEach(this::add);
         this.size = partitions.size();
         this.heapBytes = heapBytes(initialPartitions);
     }
@@ -83,6 +110,7 @@ final class FetchSession {
         if (byTopicId != usesTopicIds) {
             return Errors.FETCH_SESSION_TOPIC_ID_ERROR;
         }
+        changes.end();
         long bytes = heapBytes;
         for (FetchTopic topic : request.topics()) {
             for (FetchPartition requested : topic.partitions()) {
@@ -91,7 +119,7 @@ final class FetchSession {
         }
         for (ForgottenTopic topic : request.forgottenTopicsData()) {
             for (int index : topic.partitions()) {
-                bytes -= heapBytes(partitions.remove(key(topic.topic(), topic.topicId(), index)));
+                bytes -= heapBytes(forget(key(topic.topic(), topic.topicId(), index)));
             }
         }
         heapBytes = bytes;
@@ -106,35 +134,117 @@ final class FetchSession {
         FetchedPartition existing = partitions.get(key(topic.topic(), topic.topicId(), requested.partition()));
         if (existing != null) {
             existing.update(requested);
+            makeDue(existing);
             return null;
         }
         FetchedPartition added = new FetchedPartition(topic, requested);
-        partitions.put(added.key(), added);
+        add(added);
         return added;
+    }
+
+    private void add(FetchedPartition partition) {
+        partitions.put(partition.key(), partition);
+        partition.order = nextOrder++;
+        makeDue(partition);
+    }
+
+    private @Nullable FetchedPartition forget(FetchedPartition.Key key) {
+        FetchedPartition forgotten = partitions.remove(key);
+        if (forgotten != null) {
+            forgotten.stopWatching();
+            forgotten.isDue = false;
+        }
+        return forgotten;
+    }
+
+    private void makeDue(FetchedPartition partition) {
+        if (!partition.isDue) {
+            partition.isDue = true;
+            due.add(partition);
+        }
     }
 
     private static FetchedPartition.Key key(String topic, Uuid topicId, int partition) {
         return new FetchedPartition.Key(topic, topicId, partition);
     }
 
-    synchronized List<FetchedPartition> partitions() {
-        return new ArrayList<>(partitions.values());
-    }
-
-    /**
-     * False if the session has received another request since the one with this epoch. The response would be out of
-     * date.
-     */
-    synchronized boolean isLatestRequest(int requestEpoch) {
+    /** False if the session has received another request since the one with this epoch. */
+    private boolean isLatestRequest(int requestEpoch) {
         return epoch == nextEpoch(requestEpoch);
     }
 
-    /** Returns whether the result has to be sent, and records it as sent. */
-    synchronized boolean recordSent(FetchedPartition partition, PartitionData result) {
-        boolean changed = partition.recordSent(result);
-        if (changed && result.records().sizeInBytes() > 0 && partitions.remove(partition.key(), partition)) {
-            partitions.put(partition.key(), partition);
+    /** See {@link FetchContext#begin}. */
+    synchronized void begin(int requestEpoch, FetchWait wait) {
+        if (isLatestRequest(requestEpoch) && !closed) {
+            changes.begin(wait);
+        } else {
+            wait.wake();
         }
-        return changed;
+    }
+
+    /** See {@link FetchContext#partitionsToRead}. They stay due until {@link #recordSent}. */
+    synchronized List<FetchedPartition> partitionsToRead(int requestEpoch, Conditions present, long nowMs) {
+        if (!isLatestRequest(requestEpoch)) {
+            return List.of();
+        }
+        changes.drain(this::makeDue);
+        if (!present.equals(conditions) || Math.abs(nowMs - readAllMs) >= READ_ALL_INTERVAL_MS) {
+            conditions = present;
+            readAllMs = nowMs;
+            partitions.values().forEach(this::makeDue);
+        }
+        due.removeIf(partition -> !partition.isDue);
+        due.sort(READ_ORDER);
+        return new ArrayList<>(due);
+    }
+
+    /** See {@link FetchContext#watch}. */
+    synchronized LogPosition watch(
+            int requestEpoch, FetchedPartition requested, Partition partition, FetchIsolation isolation, int maxBytes) {
+        return isLatestRequest(requestEpoch) && !closed
+                ? changes.watch(requested, partition, isolation, maxBytes)
+                : partition.limit(isolation);
+    }
+
+    /** See {@link FetchContext#end}. */
+    synchronized void end(int requestEpoch) {
+        if (isLatestRequest(requestEpoch)) {
+            changes.end();
+        }
+    }
+
+    /**
+     * Passes on the results that have to be sent, and records them as sent. Their partitions stay due, because the client may ask for the same
+     * records again.
+     *
+     * @return false if the request is not the latest one. Its response would be out of date
+     */
+    synchronized boolean recordSent(int requestEpoch, List<FetchResult> results, Consumer<FetchResult> response) {
+        if (!isLatestRequest(requestEpoch)) {
+            return false;
+        }
+        due.clear();
+        for (FetchResult result : results) {
+            FetchedPartition partition = result.requested();
+            partition.isDue = false;
+            boolean isSent = partition.recordSent(result.data());
+            if (isSent) {
+                response.accept(result);
+            }
+            if (result.data().records().sizeInBytes() > 0) {
+                partition.order = nextOrder++;
+            }
+            if (isSent || !result.isIdle()) {
+                makeDue(partition);
+            }
+        }
+        return true;
+    }
+
+    /** Stops watching the partitions. A fetch that waits responds now. */
+    synchronized void close() {
+        closed = true;
+        changes.end();
+        partitions.values().forEach(FetchedPartition::stopWatching);
     }
 }

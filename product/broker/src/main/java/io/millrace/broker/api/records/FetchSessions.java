@@ -53,7 +53,9 @@ public final class FetchSessions {
     }
 
     void remove(int id) {
-        if (sessions.containsKey(id)) {
+        FetchSession session = sessions.get(id);
+        if (session != null) {
+            session.close();
             synchronized (this) {
                 sessions.remove(id);
                 budget.add(-Objects.requireNonNullElse(countedBytes.remove(id), 0L));

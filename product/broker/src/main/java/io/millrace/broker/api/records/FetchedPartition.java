@@ -35,6 +35,13 @@ final class FetchedPartition {
     private long sentHighWatermark = NOT_SENT;
     private long sentLogStartOffset = NOT_SENT;
     private volatile @Nullable CachedAhead cachedAhead;
+    private PartitionChanges.@Nullable Watch watch;
+
+    /** Its place in its session: partitions are read in ascending order. */
+    long order;
+
+    /** Whether the next fetch of its session has to read it. */
+    boolean isDue;
 
     FetchedPartition(FetchTopic topic, FetchPartition requested) {
         this.key = new Key(topic.topic(), topic.topicId(), requested.partition());
@@ -110,6 +117,21 @@ final class FetchedPartition {
 
     void cachedAhead(CachedAhead found) {
         cachedAhead = found;
+    }
+
+    PartitionChanges.@Nullable Watch watch() {
+        return watch;
+    }
+
+    void watch(PartitionChanges.Watch started) {
+        watch = started;
+    }
+
+    void stopWatching() {
+        if (watch != null) {
+            watch.stop();
+            watch = null;
+        }
     }
 
     int maxBytes() {

@@ -60,6 +60,7 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
     /**
      * Reads one partition.
      *
+     * @param limit the end of what the fetcher may read
      * @param maxBytes if zero or less, nothing is read unless {@code atLeastOneBatch} is set
      * @param isFirstRead true for the first read of a request. Only then the position of a follower is updated
      */
@@ -67,6 +68,7 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
             Partition partition,
             FetchedPartition requested,
             Fetcher fetcher,
+            LogPosition limit,
             int maxBytes,
             boolean atLeastOneBatch,
             boolean isFirstRead) {
@@ -87,11 +89,11 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
                 case Follower follower -> {
                     Errors followerError = isFirstRead ? updateFollower(partition, requested, follower) : Errors.NONE;
                     yield followerError == Errors.NONE
-                            ? readForFollower(partition, log, requested, follower, maxBytes, atLeastOneBatch)
+                            ? readForFollower(partition, log, requested, follower, limit, maxBytes, atLeastOneBatch)
                             : readError(requested, followerError);
                 }
                 case Consumer consumer ->
-                    readForConsumer(partition, log, requested, consumer, maxBytes, atLeastOneBatch);
+                    readForConsumer(partition, log, requested, consumer, limit, maxBytes, atLeastOneBatch);
             };
         } catch (OffsetOutOfRangeException e) {
             PartitionData result = readError(requested, Errors.OFFSET_OUT_OF_RANGE);
@@ -126,11 +128,12 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
             PartitionLog log,
             FetchedPartition requested,
             Follower follower,
+            LogPosition limit,
             int maxBytes,
             boolean atLeastOneBatch) {
         boolean isThrottled = replication.isThrottled(partition, follower.brokerId());
         LogSlice records = readSlice(
-                partition, log, requested, log.end(), isThrottled ? 0 : maxBytes, atLeastOneBatch && !isThrottled);
+                partition, log, requested, limit, isThrottled ? 0 : maxBytes, atLeastOneBatch && !isThrottled);
         replication.sent(partition, follower.brokerId(), records.sizeInBytes());
         return dataWithoutRecords(partition, log, requested).setRecords(records);
     }
@@ -140,11 +143,18 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
         return fetcher instanceof Follower follower && replication.isThrottled(partition, follower.brokerId());
     }
 
+    /** True for a follower outside the in-sync set. Each of its fetches counts, because it may let the follower join. */
+    static boolean isOutOfSync(Partition partition, Fetcher fetcher) {
+        return fetcher instanceof Follower follower
+                && !partition.leaderAndEpoch().image().inSync().contains(follower.brokerId());
+    }
+
     private PartitionData readForConsumer(
             Partition partition,
             PartitionLog log,
             FetchedPartition requested,
             Consumer consumer,
+            LogPosition limit,
             int maxBytes,
             boolean atLeastOneBatch) {
         int preferredReplica = replication.preferredReplica(partition, consumer.rack(), requested.fetchOffset());
@@ -153,7 +163,6 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
         }
         PartitionData result = dataWithoutRecords(partition, log, requested);
         boolean committed = consumer.level() == IsolationLevel.READ_COMMITTED;
-        LogPosition limit = partition.limit(consumer.isolation());
         LogSlice records = readSlice(partition, log, requested, limit, maxBytes, atLeastOneBatch);
         return result.setRecords(records)
                 .setAbortedTransactions(committed ? abortedTransactions(log, requested, records) : null);

@@ -2,10 +2,10 @@ package io.millrace.broker.api.records;
 
 import io.millrace.broker.api.RequestContext;
 import io.millrace.replication.TopicReplicas;
-import io.millrace.replication.partition.DelayedFetch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -35,13 +35,12 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
     private final FetchContext fetchContext;
     private final Fetcher fetcher;
     private final int maxBytes;
-    private final PartitionData[] results;
-    private final LogPosition[] limits;
+    private final FetchWait wait;
+    private List<FetchResult> results = List.of();
     private long bytesRead;
     private boolean hasError;
     private boolean mustRespondNow;
     private long deadlineNanos;
-    private @Nullable DelayedFetch delayedFetch;
     private @Nullable Future<?> timer;
 
     PendingFetch(RequestContext context, FetchRequestData request, PartitionReader reader, FetchContext fetchContext) {
@@ -51,47 +50,57 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
         this.fetchContext = fetchContext;
         this.fetcher = Fetcher.of(request, context.apiVersion());
         this.maxBytes = Math.min(Math.min(request.maxBytes(), reader.responseBytesMax()), context.fetchBytesMax());
-        this.results = new PartitionData[fetchContext.partitions().size()];
-        this.limits = new LogPosition[results.length];
+        this.wait = new FetchWait(() -> runOn(context.eventLoop(), this::readAndRespond));
     }
 
     void start() {
+        fetchContext.begin(wait);
+        List<FetchedPartition> partitions = partitionsToRead();
         LogOpener logs = new LogOpener();
-        fetchContext.partitions().forEach(requested -> logs.add(partition(requested)));
-        logs.whenReady(context, this::prefetchAndRead);
+        partitions.forEach(requested -> logs.add(partition(requested)));
+        logs.whenReady(context, () -> run(() -> prefetchAndRead(partitions)));
+    }
+
+    private List<FetchedPartition> partitionsToRead() {
+        var conditions = new FetchSession.Conditions(
+                fetcher.isolation(), reader.image().get().version());
+        return fetchContext.partitionsToRead(conditions, context.nowMs());
     }
 
     /** The event loop must not wait for a disk, so the blocking pool reads old records first. */
-    private void prefetchAndRead() {
+    private void prefetchAndRead(List<FetchedPartition> partitions) {
         PageCachePrefetch prefetch = new PageCachePrefetch(context.nanoTime());
-        fetchContext.partitions().forEach(requested -> prefetch.add(partition(requested), requested));
+        partitions.forEach(requested -> prefetch.add(partition(requested), requested));
         if (prefetch.isEmpty()) {
-            readOrWait();
+            readOrWait(partitions);
         } else {
             runOn(context.blocking(), () -> {
                 prefetch.load(maxBytes);
-                runOn(context.eventLoop(), this::readOrWait);
+                runOn(context.eventLoop(), () -> readOrWait(partitions));
             });
         }
     }
 
-    private void readOrWait() {
-        read(true);
+    private void readOrWait(List<FetchedPartition> partitions) {
+        read(partitions, true);
         int minBytes = Math.min(request.minBytes(), maxBytes);
         if (request.maxWaitMs() <= 0 || mustRespondNow || bytesRead >= minBytes || !hasReadablePartition()) {
             respond();
         } else {
-            await(minBytes);
+            release();
+            deadlineNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.maxWaitMs());
+            schedule();
+            wait.await((int) (minBytes - bytesRead));
         }
     }
 
-    private void read(boolean isFirstRead) {
+    private void read(List<FetchedPartition> partitions, boolean isFirstRead) {
         bytesRead = 0;
         hasError = false;
         mustRespondNow = false;
-        List<FetchedPartition> partitions = fetchContext.partitions();
-        for (int i = 0; i < results.length; i++) {
-            results[i] = read(i, partitions.get(i), isFirstRead);
+        results = new ArrayList<>(partitions.size());
+        for (FetchedPartition requested : partitions) {
+            results.add(read(requested, isFirstRead));
         }
     }
 
@@ -111,10 +120,11 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
         return isUnknownId || context.access().permits(AclOperation.READ, ResourceType.TOPIC, name);
     }
 
-    private PartitionData read(int index, FetchedPartition requested, boolean isFirstRead) {
+    private FetchResult read(FetchedPartition requested, boolean isFirstRead) {
         if (!isAllowed(requested)) {
             // As in Kafka, it does not end the wait for the other partitions.
-            return PartitionReader.error(requested, Errors.TOPIC_AUTHORIZATION_FAILED);
+            return new FetchResult(
+                    requested, PartitionReader.error(requested, Errors.TOPIC_AUTHORIZATION_FAILED), false);
         }
         Partition partition = reader.partition(requested);
         if (partition == null) {
@@ -123,47 +133,30 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
             // As in Kafka, an unknown topic does not end the wait for the other partitions.
             hasError |= error == Errors.NOT_LEADER_OR_FOLLOWER;
             mustRespondNow |= hasError;
-            return PartitionReader.error(requested, error);
+            return new FetchResult(requested, PartitionReader.error(requested, error), false);
         }
-        limits[index] = partition.limit(fetcher.isolation());
+        boolean isThrottled = reader.isThrottled(partition, fetcher);
+        LogPosition limit =
+                fetchContext.watch(requested, partition, fetcher.isolation(), isThrottled ? 0 : requested.maxBytes());
         int maxBytesLeft = (int) Math.min(requested.maxBytes(), maxBytes - bytesRead);
-        PartitionData result = reader.read(partition, requested, fetcher, maxBytesLeft, bytesRead == 0, isFirstRead);
+        PartitionData result =
+                reader.read(partition, requested, fetcher, limit, maxBytesLeft, bytesRead == 0, isFirstRead);
         hasError |= result.errorCode() != Errors.NONE.code();
         mustRespondNow |= hasError || result.divergingEpoch().epoch() >= 0 || result.preferredReadReplica() >= 0;
         bytesRead += result.records().sizeInBytes();
-        return result;
+        boolean isIdle = requested.fetchOffset() >= limit.offset()
+                && !isThrottled
+                && !PartitionReader.isOutOfSync(partition, fetcher);
+        return new FetchResult(requested, result, isIdle);
     }
 
     private boolean hasReadablePartition() {
-        for (PartitionData result : results) {
-            if (result.errorCode() == Errors.NONE.code()) {
+        for (FetchResult result : results) {
+            if (result.data().errorCode() == Errors.NONE.code()) {
                 return true;
             }
         }
-        return false;
-    }
-
-    private void await(int minBytes) {
-        DelayedFetch fetch = new DelayedFetch(
-                minBytes, bytesRead, results.length, () -> runOn(context.eventLoop(), this::readAndRespond));
-        delayedFetch = fetch;
-        List<FetchedPartition> partitions = fetchContext.partitions();
-        boolean removedSinceRead = false;
-        for (int i = 0; i < results.length; i++) {
-            boolean wasRead = results[i].errorCode() == Errors.NONE.code();
-            Partition partition = wasRead ? reader.partition(partitions.get(i)) : null;
-            removedSinceRead |= wasRead && partition == null;
-            if (partition != null && !reader.isThrottled(partition, fetcher)) {
-                fetch.watch(
-                        partition,
-                        fetcher.isolation(),
-                        limits[i],
-                        partitions.get(i).maxBytes());
-            }
-        }
-        release();
-        deadlineNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(removedSinceRead ? 0 : request.maxWaitMs());
-        schedule();
+        return results.size() < fetchContext.size();
     }
 
     private void schedule() {
@@ -173,30 +166,23 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
     }
 
     private void onTimer() {
-        DelayedFetch fetch = delayedFetch;
-        if (fetch == null) {
-            return;
-        }
         if (context.connected() && deadlineNanos - context.nanoTime() > 0) {
             schedule();
-        } else if (fetch.expire()) {
-            readAndRespond();
+        } else if (wait.expire()) {
+            run(this::readAndRespond);
         }
     }
 
     private void readAndRespond() {
-        if (delayedFetch != null) {
-            delayedFetch.close();
-            delayedFetch = null;
-        }
         if (timer != null) {
             timer.cancel(false);
         }
-        read(false);
+        read(partitionsToRead(), false);
         respond();
     }
 
     private void respond() {
+        fetchContext.end();
         FetchResponseData response = fetchContext.response(results, context.nowMs());
         if (response.errorCode() != Errors.NONE.code()) {
             release();
@@ -212,22 +198,20 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
         if (bytesRead == 0 || fetcher instanceof Fetcher.Follower) {
             return;
         }
-        for (int i = 0; i < results.length; i++) {
-            int bytes = results[i].records().sizeInBytes();
-            Partition partition = bytes == 0
-                    ? null
-                    : reader.partition(fetchContext.partitions().get(i));
+        for (FetchResult result : results) {
+            int bytes = result.data().records().sizeInBytes();
+            Partition partition = bytes == 0 ? null : reader.partition(result.requested());
             if (partition != null) {
-                long from = fetchContext.partitions().get(i).fetchOffset();
-                long to = results[i].records() instanceof LogSlice slice ? slice.upperOffset() : from;
+                long from = result.requested().fetchOffset();
+                long to = result.data().records() instanceof LogSlice slice ? slice.upperOffset() : from;
                 partition.traffic().sent(bytes, Math.max(0, to - from));
             }
         }
     }
 
     private void release() {
-        for (PartitionData result : results) {
-            if (result.records() instanceof LogSlice slice) {
+        for (FetchResult result : results) {
+            if (result.data().records() instanceof LogSlice slice) {
                 slice.release();
             }
         }
@@ -235,9 +219,21 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
 
     private void runOn(Executor executor, Runnable step) {
         try {
-            executor.execute(step);
+            executor.execute(() -> run(step));
         } catch (RejectedExecutionException shutdown) {
             completeExceptionally(shutdown);
+        }
+    }
+
+    /** A step that fails must leave neither watches in the partitions nor open files. */
+    private void run(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException failure) {
+            wait.expire();
+            fetchContext.end();
+            release();
+            completeExceptionally(failure);
         }
     }
 }

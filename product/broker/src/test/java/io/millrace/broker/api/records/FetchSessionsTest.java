@@ -61,7 +61,7 @@ class FetchSessionsTest {
 
     @Test
     void replacesStaleSessionsWhenTheirBudgetIsFull() {
-        var budget = new StateBudget(StateKind.FETCH_SESSIONS, 10_000);
+        var budget = new StateBudget(StateKind.FETCH_SESSIONS, 13_000);
         sessions = new FetchSessions(100, budget);
         created(15, NOW);
         created(15, NOW);
@@ -104,10 +104,10 @@ class FetchSessionsTest {
                 .isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH);
         assertThat(session.update(FetchRequests.of("new", 0, 0).setSessionEpoch(1), true, NOW))
                 .isEqualTo(Errors.FETCH_SESSION_TOPIC_ID_ERROR);
-        assertThat(session.partitions()).hasSize(1);
+        assertThat(session.size()).isEqualTo(1);
         assertThat(session.update(FetchRequests.of("new", 0, 0).setSessionEpoch(1), false, NOW))
                 .isEqualTo(Errors.NONE);
-        assertThat(session.partitions()).hasSize(2);
+        assertThat(session.size()).isEqualTo(2);
     }
 
     private static void use(FetchSession session, long nowMs) {

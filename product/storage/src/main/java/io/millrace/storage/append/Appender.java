@@ -25,10 +25,10 @@ public final class Appender implements Worker.Step {
     }
 
     /** Starts the thread. */
-    public Appender(Volume volume, Workers threads) {
+    public Appender(Volume volume, Worker flusher, Workers threads) {
         this.volume = volume;
         this.diskTasks = new DiskTaskThreads(threads);
-        this.worker = threads.start("log-appender " + volume.path(), this);
+        this.worker = threads.startBefore(flusher, "log-appender " + volume.path(), this);
     }
 
     /** Safe for any thread. */

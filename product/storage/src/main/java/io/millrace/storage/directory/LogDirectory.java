@@ -36,8 +36,8 @@ public final class LogDirectory {
         JournalReplay replay = new JournalReplay(volume.disk(), volume.journal(), found::settledTo, volume::pathOf);
         replay.run();
         volume.helpers().execute(() -> finish(replay));
-        Appender appender = new Appender(volume, threads);
         Flusher flusher = new Flusher(volume, new Journal(volume, replay.generation()), replayed, threads);
+        Appender appender = new Appender(volume, flusher.worker(), threads);
         LogMaintenance maintenance = new LogMaintenance(volume, found.points(), found.isOutdated(), threads);
         found.deleted().forEach(maintenance::deleteRenamed);
         OpenWriters openWriters =

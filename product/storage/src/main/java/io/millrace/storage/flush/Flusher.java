@@ -57,6 +57,10 @@ public final class Flusher implements Worker.Step {
         this.worker = threads.start("log-flusher " + volume.path(), this);
     }
 
+    public Worker worker() {
+        return worker;
+    }
+
     private void wake() {
         worker.wake();
     }

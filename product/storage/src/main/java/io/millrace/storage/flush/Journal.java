@@ -32,6 +32,9 @@ public final class Journal {
     /** A round of several logs up to this size goes to the journal as a whole: to flush its larger appends directly would take a second flush. */
     private static final int MAX_WHOLE_ROUND_BYTES = 1 << 20;
 
+    /** Nor may its appends be larger than this on average. To write them twice would take more of a disk than to flush their files. */
+    private static final int MAX_AVERAGE_APPEND_BYTES = 64 << 10;
+
     /** From this size on the journal continues in the other file, if the logs of that one are flushed. */
     private static final long SWITCH_BYTES = 8 << 20;
 
@@ -86,7 +89,8 @@ public final class Journal {
                 bytes += unflushed.bytes();
             }
         }
-        if (round.size() == 1 || !large.isEmpty() || bytes > MAX_WHOLE_ROUND_BYTES) {
+        long wholeRoundBytesMax = Math.min(MAX_WHOLE_ROUND_BYTES, (long) MAX_AVERAGE_APPEND_BYTES * round.size());
+        if (round.size() == 1 || !large.isEmpty() || bytes > wholeRoundBytesMax) {
             small.stream().filter(Journal::isLarge).forEach(append -> large.add(append.log()));
             small.removeIf(Journal::isLarge);
         }

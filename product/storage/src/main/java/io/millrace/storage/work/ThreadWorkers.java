@@ -8,14 +8,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Runs each worker on its own thread, and blocking and periodic tasks in pools. */
+/** Starts a thread for each worker, and runs blocking and periodic tasks in pools. */
 public final class ThreadWorkers implements Workers {
-    private static final Logger LOG = LoggerFactory.getLogger(ThreadWorkers.class);
     private static final int TASKS_MAX = 16;
 
     private final ScheduledThreadPoolExecutor timer;
@@ -36,10 +32,12 @@ public final class ThreadWorkers implements Workers {
 
     @Override
     public Worker start(String name, Worker.Step step) {
-        ThreadWorker worker = new ThreadWorker(step);
-        worker.thread = Thread.ofPlatform().daemon().name(name).unstarted(worker);
-        worker.thread.start();
-        return worker;
+        return new WorkerChain().startFirst(name, step);
+    }
+
+    @Override
+    public Worker startBefore(Worker next, String name, Worker.Step step) {
+        return ((WorkerChain.Link) next).chain().startFirst(name, step);
     }
 
     @Override
@@ -92,76 +90,6 @@ public final class ThreadWorkers implements Workers {
             }
         } finally {
             lock.unlock();
-        }
-    }
-
-    private static void awaitEnd(Thread thread) {
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** The thread parks until {@link #wake} or {@link #stop} is called. */
-    private static final class ThreadWorker implements Worker, Runnable {
-        private final Step step;
-        private volatile boolean woken;
-        private volatile boolean stopRequested;
-        private Thread thread = Thread.currentThread();
-
-        ThreadWorker(Step step) {
-            this.step = step;
-        }
-
-        @Override
-        public void wake() {
-            if (!woken) {
-                woken = true;
-                LockSupport.unpark(thread);
-            }
-        }
-
-        @Override
-        public void stop() {
-            stopRequested = true;
-            LockSupport.unpark(thread);
-            awaitEnd(thread);
-        }
-
-        @Override
-        public void run() {
-            try {
-                while (!runUntilIdle()) {
-                    Thread.onSpinWait();
-                }
-            } catch (RuntimeException | Error e) {
-                fail(e);
-            }
-        }
-
-        /** Waits for a wake-up and runs steps until there is no more work. Returns whether the worker has to end. */
-        private boolean runUntilIdle() {
-            while (!woken && !stopRequested) {
-                LockSupport.park(this);
-            }
-            woken = false;
-            boolean last = stopRequested; // read before the steps, so that they see all work from before the stop
-            while (step.run()) {
-                Thread.onSpinWait();
-            }
-            return last && step.isIdle();
-        }
-
-        private void fail(Throwable cause) {
-            LOG.error("Thread {} has failed and ended", thread.getName(), cause);
-            step.died(cause);
         }
     }
 }

@@ -7,6 +7,12 @@ public interface Workers extends AutoCloseable {
     /** Starts a worker with this thread name. */
     Worker start(String name, Worker.Step step);
 
+    /** Starts a worker that passes work on to another one. That may start only when the step has returned, so the step must not wait for it.
+     * The step is repeated only while it is not idle. */
+    default Worker startBefore(Worker next, String name, Worker.Step step) {
+        return start(name, step);
+    }
+
     /** Returns an executor for tasks that may block. They do not delay the tasks of executors from other calls. */
     Executor blocking();
 

@@ -5,7 +5,7 @@ import io.millrace.broker.quota.QuotaWindows;
 /**
  * Settings of the client port.
  *
- * @param eventLoops number of event loop threads ({@code num.network.threads})
+ * @param eventLoops number of event loop threads
  * @param requestBytesMax {@code socket.request.max.bytes}: a larger request closes its connection
  * @param queuedRequestBytesMax {@code queued.max.request.bytes}: limits the bytes of all requests that are being
  *     handled. Above it, connections are not read. Partly received requests and large responses each have as much

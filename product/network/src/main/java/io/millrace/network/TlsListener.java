@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * established connections.
  *
  * <pre>
- * ClientHelloReader -> SslHandler -> BrokerAuthServer -> TlsInput -> Connection
+ * ClientHelloReader -> TlsHandler -> BrokerAuthServer -> TlsInput -> Connection
  *                                 &lt;- TlsOutput &lt;-
  * </pre>
  */
@@ -100,7 +100,7 @@ public final class TlsListener {
         protected void onLookupComplete(
                 ChannelHandlerContext context, @Nullable String serverName, Future<Boolean> lookup) {
             boolean isBroker = lookup.getNow();
-            SslHandler tls = new SslHandler(isBroker ? clients.forBroker() : clients.forClient(), handshakes);
+            SslHandler tls = new TlsHandler(isBroker ? clients.forBroker() : clients.forClient(), handshakes);
             tls.setHandshakeTimeoutMillis(HANDSHAKE_MS_MAX);
             context.pipeline().get(BrokerAuthServer.class).handshakeStarted(tls, isBroker);
             context.pipeline().replace(this, "tls", tls);

@@ -7,12 +7,14 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
+import org.jspecify.annotations.Nullable;
 
 /** A blocking client that sends and receives single frames. */
 public final class TestClient implements AutoCloseable {
@@ -27,11 +29,18 @@ public final class TestClient implements AutoCloseable {
 
     /** @param receiveBufferBytes 0 for the system's default */
     public TestClient(InetSocketAddress address, int receiveBufferBytes) throws IOException {
-        socket = new Socket();
+        this(address, receiveBufferBytes, null);
+    }
+
+    /** @param tls null for a connection without TLS */
+    public TestClient(InetSocketAddress address, int receiveBufferBytes, @Nullable SSLSocketFactory tls)
+            throws IOException {
+        Socket plain = new Socket();
         if (receiveBufferBytes > 0) {
-            socket.setReceiveBufferSize(receiveBufferBytes);
+            plain.setReceiveBufferSize(receiveBufferBytes);
         }
-        socket.connect(address);
+        plain.connect(address);
+        socket = tls == null ? plain : tls.createSocket(plain, null, address.getPort(), true);
         socket.setSoTimeout(TIMEOUT_MS);
         in = new DataInputStream(socket.getInputStream());
     }

@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Connects brokers and clients to listeners of a broker that uses TLS with other brokers. */
 class TlsListenerTest {
-    private static final String PASSWORD = "only-for-this-test";
     /** First bytes of a broker's request to join the cluster. */
     private static final long JOIN_MAGIC = 0x4d525045_6a6f6931L;
 
@@ -61,12 +59,7 @@ class TlsListenerTest {
 
     @BeforeAll
     static void makeCertificate() throws IOException, InterruptedException {
-        String keytool =
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
-        String options = " -genkeypair -keyalg EC -alias a -dname CN=a -storetype PKCS12 -storepass " + PASSWORD;
-        List<String> command = new ArrayList<>(List.of((keytool + options).split(" ", -1)));
-        command.addAll(List.of("-keystore", folder.resolve("a.p12").toString()));
-        assertThat(new ProcessBuilder(command).inheritIO().start().waitFor()).isZero();
+        new TestCertificate(folder.resolve("a.p12")).create();
     }
 
     @BeforeEach
@@ -78,15 +71,7 @@ class TlsListenerTest {
     }
 
     private static Map<String, Object> settings() {
-        return Map.of(
-                "ssl.keystore.location",
-                folder.resolve("a.p12").toString(),
-                "ssl.keystore.type",
-                "PKCS12",
-                "ssl.keystore.password",
-                new Password(PASSWORD),
-                "ssl.client.auth",
-                "required");
+        return new TestCertificate(folder.resolve("a.p12")).settings("required");
     }
 
     @AfterEach
@@ -97,7 +82,7 @@ class TlsListenerTest {
 
     private CompletableFuture<HeartbeatResponseData> heartbeat(BrokerTls tls, int generationId) {
         BrokerConnections client =
-                new BrokerConnections(broker -> Optional.of(address), tls, null, TimeUnit.SECONDS.toMillis(20));
+                new BrokerConnections(broker -> Optional.of(address), tls, null, TimeUnit.SECONDS.toMillis(20), 1);
         connections.add(client);
         return client.send(
                 1,

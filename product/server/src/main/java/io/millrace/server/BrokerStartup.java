@@ -103,14 +103,11 @@ final class BrokerStartup {
     /**
      * Replication from other brokers and requests to all brokers, including this one.
      *
-     * @param localRequests replaces connections to this broker itself, if it could not authenticate at its own listener
+     * @param local gets the requests that this broker sends to itself without a connection
+     * @param requests uses connections, unless this broker could not authenticate at its own listener
      */
     private record Brokers(
-            Replication replication, BrokerConnections connections, Optional<LocalRequests> localRequests) {
-        BrokerRequests requests() {
-            return localRequests.isPresent() ? localRequests.get() : connections;
-        }
-    }
+            Replication replication, BrokerConnections connections, LocalRequests local, BrokerRequests requests) {}
 
     /**
      * A broker that serves clients.
@@ -252,7 +249,8 @@ final class BrokerStartup {
                 new BrokerAddresses(metadata.brokerId(), metadata.log()::image, network.listeners()::firstAddress),
                 network.listeners().brokerTls(),
                 network.listeners().brokerKey(),
-                ReplicationSettings.responseMsMax(values)));
+                ReplicationSettings.responseMsMax(values),
+                Math.ceilDiv(NetworkSettings.eventLoops(values), 2)));
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().name("replication-timer").daemon().factory());
         timer.setRemoveOnCancelPolicy(true);
@@ -261,12 +259,10 @@ final class BrokerStartup {
                 storage.logDirs().replicas(),
                 new ReplicationEnvironment(connections, timer, System::nanoTime, metadata.log()),
                 ReplicationSettings.replication(values)));
-        if (config.listeners().getFirst().isSasl() && !config.hasTlsBetweenBrokers()) {
-            LocalRequests local =
-                    new LocalRequests(blocking, config.listeners().getFirst().name(), null);
-            return new Brokers(replication, connections, Optional.of(local));
-        }
-        return new Brokers(replication, connections, Optional.empty());
+        LocalRequests local =
+                new LocalRequests(blocking, config.listeners().getFirst().name(), null);
+        boolean canConnectToItself = !config.listeners().getFirst().isSasl() || config.hasTlsBetweenBrokers();
+        return new Brokers(replication, connections, local, canConnectToItself ? connections : local);
     }
 
     private static CompletableFuture<String> watch(Metadata metadata, Storage storage) {
@@ -299,6 +295,7 @@ final class BrokerStartup {
     private BrokerServices openServices(
             Metadata metadata, Storage storage, Brokers brokers, CoordinatorSetup coordinators, ShareGroups shares) {
         ProducerIds producerIds = new ProducerIds(metadata.brokerId(), metadata.log());
+        BrokerRequests transactionRequests = brokers.local().onCallingThread(metadata.brokerId(), brokers.requests());
         BrokerServices services = new BrokerServices(
                 new AdminApis.Components(
                         metadata.brokerId(),
@@ -308,9 +305,9 @@ final class BrokerStartup {
                         storage.logDirs().replicas(),
                         coordinators.groups(shares.states())),
                 brokers.replication(),
-                coordinators.transactions(producerIds, brokers.requests()),
+                coordinators.transactions(producerIds, transactionRequests),
                 producerIds,
-                new TransactionVerifier(brokers.requests(), metadata.log()::image));
+                new TransactionVerifier(transactionRequests, metadata.log()::image));
         opened.add(services.components().groups());
         opened.add(services.transactions());
         return services;
@@ -409,7 +406,7 @@ final class BrokerStartup {
                 settings.autoCreateTopics());
         RequestDispatcher dispatcher =
                 new RequestDispatcher(ActivityHandler.before(guarded, activity, metadata.log()::image));
-        brokers.localRequests().ifPresent(local -> local.serve(dispatcher));
+        brokers.local().serve(dispatcher);
         network.server().serve(dispatcher);
         network.listeners().open(network.server());
         metadata.node().serve(storage.logDirs(), network.server()::refuseClients);

@@ -31,8 +31,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to this broker without a connection: those of a {@link User}, or those of a stand-alone broker itself. On a listener with
- * SASL but without TLS, that broker could not prove that it is a broker.
+ * Sends requests to this broker without a connection: those of a {@link User}, or those of the broker itself. That saves CPU, and on a listener with
+ * SASL but without TLS a stand-alone broker could not prove that it is a broker.
  *
  * <p>Without a user, only for API keys whose handlers need no timers. Thread-safe.
  */
@@ -84,11 +84,30 @@ public final class LocalRequests implements BrokerRequests {
     @Override
     public <T extends ApiMessage> CompletableFuture<T> send(
             int brokerId, ApiKeys key, short version, ApiMessage request, T response) {
+        return sendOn(user == null ? blocking : user.eventLoop(), key, version, request, response);
+    }
+
+    /**
+     * Returns a sender that handles the requests to this broker on the calling thread, and passes on all others. Its callers must hold no
+     * lock, and their futures complete on any thread.
+     */
+    public BrokerRequests onCallingThread(int thisBrokerId, BrokerRequests others) {
+        return new BrokerRequests() {
+            @Override
+            public <T extends ApiMessage> CompletableFuture<T> send(
+                    int brokerId, ApiKeys key, short version, ApiMessage request, T response) {
+                return brokerId == thisBrokerId
+                        ? sendOn(Runnable::run, key, version, request, response)
+                        : others.send(brokerId, key, version, request, response);
+            }
+        };
+    }
+
+    private <T extends ApiMessage> CompletableFuture<T> sendOn(
+            Executor executor, ApiKeys key, short version, ApiMessage request, T response) {
         ByteBuffer frame =
                 RequestFrame.encode(key, version, 0, CLIENT_ID, request).position(Integer.BYTES);
-        return dispatcherFuture.thenComposeAsync(
-                dispatcher -> dispatch(dispatcher, frame.slice(), response),
-                user == null ? blocking : user.eventLoop());
+        return dispatcherFuture.thenComposeAsync(dispatcher -> dispatch(dispatcher, frame.slice(), response), executor);
     }
 
     private <T extends ApiMessage> CompletableFuture<T> dispatch(

@@ -21,7 +21,7 @@ class StaticConfigTest {
                 "node.id", "1",
                 "controller.quorum.voters", "1@localhost:9093",
                 "listeners", "PLAINTEXT://:9092",
-                "num.network.threads", "3",
+                "num.io.threads", "3",
                 "listener.name.internal.ssl.keystore.location", "/x",
                 "listener.name.internal.ssl.provider", "x",
                 "num.partitions", " 4 ",
@@ -42,7 +42,7 @@ class StaticConfigTest {
                 .containsExactly(
                         "controller.quorum.voters",
                         "listener.name.internal.ssl.provider",
-                        "num.network.threads",
+                        "num.io.threads",
                         "process.roles");
     }
 

@@ -23,6 +23,8 @@ public class ResponseWriter implements Writable {
     /** Log slices up to this size are copied. */
     static final int COPIED_SLICE_BYTES_MAX = 16 << 10;
 
+    private static final int SMALL_RESPONSE_BYTES_MAX = 64 << 10;
+
     /** Enough for the responses to a producer's five requests in flight, so that the buffer does not have to grow. */
     private static final int BUFFER_BYTES_MIN = 512;
 
@@ -43,7 +45,8 @@ public class ResponseWriter implements Writable {
      *     closed
      */
     public void write(ResponseFrame frame) {
-        buffer(frame.sizeExcludingZeroCopy());
+        // The slices of a small response are mostly copied. A buffer that grows would copy them again.
+        buffer(frame.totalSize() <= SMALL_RESPONSE_BYTES_MAX ? frame.totalSize() : frame.sizeExcludingZeroCopy());
         frame.writeTo(this);
     }
 

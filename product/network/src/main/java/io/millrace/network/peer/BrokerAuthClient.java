@@ -1,5 +1,6 @@
 package io.millrace.network.peer;
 
+import io.millrace.network.TlsHandler;
 import io.millrace.network.TlsInput;
 import io.millrace.security.ClusterKey.End;
 import io.millrace.security.tls.BrokerTls;
@@ -10,6 +11,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.concurrent.ImmediateExecutor;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +31,7 @@ final class BrokerAuthClient extends ChannelInboundHandlerAdapter {
 
     private BrokerAuthClient(BrokerTls tls) {
         this.tls = tls;
-        this.handler = new SslHandler(tls.engine());
+        this.handler = new TlsHandler(tls.engine(), ImmediateExecutor.INSTANCE);
         handler.setHandshakeTimeoutMillis(TIMEOUT_MS);
     }
 

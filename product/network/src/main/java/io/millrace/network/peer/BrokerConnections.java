@@ -18,6 +18,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -33,6 +34,7 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -53,7 +55,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests to other brokers. A connection has one request in flight at a time, because a broker answers in order;
- * idle connections are reused. The event loop starts with the first request, so a single broker has none. Safe for any
+ * idle connections are reused. All connections to one broker share an event loop, so its responses are handled one at a time. The
+ * event loops start with the first request. Safe for any
  * thread.
  */
 public final class BrokerConnections implements LeaderEndpoints, BrokerRequests, AutoCloseable {
@@ -65,6 +68,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     private final @Nullable BrokerTls tls;
     private final @Nullable BrokerKey key;
     private final long responseNanosMax;
+    private final int eventLoopsMax;
     private final Map<Integer, Queue<BrokerConnection>> idle = new ConcurrentHashMap<>();
     private final Set<BrokerConnection> open = ConcurrentHashMap.newKeySet();
     /** Also has the channels that are still connecting. */
@@ -72,7 +76,10 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
 
     private final AtomicInteger correlationIds = new AtomicInteger();
     /** Null before the first request. Guarded by this object. */
-    private @Nullable EventLoopGroup eventLoop;
+    private @Nullable EventLoopGroup eventLoops;
+
+    /** By broker id. Guarded by this object. */
+    private final Map<Integer, EventLoop> assignedLoops = new HashMap<>();
 
     /** Senders share this lock, so that none of them uses an event loop that has stopped. Guards {@link #closed}. */
     private final ReadWriteLock closing = new ReentrantReadWriteLock();
@@ -89,7 +96,9 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
             IntFunction<Optional<InetSocketAddress>> addresses,
             @Nullable BrokerTls tls,
             @Nullable BrokerKey key,
-            long responseMsMax) {
+            long responseMsMax,
+            int eventLoopsMax) {
+        this.eventLoopsMax = eventLoopsMax;
         this.key = key;
         this.addresses = addresses;
         this.tls = tls;
@@ -194,14 +203,14 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
         }
         BrokerConnection connection = new BrokerConnection(canAuthenticate(), ofBroker::add);
         CompletableFuture<BrokerConnection> connected = new CompletableFuture<>();
-        var _ = bootstrap(connection).connect(address.get()).addListener((ChannelFutureListener)
+        var _ = bootstrap(brokerId, connection).connect(address.get()).addListener((ChannelFutureListener)
                 done -> opened(done, connection, connected));
         return connected;
     }
 
-    private Bootstrap bootstrap(BrokerConnection connection) {
+    private Bootstrap bootstrap(int brokerId, BrokerConnection connection) {
         return new Bootstrap()
-                .group(eventLoop())
+                .group(eventLoop(brokerId))
                 .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
@@ -244,14 +253,19 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
                 : CompletableFuture.completedFuture(null);
     }
 
-    private synchronized EventLoopGroup eventLoop() {
-        if (eventLoop == null) {
-            IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-            eventLoop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("brokers", true), io);
-            var _ = eventLoop.scheduleWithFixedDelay(
-                    this::checkTimeouts, TIMEOUT_CHECK_MS, TIMEOUT_CHECK_MS, TimeUnit.MILLISECONDS);
-        }
-        return eventLoop;
+    private synchronized EventLoop eventLoop(int brokerId) {
+        EventLoopGroup group = eventLoops == null ? startEventLoops() : eventLoops;
+        eventLoops = group;
+        return assignedLoops.computeIfAbsent(brokerId, _ -> group.next());
+    }
+
+    private EventLoopGroup startEventLoops() {
+        IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        EventLoopGroup group =
+                new MultiThreadIoEventLoopGroup(eventLoopsMax, new DefaultThreadFactory("brokers", true), io);
+        var _ = group.scheduleWithFixedDelay(
+                this::checkTimeouts, TIMEOUT_CHECK_MS, TIMEOUT_CHECK_MS, TimeUnit.MILLISECONDS);
+        return group;
     }
 
     private void checkTimeouts() {
@@ -270,14 +284,14 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
         }
         EventLoopGroup group;
         synchronized (this) {
-            group = eventLoop;
-            eventLoop = null;
+            group = eventLoops;
+            eventLoops = null;
         }
         if (group != null) {
             // An event loop that stops does not close the channels that its last tasks open.
-            group.execute(() -> {
-                var _ = channels.close();
-            });
+            group.forEach(loop -> loop.execute(() -> {
+                var _ = channels.close(channel -> channel.eventLoop().inEventLoop());
+            }));
             group.shutdownGracefully(0, SHUTDOWN_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
         }
     }

@@ -1,19 +1,25 @@
 package io.millrace.network.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.network.NetworkConfig;
 import io.millrace.network.NetworkServer;
+import io.millrace.network.TestCertificate;
 import io.millrace.network.TestClient;
 import io.millrace.network.TestHandlers.ManualFetchHandler;
+import io.millrace.network.TlsListener;
+import io.millrace.security.ClusterKey;
+import io.millrace.security.tls.BrokerTls;
 import io.millrace.system.BlockingPool;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
@@ -27,23 +33,32 @@ import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends records from log files to clients, and releases their slices whatever happens. */
 @ParameterizedClass
-@ValueSource(booleans = {true, false})
+@CsvSource({"true,false", "false,false", "true,true"})
 class FetchResponsesTest {
     private static final int VERSION = 12;
     private static final int FILE_BYTES = 4 << 20;
 
+    @TempDir
+    static Path folder = Path.of("");
+
     private final boolean epoll;
+
+    /** Its sockets accept any certificate. Null without TLS. */
+    private final @Nullable BrokerTls tls;
+
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
     private final ManualFetchHandler fetches = new ManualFetchHandler();
     private final byte[] contents = new byte[FILE_BYTES];
@@ -51,8 +66,22 @@ class FetchResponsesTest {
     private NetworkServer server;
     private InetSocketAddress address;
 
-    FetchResponsesTest(boolean epoll) {
+    FetchResponsesTest(boolean epoll, boolean encrypted) {
         this.epoll = epoll && Epoll.isAvailable();
+        this.tls = encrypted ? new BrokerTls(ClusterKey.random()) : null;
+    }
+
+    @BeforeAll
+    static void makeCertificate() throws IOException, InterruptedException {
+        certificate().create();
+    }
+
+    private static TestCertificate certificate() {
+        return new TestCertificate(folder.resolve("key.p12"));
+    }
+
+    private TestClient connect(int receiveBufferBytes) throws IOException {
+        return new TestClient(address, receiveBufferBytes, tls == null ? null : tls.sockets());
     }
 
     @BeforeEach
@@ -66,7 +95,11 @@ class FetchResponsesTest {
                 epoll,
                 allocator);
         server.serve(new RequestDispatcher(List.of(fetches)));
-        address = server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        address = server.listen(
+                "TEST",
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                tls == null ? null : new TlsListener(certificate().listener(), tls),
+                null);
     }
 
     @AfterEach
@@ -81,7 +114,7 @@ class FetchResponsesTest {
     void sendsSlicesOfAllSizes() throws IOException {
         int copiedMax = ResponseWriter.COPIED_SLICE_BYTES_MAX;
         int[] sizes = {0, 1, 100, copiedMax - 1, copiedMax, copiedMax + 1, 100_000, 3 << 20, 7};
-        try (TestClient client = new TestClient(address)) {
+        try (TestClient client = connect(0)) {
             request(client, 1);
             await().until(() -> fetches.pending.size() == 1);
             FetchResponseData response = new FetchResponseData();
@@ -104,7 +137,7 @@ class FetchResponsesTest {
 
     @Test
     void sendsAllResponsesToSlowClient() throws IOException {
-        try (TestClient client = new TestClient(address, 8 << 10)) {
+        try (TestClient client = connect(8 << 10)) {
             int responses = 20;
             for (int i = 0; i < responses; i++) {
                 request(client, i);
@@ -124,7 +157,7 @@ class FetchResponsesTest {
 
     @Test
     void releasesSlicesWhenClientDisconnects() throws IOException {
-        try (TestClient client = new TestClient(address, 8 << 10)) {
+        try (TestClient client = connect(8 << 10)) {
             for (int i = 0; i < 10; i++) {
                 request(client, i);
             }
@@ -142,7 +175,7 @@ class FetchResponsesTest {
 
     @Test
     void closesConnectionIfFileEndsEarly() throws IOException {
-        try (TestClient client = new TestClient(address)) {
+        try (TestClient client = connect(0)) {
             request(client, 1);
             await().until(() -> fetches.pending.size() == 1);
             fetches.answerNext(response(FILE_BYTES - 50, 100));
@@ -151,12 +184,25 @@ class FetchResponsesTest {
         }
     }
 
+    @Test
+    void closesConnectionIfFileEndsWithinALargeSlice() throws IOException {
+        try (TestClient client = connect(0)) {
+            request(client, 1);
+            await().until(() -> fetches.pending.size() == 1);
+            fetches.answerNext(response(FILE_BYTES - 200_000, 1 << 20));
+
+            assertThatIOException()
+                    .isThrownBy(() -> client.receive(ApiKeys.FETCH, VERSION, new FetchResponseData()))
+                    .isNotInstanceOf(SocketTimeoutException.class);
+        }
+    }
+
     /** A read of unmapped memory from /proc/self/mem fails with EIO. */
     @Test
     @EnabledOnOs(OS.LINUX)
     void closesConnectionAndReportsLogDirectoryIfFileCannotBeRead() throws IOException {
         try (CountedSlices unreadable = new CountedSlices(Path.of("/proc/self/mem"));
-                TestClient client = new TestClient(address)) {
+                TestClient client = connect(0)) {
             request(client, 1);
             await().until(() -> fetches.pending.size() == 1);
             FetchResponseData response = response(0, 100);
@@ -186,7 +232,7 @@ class FetchResponsesTest {
 
     @Test
     void releasesSlicesWhenServerCloses() throws IOException {
-        try (TestClient client = new TestClient(address, 8 << 10)) {
+        try (TestClient client = connect(8 << 10)) {
             request(client, 1);
             request(client, 2);
             await().until(() -> fetches.pending.size() == 2);

@@ -32,7 +32,7 @@ class BrokerConnectionsTest {
 
     private final NetworkServer server = new NetworkServer(
             NetworkConfig.DEFAULTS, (magic, socket) -> {}, new BlockingPool("request", BlockingPool.MANY_TASKS));
-    private BrokerConnections connections = new BrokerConnections(broker -> Optional.empty(), null, null, 1);
+    private BrokerConnections connections = new BrokerConnections(broker -> Optional.empty(), null, null, 1, 1);
 
     @BeforeEach
     void serve() throws IOException {
@@ -43,7 +43,8 @@ class BrokerConnectionsTest {
                 broker -> broker == BROKER ? Optional.of(address) : Optional.empty(),
                 null,
                 null,
-                TimeUnit.SECONDS.toMillis(20));
+                TimeUnit.SECONDS.toMillis(20),
+                2);
     }
 
     @AfterEach

@@ -9,11 +9,7 @@ import io.millrace.network.NetworkConfig.ConnectionLimits;
 
 /** Settings of the client port. */
 public final class NetworkSettings {
-    /**
-     * Kafka starts {@code num.network.threads} for each listener. Here one group of at most this many serves all
-     * listeners.
-     */
-    private static final int EVENT_LOOPS_MAX = 8;
+    private static final int DEFAULT_EVENT_LOOPS = 8;
 
     private static final long QUEUED_BYTES_MAX = 512 << 20;
 
@@ -24,13 +20,28 @@ public final class NetworkSettings {
         return Math.clamp(heapBytes / 8, NetworkConfig.DEFAULTS.queuedRequestBytesMax(), QUEUED_BYTES_MAX);
     }
 
+    /** The event loops of all listeners together. */
+    public static int eventLoops(ConfigValues values) {
+        return eventLoops(
+                values.intValue(BrokerConfigs.NUM_NETWORK_THREADS),
+                Runtime.getRuntime().availableProcessors());
+    }
+
+    /**
+     * The key can only raise the number. Kafka's network threads leave the requests to other threads, so the value in a file that was
+     * written for Kafka is too low here.
+     */
+    static int eventLoops(int networkThreads, int cores) {
+        return Math.min(cores, Math.max(DEFAULT_EVENT_LOOPS, networkThreads));
+    }
+
     /** @param plaintextBrokers whether the brokers of the cluster connect to each other without TLS */
     public static NetworkConfig network(ConfigValues values, boolean plaintextBrokers) {
         NetworkConfig defaults = NetworkConfig.DEFAULTS;
         long queuedBytes = values.longValue(BrokerConfigs.QUEUED_MAX_REQUEST_BYTES);
         long idleMs = values.longValue(BrokerConfigs.CONNECTIONS_MAX_IDLE_MS);
         return new NetworkConfig(
-                Math.min(EVENT_LOOPS_MAX, Runtime.getRuntime().availableProcessors()),
+                eventLoops(values),
                 values.intValue(BrokerConfigs.SOCKET_REQUEST_MAX_BYTES),
                 queuedBytes < 0 ? defaultQueuedBytes(Runtime.getRuntime().maxMemory()) : queuedBytes,
                 new ConnectionLimits(

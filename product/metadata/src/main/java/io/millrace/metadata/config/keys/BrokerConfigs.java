@@ -18,6 +18,7 @@ public final class BrokerConfigs {
     public static final String LOG_DIR = "log.dir";
     public static final String LOG_DIRS = "log.dirs";
     public static final String CORDONED_LOG_DIRS = "cordoned.log.dirs";
+    public static final String NUM_NETWORK_THREADS = "num.network.threads";
     public static final String SOCKET_REQUEST_MAX_BYTES = "socket.request.max.bytes";
     public static final String SOCKET_SEND_BUFFER_BYTES = "socket.send.buffer.bytes";
     public static final String SOCKET_RECEIVE_BUFFER_BYTES = "socket.receive.buffer.bytes";
@@ -84,6 +85,7 @@ public final class BrokerConfigs {
             Stream.of(
                             BrokerNodeKeys.node(),
                             BrokerNodeKeys.network(),
+                            BrokerNodeKeys.connections(),
                             BrokerQuotaKeys.quotas(),
                             BrokerTlsKeys.tls(),
                             BrokerSaslKeys.sasl(),

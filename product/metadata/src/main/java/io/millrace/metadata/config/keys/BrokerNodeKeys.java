@@ -74,7 +74,16 @@ final class BrokerNodeKeys {
                                 + " --insecure."),
                 broker(BrokerConfigs.ADVERTISED_LISTENERS, LIST, null, ValidValues.notEmpty())
                         .doc("Addresses that the broker gives to clients, as NAME://HOST:PORT. Set it if clients"
-                                + " need other addresses than those in listeners, for example behind NAT."),
+                                + " need other addresses than those in listeners, for example behind NAT."));
+    }
+
+    static List<ConfigKey> connections() {
+        return List.of(
+                broker(BrokerConfigs.NUM_NETWORK_THREADS, INT, "3", ValidValues.atLeast(1))
+                        .doc("Raises the number of threads that handle requests, up to the number of cores. Without it"
+                                + " a broker has one for each core, and at most 8. Set it on larger machines, in the"
+                                + " configuration file: a dynamic value has no effect.")
+                        .clusterWide(),
                 broker(BrokerConfigs.SOCKET_REQUEST_MAX_BYTES, INT, "104857600", ValidValues.atLeast(1))
                         .doc("Maximum size of a request in bytes. The broker closes the connection of a larger one."
                                 + " Raise it together with message.max.bytes."),

@@ -14,13 +14,14 @@ import org.apache.kafka.common.Uuid;
  *
  * @param name the column in a table of results
  * @param root a built clone
- * @param tls whether a single broker of Millrace has a second listener with TLS
+ * @param tls whether each broker also has a listener with TLS, which the other brokers use. It asks clients for a certificate
  */
 record BrokerProgram(String name, Path root, boolean tls) {
-    /** Ports that a cluster may use: one for each broker, one for each of Kafka's controllers, and one for TLS. */
-    static final int PORTS = 10;
+    /** Ports that a cluster may use: for each broker one without TLS, one for Kafka's controller, and one with TLS. */
+    static final int PORTS = 15;
 
     private static final int CONTROLLER_PORT_DISTANCE = 5;
+    private static final int TLS_PORT_DISTANCE = 10;
     private static final String KAFKA = "Kafka";
     private static final String MILLRACE = "Millrace";
 
@@ -31,7 +32,7 @@ record BrokerProgram(String name, Path root, boolean tls) {
         }
 
         int tlsPort() {
-            return firstPort + PORTS - 1;
+            return port() + TLS_PORT_DISTANCE;
         }
 
         Path data() {
@@ -65,6 +66,10 @@ record BrokerProgram(String name, Path root, boolean tls) {
                         .toList());
     }
 
+    BrokerProgram withTls() {
+        return new BrokerProgram(name, root, true);
+    }
+
     boolean isKafka() {
         return name.equals(KAFKA);
     }
@@ -74,17 +79,41 @@ record BrokerProgram(String name, Path root, boolean tls) {
         return isKafka() ? kafkaCommand(place) : millraceCommand(place);
     }
 
-    private List<String> millraceCommand(Place place) {
-        String listeners = "PLAINTEXT://127.0.0.1:" + place.port() + (tls ? ",SSL://127.0.0.1:" + place.tlsPort() : "");
+    private List<String> millraceCommand(Place place) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of(root.resolve("millrace").toString(), "start"));
-        command.addAll(List.of("--data", place.data().toString(), "--listen", listeners));
+        command.addAll(List.of("--data", place.data().toString(), "--listen", listeners(place)));
+        var first = new Place(place.directory(), place.firstPort(), 0, place.brokers());
         if (place.index() > 0) {
-            command.addAll(List.of("--join", "127.0.0.1:" + place.firstPort()));
+            command.addAll(List.of("--join", "127.0.0.1:" + (tls ? first.tlsPort() : first.port())));
+        }
+        if (tls) {
+            command.addAll(List.of("--config", writeSettings(place, "")));
+        }
+        if (tls && place.index() > 0) {
+            command.addAll(List.of(
+                    "--join-key-file", first.data().resolve("meta/cluster.key").toString()));
         }
         return command;
     }
 
-    /** Kafka has its default settings and the JVM options of its start script. It only deletes the files of topics sooner. */
+    private String listeners(Place place) {
+        return (tls ? "SSL://127.0.0.1:" + place.tlsPort() + "," : "") + "PLAINTEXT://127.0.0.1:" + place.port();
+    }
+
+    /** With TLS it adds the settings for that, and groups do not wait for more members. Returns the name of the file. */
+    private String writeSettings(Place place, String settings) throws IOException, InterruptedException {
+        var text = new StringBuilder(settings);
+        if (tls) {
+            LoopbackCertificate.in(place.directory())
+                    .settings()
+                    .forEach((key, value) -> text.append(key + "=" + value + "\n"));
+            text.append("ssl.client.auth=requested\ngroup.initial.rebalance.delay.ms=0\n");
+        }
+        return Files.writeString(place.directory().resolve(place.index() + ".properties"), text)
+                .toString();
+    }
+
+    /** Kafka has its default settings and the JVM options of its start script. It only deletes the files of topics sooner, and its internal topics fit the cluster. */
     private List<String> kafkaCommand(Place place) throws IOException, InterruptedException {
         String voters = IntStream.range(0, place.brokers())
                 .mapToObj(id -> id + "@127.0.0.1:" + (place.firstPort() + CONTROLLER_PORT_DISTANCE + id))
@@ -94,14 +123,24 @@ record BrokerProgram(String name, Path root, boolean tls) {
                 node.id=%d
                 controller.quorum.voters=%s
                 controller.listener.names=CONTROLLER
-                listeners=PLAINTEXT://127.0.0.1:%d,CONTROLLER://127.0.0.1:%d
+                listeners=%s,CONTROLLER://127.0.0.1:%d
+                inter.broker.listener.name=%s
                 log.dirs=%s
                 log.initial.task.delay.ms=100
                 log.segment.delete.delay.ms=100
                 """.formatted(
-                        place.index(), voters, place.port(), place.port() + CONTROLLER_PORT_DISTANCE, place.data());
-        String file = Files.writeString(place.directory().resolve(place.index() + ".properties"), settings)
-                .toString();
+                        place.index(),
+                        voters,
+                        listeners(place),
+                        place.port() + CONTROLLER_PORT_DISTANCE,
+                        tls ? "SSL" : "PLAINTEXT",
+                        place.data());
+        String oneReplica = """
+                offsets.topic.replication.factor=1
+                transaction.state.log.replication.factor=1
+                transaction.state.log.min.isr=1
+                """;
+        String file = writeSettings(place, settings + (place.brokers() == 1 ? oneReplica : ""));
         String classpath =
                 Files.readString(root.resolve("tests/compatibility/classpaths/apache-kafka/target/classpath"));
         String java = ServerProcesses.jdkTool("java");

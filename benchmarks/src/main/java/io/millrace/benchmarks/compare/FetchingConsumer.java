@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Reads all partitions of a topic from one broker, in a fetch session with a consumer's default sizes. Looks at batch headers only. Used by one thread. */
+/** Reads the partitions of a topic that the leader of its first one has, in a fetch session with a consumer's default sizes. Looks at batch headers only. Used by one thread. */
 final class FetchingConsumer implements AutoCloseable {
     static final short VERSION = 11;
 
@@ -32,6 +32,8 @@ final class FetchingConsumer implements AutoCloseable {
         this.repeating = repeating;
         this.connection = new WireConnection(topic.leaderPorts().getFirst());
         this.changed = IntStream.range(0, topic.partitions())
+                .filter(i ->
+                        topic.leaderPorts().get(i).equals(topic.leaderPorts().getFirst()))
                 .mapToObj(i -> position(i, 0))
                 .toList();
     }

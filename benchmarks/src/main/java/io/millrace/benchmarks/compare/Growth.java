@@ -98,7 +98,8 @@ final class Growth {
 
     private static void tlsConnections(MeasuredCluster broker, int size, List<AutoCloseable> kept) throws Exception {
         BrokerProgram.Place place = broker.place(0);
-        var connections = new TlsConnections(place.tlsPort(), place.data().resolve("meta/ca.pem"));
+        var connections = new TlsConnections(
+                place.tlsPort(), LoopbackCertificate.in(place.directory()).pem());
         for (int i = 0; i < size; i++) {
             kept.add(connections.open());
         }

@@ -10,6 +10,8 @@ public final class Main {
                 .addShutdownHook(new Thread(
                         () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
         ResultTable results = switch (args[0]) {
+            case "applications" -> new Applications().run();
+            case "idle-partitions" -> new IdlePartitions().run();
             case "beside-kafka" -> new Comparison().run();
             case "growth" -> new Growth().run();
             case "failover" -> new Failover().run();

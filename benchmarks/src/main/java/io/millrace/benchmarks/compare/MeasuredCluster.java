@@ -96,6 +96,15 @@ final class MeasuredCluster implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
+    /** The settings of a client that connects over TLS, with a certificate. */
+    Map<String, Object> tlsClient() throws IOException, InterruptedException {
+        var settings = new HashMap<String, Object>(
+                LoopbackCertificate.in(processes.directory()).settings());
+        settings.put("security.protocol", "SSL");
+        settings.put("bootstrap.servers", "127.0.0.1:" + place(0).tlsPort());
+        return settings;
+    }
+
     private static MetadataResponseData metadata(int brokerPort, List<MetadataRequestTopic> topics) throws IOException {
         try (var connection = new WireConnection(brokerPort)) {
             return connection.call(
@@ -107,17 +116,20 @@ final class MeasuredCluster implements AutoCloseable {
 
     /** @param durable whether a record is flushed before it is acknowledged */
     LoadTopic createTopic(int partitions, boolean durable) throws Exception {
+        if (program.isKafka()) {
+            return createTopic(partitions, durable ? Map.of("flush.messages", "1") : Map.of());
+        }
+        return createTopic(partitions, Map.of("durability", durable ? "disk" : "memory"));
+    }
+
+    /** Without settings, Millrace flushes a record before it acknowledges it, and Kafka does not. */
+    LoadTopic createTopic(int partitions, Map<String, String> settings) throws Exception {
         var topic = new CreatableTopic()
                 .setName("load" + ++topics + "x")
                 .setNumPartitions(partitions)
                 .setReplicationFactor((short) replicas);
-        var configs =
-                new HashMap<>(Map.of("file.delete.delay.ms", "0", "min.insync.replicas", brokers > 1 ? "2" : "1"));
-        if (!program.isKafka()) {
-            configs.put("durability", durable ? "disk" : "memory");
-        } else if (durable) {
-            configs.put("flush.messages", "1");
-        }
+        var configs = new HashMap<>(settings);
+        configs.putAll(Map.of("file.delete.delay.ms", "0", "min.insync.replicas", brokers > 1 ? "2" : "1"));
         configs.forEach((key, value) ->
                 topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
         create(List.of(topic));

@@ -60,8 +60,8 @@ final class ResultTable {
         List<Double> byRound = IntStream.range(0, Math.min(values.size(), others.size()))
                 .mapToObj(round -> values.get(round) / others.get(round))
                 .toList();
-        return byRound.isEmpty()
-                ? ""
+        return byRound.size() < 2
+                ? rounded(quantile(byRound, 0.5), 2)
                 : "%s (%s–%s)"
                         .formatted(
                                 rounded(quantile(byRound, 0.5), 2),

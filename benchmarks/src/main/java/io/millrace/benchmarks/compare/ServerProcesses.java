@@ -9,11 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 
 /** The processes of one cluster, with a directory that is deleted when they end. */
 final class ServerProcesses implements AutoCloseable {
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
+    private static final double SECTOR_BYTES = 512;
+
+    /** Index among the counters of a block device. */
+    private static final int WRITTEN_SECTORS = 6;
 
     private final Path directory;
     private final List<ProcessBuilder> commands = new ArrayList<>();
@@ -87,6 +92,60 @@ final class ServerProcesses implements AutoCloseable {
                                 each.info().totalCpuDuration().orElseThrow().toMillis())
                         .sum()
                 / 1e3;
+    }
+
+    /** The part of {@link #cpuSeconds} that the present threads of the JIT compilers have used. It falls to nothing in a lasting load. */
+    double compilerSeconds() throws IOException {
+        long nanos = 0;
+        for (Process process : running) {
+            try (Stream<Path> threads = Files.list(Path.of("/proc", process.pid() + "/task"))) {
+                nanos += threads.mapToLong(ServerProcesses::compilerNanos).sum();
+            }
+        }
+        return nanos / 1e9;
+    }
+
+    private static long compilerNanos(Path thread) {
+        try {
+            boolean compiles = Files.readString(thread.resolve("comm")).contains("CompilerThre");
+            return compiles
+                    ? Long.parseLong(
+                            Files.readString(thread.resolve("schedstat")).split(" ", -1)[0])
+                    : 0;
+        } catch (IOException threadHasEnded) {
+            return 0;
+        }
+    }
+
+    /**
+     * Writes all pages back, and returns the bytes that the disk of the directory has written for all programs. NaN if it is no block device.
+     * The counters of a process would be too high, because Linux adds a whole folio of up to 2 MB for each change.
+     */
+    double diskWrittenBytes() throws IOException, InterruptedException {
+        run("sync");
+        String device = run("stat", "--format=%Hd:%Ld", directory.toString()).strip();
+        Path counters = Path.of("/sys/dev/block", device, "stat");
+        return Files.exists(counters)
+                ? SECTOR_BYTES
+                        * Long.parseLong(Files.readString(counters).strip().split(" +", -1)[WRITTEN_SECTORS])
+                : Double.NaN;
+    }
+
+    /** Removes the files of a topic from the page cache. */
+    void evict(String topic) throws IOException, InterruptedException {
+        run("sync");
+        run(
+                "find",
+                directory.toString(),
+                "-path",
+                "*/" + topic + "-*.log",
+                "-exec",
+                "dd",
+                "if={}",
+                "iflag=nocache",
+                "count=0",
+                "status=none",
+                ";");
     }
 
     double residentMb() throws IOException {

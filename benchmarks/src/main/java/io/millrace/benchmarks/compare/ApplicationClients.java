@@ -1,0 +1,217 @@
+package io.millrace.benchmarks.compare;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.ByteBufferDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a load with Kafka's Java clients over TLS: two producers, and one consumer for each group. Times count from when a record was due, so
+ * a pause of the brokers delays all later records (no coordinated omission). Closing throws the first failure of a client.
+ */
+final class ApplicationClients implements AutoCloseable {
+    private static final int PRODUCERS = 2;
+    private static final int KEYS = 100_000;
+
+    /** Without a rate, the producers are at most so many records ahead of the consumers. */
+    private static final int LAG_MAX = 100_000;
+
+    /** Shorter pauses would take more CPU from the brokers than the records do. */
+    private static final long PAUSE_NANOS_MIN = 1_000_000;
+
+    private static final byte[] TEXT = logLines();
+
+    private final ApplicationLoad load;
+    private final String topic;
+    private final Map<String, Object> connection;
+    private final LoadThreads threads = new LoadThreads();
+    private final AtomicInteger assignedGroups = new AtomicInteger();
+    private final AtomicReference<@Nullable Exception> sendFailure = new AtomicReference<>();
+    private final LongAdder acknowledged = new LongAdder();
+    private final LongAdder delivered = new LongAdder();
+    private final Recorder acknowledgementNanos = new Recorder(3);
+    private final Recorder deliveryNanos = new Recorder(3);
+
+    /** What the clients and brokers did in a period of time. Cores are those of all brokers. */
+    record Window(
+            double cores,
+            double compilerCores,
+            double recordsPerSecond,
+            Histogram acknowledgementNanos,
+            Histogram deliveryNanos) {}
+
+    ApplicationClients(ApplicationLoad load, LoadTopic topic, Map<String, Object> connection) {
+        this.load = load;
+        this.topic = topic.name();
+        this.connection = connection;
+    }
+
+    /** Returns when the first record has reached the consumers, or is acknowledged if there are none. */
+    void start(ServerProcesses brokers) throws Exception {
+        for (int i = 0; i < load.groups(); i++) {
+            String group = topic + "-group-" + i;
+            threads.start(() -> consume(group));
+        }
+        brokers.await("the consumer groups", () -> assignedGroups.get() == load.groups() || !threads.isRunning());
+        for (int i = 0; i < PRODUCERS; i++) {
+            int index = i;
+            threads.start(() -> produce(index));
+        }
+        brokers.await("the first record", () -> completedRecords() > 0 || !threads.isRunning());
+    }
+
+    long acknowledgedBytes() {
+        return acknowledged.sum() * load.records().bytes();
+    }
+
+    /** Waits until so many bytes are acknowledged, or a client has failed. */
+    void awaitAcknowledged(long bytes) {
+        threads.awaitBytes(bytes);
+    }
+
+    private long completedRecords() {
+        return load.groups() == 0 ? acknowledged.sum() : delivered.sum() / load.groups();
+    }
+
+    /** Takes longer than the period if no record arrives in it. */
+    Window measure(ServerProcesses brokers, Duration period) throws Exception {
+        acknowledgementNanos.reset();
+        deliveryNanos.reset();
+        double compiler = brokers.compilerSeconds();
+        double cpu = brokers.cpuSeconds();
+        long records = completedRecords();
+        long bytes = acknowledgedBytes();
+        long start = System.nanoTime();
+        Thread.sleep(period);
+        brokers.await(
+                "more records",
+                () -> (completedRecords() > records && acknowledgedBytes() > bytes) || !threads.isRunning());
+        double seconds = (System.nanoTime() - start) / 1e9;
+        return new Window(
+                (brokers.cpuSeconds() - cpu) / seconds,
+                Math.max(0, brokers.compilerSeconds() - compiler) / seconds,
+                (completedRecords() - records) / seconds,
+                acknowledgementNanos.getIntervalHistogram(),
+                deliveryNanos.getIntervalHistogram());
+    }
+
+    private void produce(int index) throws Exception {
+        var settings = new HashMap<>(connection);
+        settings.putAll(load.producer());
+        int perTransaction = load.records().perTransaction();
+        if (perTransaction > 0) {
+            settings.put("transactional.id", topic + "-producer-" + index);
+        }
+        var random = new SplittableRandom(index);
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new ByteArraySerializer())) {
+            producer.partitionsFor(topic);
+            if (perTransaction > 0) {
+                producer.initTransactions();
+            }
+            long start = System.nanoTime();
+            for (long sent = 0; threads.isRunning() && sendFailure.get() == null; ) {
+                if (perTransaction > 0) {
+                    producer.beginTransaction();
+                }
+                for (int i = 0; i < Math.max(1, perTransaction); i++) {
+                    send(producer, awaitDue(start, sent++), random);
+                }
+                if (perTransaction > 0) {
+                    producer.commitTransaction();
+                }
+            }
+        }
+        Exception failure = sendFailure.get();
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    /** Returns the time at which a producer's next record is due. */
+    private long awaitDue(long startNanos, long sent) {
+        if (load.recordsPerSecond() == ApplicationLoad.UNLIMITED) {
+            while (sent * PRODUCERS - completedRecords() > LAG_MAX && threads.isRunning()) {
+                LockSupport.parkNanos(PAUSE_NANOS_MIN);
+            }
+            return System.nanoTime();
+        }
+        long due = startNanos + (long) (sent * 1e9 * PRODUCERS / load.recordsPerSecond());
+        for (long early = due - System.nanoTime(); early > 0; early = due - System.nanoTime()) {
+            LockSupport.parkNanos(Math.max(PAUSE_NANOS_MIN, early));
+        }
+        return due;
+    }
+
+    private void send(Producer<String, byte[]> producer, long dueNanos, SplittableRandom random) {
+        int bytes = load.records().bytes();
+        byte[] value = ByteBuffer.allocate(bytes)
+                .putLong(dueNanos)
+                .put(TEXT, random.nextInt(TEXT.length - bytes), bytes - Long.BYTES)
+                .array();
+        String key = load.records().keyed() ? "key-" + random.nextInt(KEYS) : null;
+        var _ = producer.send(new ProducerRecord<>(topic, key, value), (_, failure) -> {
+            if (failure == null) {
+                acknowledgementNanos.recordValue(System.nanoTime() - dueNanos);
+                acknowledged.increment();
+                threads.moved(bytes);
+            } else {
+                sendFailure.compareAndSet(null, failure);
+            }
+        });
+    }
+
+    private void consume(String group) {
+        var settings = new HashMap<>(connection);
+        settings.putAll(
+                Map.of("group.id", group, "auto.offset.reset", "earliest", "isolation.level", "read_committed"));
+        try (var consumer = new KafkaConsumer<>(settings, new ByteBufferDeserializer(), new ByteBufferDeserializer())) {
+            consumer.subscribe(List.of(topic));
+            while (consumer.assignment().isEmpty() && threads.isRunning()) {
+                consumer.poll(Duration.ofMillis(100));
+            }
+            assignedGroups.incrementAndGet();
+            while (threads.isRunning()) {
+                var records = consumer.poll(Duration.ofMillis(500));
+                long now = System.nanoTime();
+                records.forEach(
+                        each -> deliveryNanos.recordValue(now - each.value().getLong()));
+                delivered.add(records.count());
+            }
+        }
+    }
+
+    /** Text that compresses as the logs of a web service do. */
+    private static byte[] logLines() {
+        var random = new SplittableRandom(1);
+        var text = new StringBuilder();
+        while (text.length() < 4 << 20) {
+            text.append("{\"severity\":\"info\",\"host\":\"web-" + random.nextInt(30))
+                    .append("\",\"request\":\"" + Long.toHexString(random.nextLong()))
+                    .append("\",\"url\":\"/items/" + random.nextInt(KEYS))
+                    .append("\",\"bytes\":" + random.nextInt(1000) + "}\n");
+        }
+        return text.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public void close() {
+        threads.close();
+    }
+}

@@ -1,0 +1,154 @@
+package io.millrace.benchmarks.compare;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteBufferDeserializer;
+
+/**
+ * Puts the loads of applications on Apache Kafka and on Millrace, both with their default settings: TLS, consumer groups and Kafka's Java
+ * clients. One cluster runs at a time.
+ */
+final class Applications {
+    private static final String OLD_RECORDS = "Services beside a consumer of old records";
+
+    /** The rate at which that consumer reads, at 100 % of the rates. */
+    private static final long OLD_BYTES_PER_SECOND = 40_000_000;
+
+    /** The first load also warms up what all loads use, in the brokers and in the clients. */
+    private static final int FIRST_WARM_UP_FACTOR = 3;
+
+    private final int brokers = Integer.parseInt(Options.matching("brokers", "[13]", "1 or 3"));
+    private final int ratePercent =
+            Integer.parseInt(Options.matching("rate-percent", "[1-9]\\d{0,3}", "from 1 to 9999"));
+    private final int rounds = Options.number("rounds");
+    private final Duration period = Options.seconds("seconds");
+    private final Duration warmUp = Options.seconds("warm-up");
+    private final List<BrokerProgram> programs = BrokerProgram.selected();
+    private final ResultTable results = BrokerProgram.table(programs);
+    private boolean isWarm;
+
+    private interface Measurement {
+        void run(ApplicationClients clients) throws Exception;
+    }
+
+    /** Kafka comes last, so that it does not suffer from clients that are still being compiled. */
+    ResultTable run() throws Exception {
+        for (BrokerProgram program : programs.reversed()) {
+            try (var cluster = new MeasuredCluster(program.withTls(), Options.number("port"), brokers)) {
+                System.err.println("Starting " + program.name());
+                cluster.start();
+                isWarm = false;
+                for (ApplicationLoad load : ApplicationLoad.atFixedRates(brokers)) {
+                    if (Options.selects("loads", load.name())) {
+                        measureFixedRate(cluster, load.atPercentOfRate(ratePercent));
+                    }
+                }
+                if (Options.selects("loads", ApplicationLoad.smallRecords().name())) {
+                    measureHighestRate(cluster, ApplicationLoad.smallRecords());
+                }
+                if (Options.selects("loads", OLD_RECORDS)) {
+                    measureBesideOldRecords(cluster);
+                }
+            }
+        }
+        return results;
+    }
+
+    /** Returns the bytes that the disk has written for each byte of a replica's values. */
+    private double run(MeasuredCluster cluster, ApplicationLoad load, Measurement measurement) throws Exception {
+        LoadTopic topic = cluster.createTopic(load.partitions(), Map.of());
+        ServerProcesses processes = cluster.processes();
+        double writtenBefore;
+        long acknowledgedBefore;
+        var clients = new ApplicationClients(load, topic, cluster.tlsClient());
+        try (clients) {
+            clients.start(processes);
+            writtenBefore = processes.diskWrittenBytes();
+            acknowledgedBefore = clients.acknowledgedBytes();
+            Thread.sleep(warmUp.multipliedBy(isWarm ? 1 : FIRST_WARM_UP_FACTOR));
+            isWarm = true;
+            for (int round = 0; round < rounds; round++) {
+                measurement.run(clients);
+            }
+        }
+        double written = processes.diskWrittenBytes() - writtenBefore;
+        cluster.deleteTopic(topic);
+        return written / (clients.acknowledgedBytes() - acknowledgedBefore) / topic.replicas();
+    }
+
+    private void measureFixedRate(MeasuredCluster cluster, ApplicationLoad load) throws Exception {
+        String row = load.name() + ": ";
+        double writtenPerByte = run(cluster, load, clients -> {
+            ApplicationClients.Window window = clients.measure(cluster.processes(), period);
+            results.add(row + "records/s", cluster.name(), window.recordsPerSecond());
+            results.add(row + "cores", cluster.name(), window.cores());
+            results.add(row + "cores without the compiler", cluster.name(), window.cores() - window.compilerCores());
+            results.add(row + "delivery p99, ms", cluster.name(), p99Ms(window.deliveryNanos()));
+        });
+        results.add(row + "bytes written per byte", cluster.name(), writtenPerByte);
+    }
+
+    private void measureHighestRate(MeasuredCluster cluster, ApplicationLoad load) throws Exception {
+        run(cluster, load, clients -> {
+            ApplicationClients.Window window = clients.measure(cluster.processes(), period);
+            results.add(load.name() + ": highest rate, records/s", cluster.name(), window.recordsPerSecond());
+            results.add(
+                    load.name() + ": CPU-s per million",
+                    cluster.name(),
+                    1e6 * window.cores() / window.recordsPerSecond());
+        });
+    }
+
+    /** The old records last for one and a half measurements, and leave the page cache before each. */
+    private void measureBesideOldRecords(MeasuredCluster cluster) throws Exception {
+        long bytesPerSecond = OLD_BYTES_PER_SECOND * ratePercent / 100;
+        ApplicationLoad filling = ApplicationLoad.fanOut(brokers).withoutConsumers();
+        LoadTopic old = cluster.createTopic(filling.partitions(), Map.of());
+        Map<String, Object> connection = cluster.tlsClient();
+        try (var producers = new ApplicationClients(filling, old, connection)) {
+            producers.start(cluster.processes());
+            producers.awaitAcknowledged(bytesPerSecond * period.toMillis() * 3 / 2000);
+        }
+        run(cluster, ApplicationLoad.services(brokers).atPercentOfRate(ratePercent), clients -> {
+            cluster.processes().evict(old.name());
+            try (var reader = new LoadThreads()) {
+                reader.start(() -> readFromTheStart(old, connection, bytesPerSecond, reader));
+                reader.awaitBytes(1);
+                Histogram nanos = clients.measure(cluster.processes(), period).acknowledgementNanos();
+                results.add(OLD_RECORDS + ": acknowledgement p99, ms", cluster.name(), p99Ms(nanos));
+            }
+        });
+        cluster.deleteTopic(old);
+    }
+
+    private static void readFromTheStart(
+            LoadTopic topic, Map<String, Object> connection, long bytesPerSecond, LoadThreads reader) {
+        var settings = new HashMap<>(connection);
+        settings.put("auto.offset.reset", "earliest");
+        try (var consumer = new KafkaConsumer<>(settings, new ByteBufferDeserializer(), new ByteBufferDeserializer())) {
+            consumer.assign(IntStream.range(0, topic.partitions())
+                    .mapToObj(i -> new TopicPartition(topic.name(), i))
+                    .toList());
+            long start = System.nanoTime();
+            long bytes = 0;
+            while (reader.isRunning()) {
+                for (var each : consumer.poll(Duration.ofMillis(100))) {
+                    bytes += each.serializedValueSize();
+                    reader.moved(each.serializedValueSize());
+                }
+                LockSupport.parkNanos(start + (long) (bytes * 1e9 / bytesPerSecond) - System.nanoTime());
+            }
+        }
+    }
+
+    private static double p99Ms(Histogram nanos) {
+        return nanos.getValueAtPercentile(99) / 1e6;
+    }
+}

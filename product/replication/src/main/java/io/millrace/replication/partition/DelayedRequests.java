@@ -101,8 +101,11 @@ final class DelayedRequests {
             LogPosition limit = offsets.limit(isolation);
             watch.startedAt(isolation, limit, maxBytes);
             boolean notLeader = isolation == FetchIsolation.LOG_END && role.leader() == null;
-            if ((role.stopped() == Errors.NONE && !notLeader) || watch.changed(PartitionWatch.ENOUGH_BYTES)) {
-                watches.add(watch);
+            if (role.stopped() == Errors.NONE && !notLeader) {
+                watches.add(watch, this);
+            } else {
+                watches.remove(watch);
+                watch.changed(PartitionWatch.ENOUGH_BYTES);
             }
             return limit;
         } finally {
@@ -126,5 +129,8 @@ final class DelayedRequests {
      */
     void partitionChanged(boolean endsWaits) {
         watches.changed(endsWaits);
+        if (role.stopped() != Errors.NONE) {
+            watches.clear();
+        }
     }
 }

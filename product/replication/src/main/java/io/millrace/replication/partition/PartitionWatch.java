@@ -11,7 +11,6 @@ public abstract class PartitionWatch {
     /** Reported instead of a number of bytes if the leader or the log start offset has changed. It ends any wait. */
     public static final int ENOUGH_BYTES = Integer.MAX_VALUE;
 
-    private final Partition partition;
     private FetchIsolation isolation = FetchIsolation.HIGH_WATERMARK;
     private LogPosition readLimit = HighWatermarkTracker.START;
     private int remainingBytes;
@@ -22,11 +21,8 @@ public abstract class PartitionWatch {
     @Nullable
     PartitionWatch next;
 
-    boolean linked;
-
-    protected PartitionWatch(Partition partition) {
-        this.partition = partition;
-    }
+    /** Null while nothing is watched, so that a watch that nobody stops does not keep a deleted partition on the heap. */
+    volatile @Nullable DelayedRequests watched;
 
     /**
      * Takes a change. Called under the partition's lock, so it must not take another one.
@@ -36,22 +32,24 @@ public abstract class PartitionWatch {
      */
     protected abstract boolean changed(int addedBytes);
 
-    public final Partition partition() {
-        return partition;
-    }
-
     /**
-     * Starts to watch, or starts again.
+     * Starts to watch, or starts again. One thread at a time may start and stop a watch.
      *
      * @param maxBytes growth beyond this many bytes is not counted
      * @return the present end of what the reader may read. All later changes are reported
      */
-    public final LogPosition start(FetchIsolation readIsolation, int maxBytes) {
+    public final LogPosition start(Partition partition, FetchIsolation readIsolation, int maxBytes) {
+        if (!partition.requests().equals(watched)) {
+            stop();
+        }
         return partition.requests().add(this, readIsolation, maxBytes);
     }
 
     public final void stop() {
-        partition.requests().remove(this);
+        DelayedRequests requests = watched;
+        if (requests != null) {
+            requests.remove(this);
+        }
     }
 
     final void startedAt(FetchIsolation readIsolation, LogPosition limit, int maxBytes) {

@@ -11,8 +11,8 @@ final class PartitionWatches {
         return first == null;
     }
 
-    void add(PartitionWatch watch) {
-        if (watch.linked) {
+    void add(PartitionWatch watch, DelayedRequests owner) {
+        if (watch.watched != null) {
             return;
         }
         watch.next = first;
@@ -20,11 +20,11 @@ final class PartitionWatches {
             first.previous = watch;
         }
         first = watch;
-        watch.linked = true;
+        watch.watched = owner;
     }
 
     void remove(PartitionWatch watch) {
-        if (!watch.linked) {
+        if (watch.watched == null) {
             return;
         }
         if (watch.previous == null) {
@@ -37,7 +37,7 @@ final class PartitionWatches {
         }
         watch.previous = null;
         watch.next = null;
-        watch.linked = false;
+        watch.watched = null;
     }
 
     /** Reports a new log end to the followers. */
@@ -63,6 +63,12 @@ final class PartitionWatches {
     void changed(boolean endsWaits) {
         for (PartitionWatch watch = first; watch != null; ) {
             watch = keepIf(watch, watch.changed(endsWaits ? PartitionWatch.ENOUGH_BYTES : 0));
+        }
+    }
+
+    void clear() {
+        while (first != null) {
+            remove(first);
         }
     }
 

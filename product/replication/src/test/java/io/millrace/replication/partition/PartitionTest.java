@@ -261,13 +261,13 @@ class PartitionTest {
     /** Returns the bytes of each reported change. */
     private List<Integer> watch(FetchIsolation isolation, int maxBytes, boolean goesOn) {
         List<Integer> added = new ArrayList<>();
-        new PartitionWatch(partition) {
+        new PartitionWatch() {
             @Override
             protected boolean changed(int addedBytes) {
                 added.add(addedBytes);
                 return goesOn;
             }
-        }.start(isolation, maxBytes);
+        }.start(partition, isolation, maxBytes);
         return added;
     }
 
@@ -279,6 +279,23 @@ class PartitionTest {
         commitRecord();
 
         assertThat(completions).extracting(AtomicInteger::get).containsExactly(1, 0, 1);
+    }
+
+    @Test
+    void watchDoesNotKeepAStoppedPartition() {
+        open();
+        PartitionWatch watch = new PartitionWatch() {
+            @Override
+            protected boolean changed(int addedBytes) {
+                return true;
+            }
+        };
+        watch.start(partition, FetchIsolation.HIGH_WATERMARK, 1);
+        assertThat(watch.watched).isNotNull();
+
+        partition.stop(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+
+        assertThat(watch.watched).isNull();
     }
 
     @Test

@@ -26,8 +26,7 @@ final class PartitionChanges {
         private final FetchedPartition requested;
         private volatile boolean queued;
 
-        private Watch(Partition partition, FetchedPartition requested) {
-            super(partition);
+        private Watch(FetchedPartition requested) {
             this.requested = requested;
         }
 
@@ -63,12 +62,11 @@ final class PartitionChanges {
     /** See {@link PartitionWatch#start}. */
     LogPosition watch(FetchedPartition requested, Partition partition, FetchIsolation isolation, int maxBytes) {
         Watch watch = requested.watch();
-        if (watch == null || !watch.partition().equals(partition)) {
-            requested.stopWatching();
-            watch = new Watch(partition, requested);
+        if (watch == null) {
+            watch = new Watch(requested);
             requested.watch(watch);
         }
-        return watch.start(isolation, maxBytes);
+        return watch.start(partition, isolation, maxBytes);
     }
 
     /** Passes on each watched partition that has changed since the last call. */

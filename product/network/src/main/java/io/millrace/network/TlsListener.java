@@ -1,6 +1,8 @@
 package io.millrace.network;
 
 import io.millrace.network.frame.FrameReader;
+import io.millrace.network.frame.TlsHandler;
+import io.millrace.network.frame.TlsOutput;
 import io.millrace.network.stats.CloseReason;
 import io.millrace.security.tls.BrokerTls;
 import io.millrace.security.tls.ListenerTls;

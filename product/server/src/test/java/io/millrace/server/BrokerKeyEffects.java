@@ -131,6 +131,7 @@ final class BrokerKeyEffects {
                 true);
         add("console.listen", "off", config -> config.console().isPresent(), false);
         add("metrics.listen", "9464", config -> config.metrics().isPresent(), true);
+        addValue("num.network.threads", "24", values -> NetworkSettings.eventLoops(values, 32), 24);
         add("socket.request.max.bytes", "5000", network.andThen(NetworkConfig::requestBytesMax), 5000);
         add("socket.send.buffer.bytes", "5000", network.andThen(NetworkConfig::sendBufferBytes), 5000);
         add("socket.receive.buffer.bytes", "5000", network.andThen(NetworkConfig::receiveBufferBytes), 5000);

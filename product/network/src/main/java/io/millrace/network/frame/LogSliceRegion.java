@@ -12,7 +12,7 @@ import java.util.Set;
 /**
  * A log slice that is sent with sendfile. Releases the slice instead of closing its file, which other slices may share.
  */
-public final class LogSliceRegion extends DefaultFileRegion {
+final class LogSliceRegion extends DefaultFileRegion {
     /** Messages of Linux for errors of a file. Errors of a socket have others. */
     private static final List<String> FILE_ERRORS = List.of(
             "Input/output error",
@@ -37,7 +37,7 @@ public final class LogSliceRegion extends DefaultFileRegion {
      * @param position in the slice
      * @return the number of bytes copied: as many as the buffer takes or the slice still has
      */
-    public int read(int position, ByteBuf into) throws IOException {
+    int read(int position, ByteBuf into) throws IOException {
         int size = Math.min(into.writableBytes(), slice.sizeInBytes() - position);
         int read = slice.copyTo(into.internalNioBuffer(into.writerIndex(), size), position);
         if (read <= 0) {

@@ -1,7 +1,7 @@
 package io.millrace.network.peer;
 
-import io.millrace.network.TlsHandler;
 import io.millrace.network.TlsInput;
+import io.millrace.network.frame.TlsHandler;
 import io.millrace.security.ClusterKey.End;
 import io.millrace.security.tls.BrokerTls;
 import io.netty.buffer.ByteBuf;

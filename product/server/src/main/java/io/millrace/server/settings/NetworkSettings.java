@@ -22,17 +22,15 @@ public final class NetworkSettings {
 
     /** The event loops of all listeners together. */
     public static int eventLoops(ConfigValues values) {
-        return eventLoops(
-                values.intValue(BrokerConfigs.NUM_NETWORK_THREADS),
-                Runtime.getRuntime().availableProcessors());
+        return eventLoops(values, Runtime.getRuntime().availableProcessors());
     }
 
     /**
      * The key can only raise the number. Kafka's network threads leave the requests to other threads, so the value in a file that was
      * written for Kafka is too low here.
      */
-    static int eventLoops(int networkThreads, int cores) {
-        return Math.min(cores, Math.max(DEFAULT_EVENT_LOOPS, networkThreads));
+    public static int eventLoops(ConfigValues values, int cores) {
+        return Math.min(cores, Math.max(DEFAULT_EVENT_LOOPS, values.intValue(BrokerConfigs.NUM_NETWORK_THREADS)));
     }
 
     /** @param plaintextBrokers whether the brokers of the cluster connect to each other without TLS */

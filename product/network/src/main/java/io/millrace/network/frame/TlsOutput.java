@@ -1,6 +1,5 @@
-package io.millrace.network;
+package io.millrace.network.frame;
 
-import io.millrace.network.frame.LogSliceRegion;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,9 +13,9 @@ import java.util.ArrayDeque;
  * Reads log slices into memory in pieces, as fast as the client reads, because TLS cannot encrypt what sendfile sends. Small slices and the
  * bytes between them share a system call. Owned by the event loop.
  */
-final class TlsOutput extends ChannelDuplexHandler {
+public final class TlsOutput extends ChannelDuplexHandler {
     /** The bytes for one system call. A slow client holds up to 200 KB: these, and what is left of the call before. */
-    static final int PIECE_BYTES = 128 << 10;
+    private static final int PIECE_BYTES = 128 << 10;
 
     private final ArrayDeque<Write> waiting = new ArrayDeque<>(0);
 

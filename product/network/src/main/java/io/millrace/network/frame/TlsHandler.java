@@ -1,4 +1,4 @@
-package io.millrace.network;
+package io.millrace.network.frame;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;

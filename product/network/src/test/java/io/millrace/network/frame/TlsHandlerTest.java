@@ -1,8 +1,9 @@
-package io.millrace.network;
+package io.millrace.network.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.network.TestCertificate;
 import io.millrace.security.ClusterKey;
 import io.millrace.security.tls.BrokerTls;
 import io.netty.buffer.ByteBuf;

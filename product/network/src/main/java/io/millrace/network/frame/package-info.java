@@ -5,6 +5,7 @@
  * socket -> FrameAllocator -> FrameReader      splits the received bytes into requests
  * ResponseFrame -> ResponseWriter -> socket    copies small log slices, sends large ones with sendfile
  *               -> ResponsePieceWriter         sends a large response as fast as the client reads
+ * TlsHandler, TlsOutput                        with TLS: decrypt whole records; read log slices in pieces
  * </pre>
  *
  * {@link io.millrace.network.frame.FrameMemory}, {@link io.millrace.network.frame.MemoryBudget} and

@@ -124,6 +124,7 @@ record BrokerProgram(String name, Path root, boolean tls) {
                 controller.quorum.voters=%s
                 controller.listener.names=CONTROLLER
                 listeners=%s,CONTROLLER://127.0.0.1:%d
+                listener.security.protocol.map=SSL:SSL,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT
                 inter.broker.listener.name=%s
                 log.dirs=%s
                 log.initial.task.delay.ms=100

@@ -29,11 +29,17 @@ public final class FeatureLevel {
     public static final int ACCESS = 6;
 
     /**
+     * Repair of damaged records, automatic moves of replicas, maintenance, deleted topics that can be restored, and observers outside
+     * the Raft group.
+     */
+    public static final int SELF_REPAIR = 7;
+
+    /**
      * The highest level that this version supports. {@code -Dmillrace.feature.level=N} lowers it, so that older versions can join a new
      * cluster.
      */
     public static final int LATEST =
-            Math.clamp(Integer.getInteger("millrace.feature.level", ACCESS), SINGLE_NODE, ACCESS);
+            Math.clamp(Integer.getInteger("millrace.feature.level", SELF_REPAIR), SINGLE_NODE, SELF_REPAIR);
 
     private FeatureLevel() {}
 

@@ -1,5 +1,6 @@
 package io.millrace.metadata.local;
 
+import io.millrace.system.ThreadEnd;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImagePublisher;
 import io.millrace.metadata.MetadataCommand;
@@ -121,21 +122,7 @@ public final class LocalMetadataLog implements MetadataLog {
         if (Thread.currentThread().equals(thread)) {
             return;
         }
-        joinUninterruptibly();
-    }
-
-    private void joinUninterruptibly() {
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        ThreadEnd.await(thread);
     }
 
     private void run() {

@@ -1,5 +1,6 @@
 package io.millrace.storage.work;
 
+import io.millrace.system.ThreadEnd;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
@@ -102,7 +103,7 @@ final class WorkerChain {
             } finally {
                 lock.unlock();
             }
-            awaitEnd(thread);
+            ThreadEnd.await(thread);
         }
 
         /** Runs the step once. Returns whether the worker goes on. */
@@ -122,20 +123,6 @@ final class WorkerChain {
                 step.died(e);
                 return false;
             }
-        }
-    }
-
-    private static void awaitEnd(Thread thread) {
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 

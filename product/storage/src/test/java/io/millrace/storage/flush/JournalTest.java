@@ -303,7 +303,7 @@ class JournalTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"4, 60000, 1", "4, 100000, 0", "2, 300000, 0"})
+    @CsvSource({"4, 60000, 1", "4, 100000, 0", "2, 300000, 0", "16, 60000, 1", "20, 60000, 0"})
     void takesLargerAppendsOnlyIfTheWholeRoundIsSmall(int count, int valueBytes, int journalFiles) throws IOException {
         SimDisk disk = new SimDisk(() -> 1_000, random);
         ManualWorkers workers = new ManualWorkers();

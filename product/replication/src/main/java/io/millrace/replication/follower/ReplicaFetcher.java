@@ -119,7 +119,10 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     }
 
     synchronized void unfollow(ReplicaId partition) {
-        partitions.remove(partition);
+        FollowerPartition removed = partitions.remove(partition);
+        if (removed != null) {
+            received.remove(removed);
+        }
         session.remove(partition);
     }
 

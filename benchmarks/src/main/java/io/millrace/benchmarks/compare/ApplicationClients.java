@@ -1,12 +1,9 @@
 package io.millrace.benchmarks.compare;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -35,8 +32,6 @@ final class ApplicationClients implements AutoCloseable {
 
     /** Shorter pauses would take more CPU from the brokers than the records do. */
     private static final long PAUSE_NANOS_MIN = 1_000_000;
-
-    private static final byte[] TEXT = logLines();
 
     private final ApplicationLoad load;
     private final String topic;
@@ -119,7 +114,7 @@ final class ApplicationClients implements AutoCloseable {
         if (perTransaction > 0) {
             settings.put("transactional.id", topic + "-producer-" + index);
         }
-        var random = new SplittableRandom(index);
+        var values = new AccessLog(index);
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new ByteArraySerializer())) {
             producer.partitionsFor(topic);
             if (perTransaction > 0) {
@@ -130,8 +125,8 @@ final class ApplicationClients implements AutoCloseable {
                 if (perTransaction > 0) {
                     producer.beginTransaction();
                 }
-                for (int i = 0; i < Math.max(1, perTransaction); i++) {
-                    send(producer, awaitDue(start, sent++), random);
+                for (int i = 0; i < Math.max(1, perTransaction); i++, sent++) {
+                    send(producer, values, sent * PRODUCERS + index, awaitDue(start, sent));
                 }
                 if (perTransaction > 0) {
                     producer.commitTransaction();
@@ -159,13 +154,10 @@ final class ApplicationClients implements AutoCloseable {
         return due;
     }
 
-    private void send(Producer<String, byte[]> producer, long dueNanos, SplittableRandom random) {
+    private void send(Producer<String, byte[]> producer, AccessLog values, long number, long dueNanos) {
         int bytes = load.records().bytes();
-        byte[] value = ByteBuffer.allocate(bytes)
-                .putLong(dueNanos)
-                .put(TEXT, random.nextInt(TEXT.length - bytes), bytes - Long.BYTES)
-                .array();
-        String key = load.records().keyed() ? "key-" + random.nextInt(KEYS) : null;
+        byte[] value = values.nextValue(bytes, dueNanos);
+        String key = load.records().keyed() ? "customer-" + number % KEYS : null;
         var _ = producer.send(new ProducerRecord<>(topic, key, value), (_, failure) -> {
             if (failure == null) {
                 acknowledgementNanos.recordValue(System.nanoTime() - dueNanos);
@@ -190,24 +182,10 @@ final class ApplicationClients implements AutoCloseable {
             while (threads.isRunning()) {
                 var records = consumer.poll(Duration.ofMillis(500));
                 long now = System.nanoTime();
-                records.forEach(
-                        each -> deliveryNanos.recordValue(now - each.value().getLong()));
+                records.forEach(each -> deliveryNanos.recordValue(now - AccessLog.dueNanos(each.value())));
                 delivered.add(records.count());
             }
         }
-    }
-
-    /** Text that compresses as the logs of a web service do. */
-    private static byte[] logLines() {
-        var random = new SplittableRandom(1);
-        var text = new StringBuilder();
-        while (text.length() < 4 << 20) {
-            text.append("{\"severity\":\"info\",\"host\":\"web-" + random.nextInt(30))
-                    .append("\",\"request\":\"" + Long.toHexString(random.nextLong()))
-                    .append("\",\"url\":\"/items/" + random.nextInt(KEYS))
-                    .append("\",\"bytes\":" + random.nextInt(1000) + "}\n");
-        }
-        return text.toString().getBytes(StandardCharsets.UTF_8);
     }
 
     @Override

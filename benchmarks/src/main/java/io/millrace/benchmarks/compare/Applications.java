@@ -24,7 +24,7 @@ final class Applications {
     /** The first load also warms up what all loads use, in the brokers and in the clients. */
     private static final int FIRST_WARM_UP_FACTOR = 3;
 
-    private final int brokers = Integer.parseInt(Options.matching("brokers", "[13]", "1 or 3"));
+    private final int brokers = Options.oneOrThreeBrokers();
     private final int ratePercent =
             Integer.parseInt(Options.matching("rate-percent", "[1-9]\\d{0,3}", "from 1 to 9999"));
     private final int rounds = Options.number("rounds");

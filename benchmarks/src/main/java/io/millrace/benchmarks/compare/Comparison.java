@@ -13,7 +13,7 @@ final class Comparison {
     private final int rounds = Options.number("rounds");
     private final int uncounted = Options.number("uncounted");
     private final int port = Options.number("port");
-    private final int brokers = Integer.parseInt(Options.matching("brokers", "[13]", "1 or 3"));
+    private final int brokers = Options.oneOrThreeBrokers();
     private final Duration period = Options.seconds("seconds");
     private final Duration warmUp = Options.seconds("warm-up");
     private final List<BrokerProgram> programs = BrokerProgram.selected();

@@ -13,7 +13,7 @@ final class IdlePartitions {
     private static final ProduceLoad ONE_RECORD = new ProduceLoad(1, 100, 1, true);
     private static final long INTERVAL_NANOS = 5_000_000;
 
-    private final int brokers = Integer.parseInt(Options.matching("brokers", "[13]", "1 or 3"));
+    private final int brokers = Options.oneOrThreeBrokers();
     private final Duration period = Options.seconds("seconds");
     private final ResultTable results =
             new ResultTable(List.of("Few", "Many"), List.of(new ResultTable.Ratio("Many", "Few")));

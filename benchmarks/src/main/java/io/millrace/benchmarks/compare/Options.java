@@ -23,6 +23,10 @@ final class Options {
         return Integer.parseInt(matching(option, "\\d{1,9}", "a whole number"));
     }
 
+    static int oneOrThreeBrokers() {
+        return Integer.parseInt(matching("brokers", "[13]", "1 or 3"));
+    }
+
     static Duration seconds(String option) {
         double seconds = Double.parseDouble(matching(option, "\\d+(\\.\\d+)?", "a number of seconds"));
         return Duration.ofMillis(Math.round(seconds * 1000));

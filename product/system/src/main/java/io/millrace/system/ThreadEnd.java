@@ -1,6 +1,5 @@
 package io.millrace.system;
 
-
 /** Waits for the end of a thread. */
 public final class ThreadEnd {
     private ThreadEnd() {}

@@ -1,6 +1,5 @@
 package io.millrace.metadata.local;
 
-import io.millrace.system.ThreadEnd;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImagePublisher;
 import io.millrace.metadata.MetadataCommand;
@@ -8,6 +7,7 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.codec.CommandCodec;
 import io.millrace.metadata.local.CommandQueue.Pending;
 import io.millrace.metadata.local.LocalLogRecovery.Recovered;
+import io.millrace.system.ThreadEnd;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -2,8 +2,10 @@ package io.millrace.server;
 
 import io.millrace.broker.cluster.LogDirStatus;
 import io.millrace.broker.cluster.MissingLogDirs;
+import io.millrace.broker.load.LoadMeter;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.load.LoadReport;
 import io.millrace.metadata.local.LogDirIds;
 import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.local.RejoinedFile;
@@ -44,6 +46,7 @@ final class LocalLogDirs implements LogDirStatus {
     private final LogDirIds ids;
     private final LogStore logs;
     private final Replicas replicas;
+    private final LoadMeter load;
     private final Set<Path> failed = ConcurrentHashMap.newKeySet();
 
     private LocalLogDirs(BrokerConfig config, MetadataLog metadata, LogDirIds ids, LogStore logs, Replicas replicas) {
@@ -52,6 +55,7 @@ final class LocalLogDirs implements LogDirStatus {
         this.ids = ids;
         this.logs = logs;
         this.replicas = replicas;
+        load = new LoadMeter(logs, replicas, System::nanoTime);
     }
 
     static LocalLogDirs open(
@@ -96,6 +100,7 @@ final class LocalLogDirs implements LogDirStatus {
         Path first = config.directories().getFirst();
         logs.onOffline(path -> {
             failed.add(path);
+            load.directoryFailed();
             if (path.equals(first)) {
                 onBrokerFailure.accept("the data directory " + path + ", which holds the metadata, has failed");
             } else if (logs.directories().stream().noneMatch(LogStore.Directory::online)) {
@@ -183,6 +188,11 @@ final class LocalLogDirs implements LogDirStatus {
     @Override
     public boolean isOffline(String topic, int partition) {
         return replicas.isOffline(topic, partition);
+    }
+
+    @Override
+    public LoadReport load(ClusterImage image) {
+        return load.measure(image);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.broker.cluster;
 
+import io.millrace.broker.load.LoadReporter;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.MetadataLog;
@@ -7,6 +8,7 @@ import io.millrace.metadata.codec.ControllerRequestCodec;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.ratis.RatisMetadataLog;
 import io.millrace.metadata.ratis.RatisSettings;
+import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +18,7 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Runs the periodic tasks of a cluster member on one thread of its own, which they do not block. */
 final class ClusterTasks implements AutoCloseable {
@@ -28,13 +31,15 @@ final class ClusterTasks implements AutoCloseable {
     private final BrokerHeartbeats heartbeats;
     private final ControllerTransfer transfer;
     private final ScheduledThreadPoolExecutor timer;
+    /** Measures the load, which would delay heartbeats. */
+    private final BlockingPool background = new BlockingPool("cluster-load", 2);
     /** Null until this broker serves. */
     private volatile @Nullable LogDirWatch logDirs;
     /** The members whose addresses the quorum knows. */
     private PMap<Integer, ClusterMember> members = HashTreePMap.empty();
 
-    /** What reacts to log directories that fail or stall. */
-    private record LogDirWatch(FailedLogDirs failed, DiskProbe probe, StalledDiskHandler stalled) {}
+    /** What reacts to log directories that fail or stall, and reports their load. */
+    private record LogDirWatch(FailedLogDirs failed, DiskProbe probe, StalledDiskHandler stalled, LoadReporter load) {}
 
     ClusterTasks(int brokerId, MetadataLog metadata, RatisMetadataLog quorum, NodeSettings settings) {
         this.metadata = metadata;
@@ -60,10 +65,13 @@ final class ClusterTasks implements AutoCloseable {
     }
 
     /** @param refuseClients called with true while clients must use other brokers */
-    void watchLogDirs(FailedLogDirs failed, DiskProbe probe, Consumer<Boolean> refuseClients) {
+    void watchLogDirs(LogDirStatus status, FailedLogDirs failed, DiskProbe probe, Consumer<Boolean> refuseClients) {
         stopWatching();
         logDirs = new LogDirWatch(
-                failed, probe, new StalledDiskHandler(probe::isStalled, heartbeats, transfer, metadata, refuseClients));
+                failed,
+                probe,
+                new StalledDiskHandler(probe::isStalled, heartbeats, transfer, metadata, refuseClients),
+                new LoadReporter(status::load, quorum::sendToController, background));
     }
 
     private void stopWatching() {
@@ -89,9 +97,12 @@ final class ClusterTasks implements AutoCloseable {
             heartbeats.tick(now, quorum.membership().leader());
             if (watch != null) {
                 watch.failed.tick(metadata.image());
+                watch.load.tick(image, now, quorum.membership().leader());
             }
         } catch (IOException | RuntimeException e) {
-            LOG.warn("A periodic cluster task has failed and will be repeated", e);
+            LOG.atLevel(timer.isShutdown() ? Level.DEBUG : Level.WARN)
+                    .setCause(e)
+                    .log("A periodic cluster task has failed and will be repeated");
         }
     }
 
@@ -102,6 +113,7 @@ final class ClusterTasks implements AutoCloseable {
     @Override
     public void close() {
         timer.shutdownNow();
+        background.shutdown();
         stopWatching();
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.broker.cluster;
 
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.load.LoadReport;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +23,9 @@ public interface LogDirStatus {
 
     /** The partitions that have a log in any directory. Reads the directories. */
     Set<TopicIdPartition> stored();
+
+    /** Measures the replicas in the directories, and the free space. May block. */
+    LoadReport load(ClusterImage image);
 
     /** The id of a directory (KIP-858). */
     Uuid id(Path directory);

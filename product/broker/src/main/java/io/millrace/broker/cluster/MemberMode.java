@@ -54,6 +54,7 @@ final class MemberMode implements ClusterMode {
      */
     void serve(Uuid incarnation, LogDirStatus logDirs, Consumer<Boolean> refuseClients) throws IOException {
         tasks.watchLogDirs(
+                logDirs,
                 new FailedLogDirs(identity.brokerId(), metadata, logDirs, tasks.heartbeats()::logDirsFailed),
                 new DiskProbe(
                         logDirs,

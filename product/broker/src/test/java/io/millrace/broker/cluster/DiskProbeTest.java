@@ -2,9 +2,12 @@ package io.millrace.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.load.LoadReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.TopicIdPartition;
@@ -33,6 +36,11 @@ class DiskProbeTest {
         @Override
         public boolean isOffline(String topic, int partition) {
             return false;
+        }
+
+        @Override
+        public LoadReport load(ClusterImage image) {
+            return new LoadReport(0, -1, 0, List.of(), Map.of());
         }
 
         @Override

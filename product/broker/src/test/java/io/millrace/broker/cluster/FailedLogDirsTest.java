@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerState;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
@@ -12,6 +13,7 @@ import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.MarkDirectoriesOffline;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.load.LoadReport;
 import io.millrace.metadata.local.LocalMetadataLog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,6 +62,11 @@ class FailedLogDirsTest implements LogDirStatus {
     @Override
     public boolean isOffline(String topic, int partition) {
         return !failed.isEmpty() && partition % 2 == 1;
+    }
+
+    @Override
+    public LoadReport load(ClusterImage image) {
+        return new LoadReport(0, -1, 0, List.of(), Map.of());
     }
 
     @Override

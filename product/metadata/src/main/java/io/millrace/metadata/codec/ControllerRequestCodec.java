@@ -4,6 +4,7 @@ import io.millrace.metadata.controller.BrokerLiveness.Heartbeat;
 import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.controller.QuorumState;
+import io.millrace.metadata.load.LoadReport;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -24,12 +25,15 @@ import org.apache.kafka.common.protocol.Errors;
  * 3 quorum        = no fields
  *   response      = leaderId int32, term int64, committed int64,
  *                   members [brokerId int32, directory uuid, votes int8, end int64, silentMs int64]
+ * 4 load report   = report, as in {@link LoadReportFields}; from feature level 7
+ *   response      = error int32
  * </pre>
  */
 public final class ControllerRequestCodec {
     private static final int HEARTBEAT = 1;
     private static final int MAY_REGISTER = 2;
     private static final int QUORUM = 3;
+    private static final int LOAD_REPORT = 4;
     private static final int MEMBER_BYTES = 4 + 16 + 1 + 8 + 8;
 
     private ControllerRequestCodec() {}
@@ -65,6 +69,15 @@ public final class ControllerRequestCodec {
 
     public static Errors mayRegisterResponse(byte[] bytes) {
         return Errors.forCode((short) new MetadataReader(ByteBuffer.wrap(bytes)).int32());
+    }
+
+    public static byte[] loadReport(LoadReport report) {
+        return LoadReportFields.write(new MetadataWriter().int8(LOAD_REPORT), report)
+                .toBytes();
+    }
+
+    public static Errors loadReportResponse(byte[] bytes) {
+        return mayRegisterResponse(bytes);
     }
 
     public static byte[] quorum() {
@@ -103,6 +116,7 @@ public final class ControllerRequestCodec {
                 yield CompletableFuture.completedFuture(encode(controller.mayRegister(brokerId, in.uuid())));
             }
             case QUORUM -> quorum(quorum);
+            case LOAD_REPORT -> CompletableFuture.completedFuture(encode(controller.report(LoadReportFields.read(in))));
             default ->
                 CompletableFuture.failedFuture(new MetadataFormatException(
                         "Controller request " + type + " is not supported: a broker with a newer Millrace sent it"));

@@ -7,6 +7,8 @@ import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.controller.BrokerLiveness.Heartbeat;
 import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
+import io.millrace.metadata.load.LoadReport;
+import io.millrace.metadata.load.LoadReports;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,7 @@ public final class ControllerTasks {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final BrokerLiveness liveness;
+    private final LoadReports loads = new LoadReports();
     private final ReplicaRepair repair;
     private final Set<ChangeBrokerState> pendingFencing = new HashSet<>();
     private boolean active;
@@ -78,6 +81,7 @@ public final class ControllerTasks {
             active = true;
             term = newTerm;
             liveness.reset(log.image(), now);
+            loads.clear();
             repair.reset(now);
             nextElection = now + settings.electionNanos();
         } finally {
@@ -90,6 +94,7 @@ public final class ControllerTasks {
         lock.lock();
         try {
             active = false;
+            loads.clear();
         } finally {
             lock.unlock();
         }
@@ -112,6 +117,16 @@ public final class ControllerTasks {
             return active
                     ? liveness.mayRegister(brokerId, incarnation, log.image(), nanoTime.getAsLong())
                     : Errors.NOT_CONTROLLER;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Stores the load report of a broker. NOT_CONTROLLER if another broker needs it. */
+    public Errors report(LoadReport report) {
+        lock.lock();
+        try {
+            return active ? loads.add(report, log.image(), nanoTime.getAsLong()) : Errors.NOT_CONTROLLER;
         } finally {
             lock.unlock();
         }

@@ -10,6 +10,7 @@ import io.millrace.broker.cluster.join.JoinResponse.Admitted;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand;
@@ -20,6 +21,7 @@ import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.controller.ControllerTasks;
+import io.millrace.metadata.load.LoadReport;
 import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import io.millrace.network.NetworkConfig;
@@ -120,6 +122,11 @@ class ClusterNodeTest {
         @Override
         public boolean isOffline(String topic, int partition) {
             return false;
+        }
+
+        @Override
+        public LoadReport load(ClusterImage image) {
+            return new LoadReport(0, -1, 0, List.of(), Map.of());
         }
 
         @Override

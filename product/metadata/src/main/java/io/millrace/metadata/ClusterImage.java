@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.metadata.access.AccessImage;
+import io.millrace.metadata.repair.RepairImage;
 import java.util.Collection;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -26,6 +27,7 @@ import org.pcollections.PMap;
  * @param users SCRAM credentials by user name and mechanism
  * @param access ACLs, client quotas and delegation tokens
  * @param features versions of Kafka features that were set, such as {@code group.version}; others have their default
+ * @param repair automatic moves, outages and maintenance
  * @param replicas index of the replicas in {@code topics}
  */
 public record ClusterImage(
@@ -41,6 +43,7 @@ public record ClusterImage(
         PMap<String, PMap<ScramMechanism, StoredScramCredential>> users,
         AccessImage access,
         PMap<String, Integer> features,
+        RepairImage repair,
         ReplicaIndex replicas) {
 
     public static final ClusterImage EMPTY = new ClusterImage(
@@ -56,6 +59,7 @@ public record ClusterImage(
             HashTreePMap.empty(),
             AccessImage.EMPTY,
             HashTreePMap.empty(),
+            RepairImage.EMPTY,
             ReplicaIndex.EMPTY);
 
     /** An image without members and users. Builds the indexes from the topics. */
@@ -90,6 +94,7 @@ public record ClusterImage(
                 HashTreePMap.empty(),
                 AccessImage.EMPTY,
                 HashTreePMap.empty(),
+                RepairImage.EMPTY,
                 ReplicaIndex.of(topicsByName));
     }
 
@@ -111,6 +116,7 @@ public record ClusterImage(
                 users,
                 access,
                 features,
+                repair,
                 replicas);
     }
 
@@ -128,6 +134,7 @@ public record ClusterImage(
                 newUsers,
                 access,
                 features,
+                repair,
                 replicas);
     }
 
@@ -145,6 +152,25 @@ public record ClusterImage(
                 users,
                 newAccess,
                 newFeatures,
+                repair,
+                replicas);
+    }
+
+    public ClusterImage withRepair(RepairImage newRepair) {
+        return new ClusterImage(
+                version,
+                clusterId,
+                featureLevel,
+                brokers,
+                members,
+                topics,
+                topicNames,
+                configs,
+                nextProducerId,
+                users,
+                access,
+                features,
+                newRepair,
                 replicas);
     }
 
@@ -162,6 +188,7 @@ public record ClusterImage(
                 users,
                 access,
                 features,
+                repair,
                 replicas);
     }
 

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param minInSync min.insync.replicas
  * @param uncleanElections unclean.leader.election.enable
+ * @param inMaintenance ids of brokers that lead only if no other replica can
  */
-public record ElectionSettings(int minInSync, boolean uncleanElections) {
+public record ElectionSettings(int minInSync, boolean uncleanElections, Set<Integer> inMaintenance) {
     /** After a change of these keys, leaders may have to be elected. */
     public static final Set<String> KEYS =
             Set.of(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
@@ -24,7 +25,8 @@ public record ElectionSettings(int minInSync, boolean uncleanElections) {
     public static ElectionSettings of(ClusterImage image, String topic) {
         return new ElectionSettings(
                 minInSync(value(image, topic, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)),
-                Boolean.parseBoolean(value(image, topic, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)));
+                Boolean.parseBoolean(value(image, topic, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)),
+                image.repair().maintenance().keySet());
     }
 
     /** The dynamic durability of a topic; null if each broker uses its own default. */

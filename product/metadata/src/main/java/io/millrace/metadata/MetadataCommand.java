@@ -1,6 +1,9 @@
 package io.millrace.metadata;
 
 import io.millrace.metadata.access.DelegationTokenImage;
+import io.millrace.metadata.repair.AutomaticMove;
+import io.millrace.metadata.repair.MoveKind;
+import io.millrace.metadata.repair.Outage;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -189,4 +192,29 @@ public sealed interface MetadataCommand {
 
     /** Sets versions of Kafka features, such as {@code group.version}. */
     record SetFeatureVersions(Map<String, Integer> versions) implements MetadataCommand {}
+
+    /**
+     * Starts, changes and cancels automatic moves: reassignments that the controller has decided itself. They never change a
+     * reassignment of a user, and do not make replicas or their number explicit. A {@link MoveKind#BALANCE} that only changes the
+     * order of replicas also elects the new preferred leader. The result is {@link CommandResult.PartitionResults}.
+     *
+     * @param reason for operators; completes the sentence "Moves 3 partitions: ..."
+     */
+    record MoveReplicas(MoveKind kind, String reason, List<PartitionMove> moves) implements MetadataCommand {}
+
+    /**
+     * @param partitionEpoch the epoch with which the move was planned: it is refused if the partition has changed since
+     * @param replicas the new replicas, preferred leader first; {@link AutomaticMove#original} to cancel a move
+     */
+    record PartitionMove(Uuid topicId, int partition, int partitionEpoch, List<Integer> replicas) {}
+
+    /** Replaces the recorded outages, from which the next controller continues. */
+    record RecordOutages(List<Outage> outages) implements MetadataCommand {}
+
+    /**
+     * Starts or ends the maintenance of a broker. A broker in maintenance leads only partitions that have no other in-sync replica.
+     *
+     * @param timeMs the present time
+     */
+    record SetMaintenance(int brokerId, boolean inMaintenance, long timeMs) implements MetadataCommand {}
 }

@@ -214,6 +214,7 @@ public final class PartitionChangeBuilder {
                 electPreferred ? Stream.of(replicas.getFirst(), before.leader()) : Stream.of(before.leader());
         return Stream.concat(first, replicas.stream())
                 .filter(this::canLeadCleanly)
+                .sorted(Comparator.comparing(settings.inMaintenance()::contains))
                 .findFirst()
                 .orElse(NO_LEADER);
     }

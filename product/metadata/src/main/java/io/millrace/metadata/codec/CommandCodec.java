@@ -23,10 +23,13 @@ import static io.millrace.metadata.codec.CommandFormatV1.LAST_TAG;
 import static io.millrace.metadata.codec.CommandFormatV1.MARK_DIRECTORIES_OFFLINE;
 import static io.millrace.metadata.codec.CommandFormatV1.MIN_CONFIG_CHANGE_BYTES;
 import static io.millrace.metadata.codec.CommandFormatV1.MIN_LIST_BYTES;
+import static io.millrace.metadata.codec.CommandFormatV1.MOVE_REPLICAS;
 import static io.millrace.metadata.codec.CommandFormatV1.RAISE_FEATURE_LEVEL;
+import static io.millrace.metadata.codec.CommandFormatV1.RECORD_OUTAGES;
 import static io.millrace.metadata.codec.CommandFormatV1.REGISTER_BROKER;
 import static io.millrace.metadata.codec.CommandFormatV1.SET_DELEGATION_TOKEN;
 import static io.millrace.metadata.codec.CommandFormatV1.SET_FEATURE_VERSIONS;
+import static io.millrace.metadata.codec.CommandFormatV1.SET_MAINTENANCE;
 import static io.millrace.metadata.codec.CommandFormatV1.SET_SCRAM_CREDENTIAL;
 import static io.millrace.metadata.codec.CommandFormatV1.UNREGISTER_BROKER;
 import static io.millrace.metadata.codec.CommandFormatV1.VERSION;
@@ -52,10 +55,13 @@ import io.millrace.metadata.MetadataCommand.DeleteScramCredential;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.metadata.MetadataCommand.ElectLeaders;
 import io.millrace.metadata.MetadataCommand.MarkDirectoriesOffline;
+import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.millrace.metadata.MetadataCommand.RecordOutages;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.SetDelegationToken;
 import io.millrace.metadata.MetadataCommand.SetFeatureVersions;
+import io.millrace.metadata.MetadataCommand.SetMaintenance;
 import io.millrace.metadata.MetadataCommand.SetScramCredential;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import java.nio.ByteBuffer;
@@ -107,6 +113,9 @@ public final class CommandCodec {
             case DeleteDelegationTokens delete ->
                 header(out, DELETE_DELEGATION_TOKENS).list(delete.ids(), out::string);
             case SetFeatureVersions set -> FeatureFields.write(header(out, SET_FEATURE_VERSIONS), set.versions());
+            case MoveReplicas move -> RepairFields.write(header(out, MOVE_REPLICAS), move);
+            case RecordOutages outages -> RepairFields.writeOutages(header(out, RECORD_OUTAGES), outages.outages());
+            case SetMaintenance set -> RepairFields.write(header(out, SET_MAINTENANCE), set);
         }
         return out.toBytes();
     }
@@ -159,6 +168,9 @@ public final class CommandCodec {
             case SET_DELEGATION_TOKEN -> new SetDelegationToken(AccessFields.token(in));
             case DELETE_DELEGATION_TOKENS -> new DeleteDelegationTokens(in.list(Integer.BYTES, in::string));
             case SET_FEATURE_VERSIONS -> new SetFeatureVersions(FeatureFields.read(in));
+            case MOVE_REPLICAS -> RepairFields.moveReplicas(in);
+            case RECORD_OUTAGES -> new RecordOutages(RepairFields.outages(in));
+            case SET_MAINTENANCE -> RepairFields.setMaintenance(in);
             default -> throw new AssertionError("unhandled tag " + tag);
         };
     }

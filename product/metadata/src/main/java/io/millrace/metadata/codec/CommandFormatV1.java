@@ -37,6 +37,9 @@ import io.millrace.metadata.FeatureLevelRange;
  * SetDelegationToken     = token
  * DeleteDelegationTokens = [id string]
  * SetFeatureVersions     = [name string, version int32]
+ * MoveReplicas           = kind int8, reason string, [topicId uuid, partition int32, partitionEpoch int32, replicas [int32]]
+ * RecordOutages          = [outage] (see {@link ImageFormatV5})
+ * SetMaintenance         = brokerId int32, inMaintenance int8, timeMs int64
  *
  * broker                 = id int32, incarnation uuid, epoch int64, [endpoint], rack string, fenced int8
  * change                 = topicId uuid, partition int32, leaderEpoch int32, partitionEpoch int32,
@@ -75,9 +78,12 @@ final class CommandFormatV1 {
     static final int SET_DELEGATION_TOKEN = 23;
     static final int DELETE_DELEGATION_TOKENS = 24;
     static final int SET_FEATURE_VERSIONS = 25;
+    static final int MOVE_REPLICAS = 26;
+    static final int RECORD_OUTAGES = 27;
+    static final int SET_MAINTENANCE = 28;
 
     static final int FIRST_TAG = CREATE_CLUSTER;
-    static final int LAST_TAG = SET_FEATURE_VERSIONS;
+    static final int LAST_TAG = SET_MAINTENANCE;
 
     /** Feature levels that are supported by brokers which write version 1 of a registration. */
     static final FeatureLevelRange FEATURE_LEVELS = new FeatureLevelRange(0, 1);
@@ -87,6 +93,7 @@ final class CommandFormatV1 {
     static final int MIN_IN_SYNC_CHANGE_BYTES = UUID_BYTES + 3 * 4 + 4 + 1;
     static final int IN_SYNC_REPLICA_BYTES = 4 + 8;
     static final int MIN_TOPIC_PARTITIONS_BYTES = 4 + 4;
+    static final int MIN_PARTITION_MOVE_BYTES = UUID_BYTES + 3 * 4;
     static final int MIN_REPLICA_TARGET_BYTES = 4 + 4 + 1 + 4;
 
     /** Size of an empty list within a list: its count. */

@@ -6,6 +6,7 @@ import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.access.AccessImage;
+import io.millrace.metadata.repair.RepairImage;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,8 +21,8 @@ import org.pcollections.PMap;
 import org.pcollections.TreePVector;
 
 /**
- * Encodes and decodes cluster images. Writes the oldest of {@link ImageFormatV2}, {@link ImageFormatV3} and {@link
- * ImageFormatV4} that can hold the image. Also reads {@link ImageFormatV1}. Thread-safe.
+ * Encodes and decodes cluster images. Writes the oldest of {@link ImageFormatV2} to {@link ImageFormatV5}
+ * that can hold the image. Also reads {@link ImageFormatV1}. Thread-safe.
  */
 public final class ImageCodec {
     private static final Comparator<ConfigResource> BY_TYPE_AND_NAME =
@@ -52,11 +53,17 @@ public final class ImageCodec {
             AccessFields.write(out, image.access());
             FeatureFields.write(out, image.features());
         }
+        if (format >= ImageFormatV5.VERSION) {
+            RepairFields.write(out, image.repair());
+        }
         return out.toBytes();
     }
 
     /** The oldest format that can hold the image. */
     private static int format(ClusterImage image) {
+        if (!image.repair().equals(RepairImage.EMPTY)) {
+            return ImageFormatV5.VERSION;
+        }
         if (!image.access().isEmpty() || !image.features().isEmpty()) {
             return ImageFormatV4.VERSION;
         }
@@ -67,7 +74,7 @@ public final class ImageCodec {
     public static ClusterImage decode(ByteBuffer bytes) {
         MetadataReader in = new MetadataReader(bytes);
         int format = in.int8();
-        if (format < ImageFormatV1.VERSION || format > ImageFormatV4.VERSION) {
+        if (format < ImageFormatV1.VERSION || format > ImageFormatV5.VERSION) {
             throw MetadataFormatException.newer("Format " + format + " of metadata images");
         }
         boolean isV1 = format == ImageFormatV1.VERSION;
@@ -90,6 +97,9 @@ public final class ImageCodec {
         if (format >= ImageFormatV4.VERSION) {
             AccessImage access = AccessFields.access(in);
             image = image.withAccess(access, HashTreePMap.from(FeatureFields.read(in)));
+        }
+        if (format >= ImageFormatV5.VERSION) {
+            image = image.withRepair(RepairFields.repair(in));
         }
         in.requireEnd();
         return image;

@@ -10,6 +10,7 @@ import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.DataLoss;
 import io.millrace.metadata.MetadataCommand.MarkDirectoriesOffline;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
+import io.millrace.metadata.MetadataCommand.SetMaintenance;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionChangeBuilder;
@@ -18,10 +19,12 @@ import io.millrace.metadata.RefusedCommandException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.PMap;
 
 /** Applies commands that register brokers or change their state, and updates the partitions with a replica on the broker. */
 final class BrokerCommands {
@@ -136,6 +139,33 @@ final class BrokerCommands {
                     Errors.INVALID_REQUEST,
                     "Broker " + broker.id() + " cannot change from " + broker.state() + " to " + next);
         }
+    }
+
+    /** At the end of its maintenance the broker leads the partitions again whose preferred leader it is, if it is in sync. */
+    static Applied setMaintenance(ClusterImage image, SetMaintenance command) {
+        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
+        int id = command.brokerId();
+        BrokerRegistration broker = image.brokers().get(id);
+        if (broker == null) {
+            throw new RefusedCommandException(
+                    Errors.BROKER_ID_NOT_REGISTERED,
+                    "Broker " + id + " is not registered. The brokers are "
+                            + new TreeSet<>(image.brokers().keySet()));
+        }
+        if (image.repair().isInMaintenance(id) == command.inMaintenance()) {
+            return new Applied(image, new CommandResult.Done());
+        }
+        PMap<Integer, Long> before = image.repair().maintenance();
+        ImageBuilder next = ImageBuilder.of(image)
+                .broker(broker)
+                .repair(repair -> repair.withMaintenance(
+                        command.inMaintenance() ? before.plus(id, command.timeMs()) : before.minus(id)));
+        forEachPartition(next, id, (topic, partition, change) -> {
+            if (partition.replicas().getFirst() == id) {
+                change.electPreferred();
+            }
+        });
+        return next.done();
     }
 
     static Applied markDirectoriesOffline(ClusterImage image, MarkDirectoriesOffline command) {

@@ -11,6 +11,7 @@ import io.millrace.metadata.MetadataCommand.SetFeatureVersions;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.UnsupportedFeatureLevelException;
+import io.millrace.metadata.repair.RepairImage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -38,6 +39,7 @@ final class ClusterCommands {
         }
         return ImageBuilder.of(image)
                 .cluster(command.clusterId(), command.featureLevel())
+                .repair(none -> command.featureLevel() >= FeatureLevel.SELF_REPAIR ? RepairImage.OF_NEW_CLUSTER : none)
                 .done();
     }
 

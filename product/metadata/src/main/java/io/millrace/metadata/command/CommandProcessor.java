@@ -46,6 +46,9 @@ public final class CommandProcessor {
                 case MetadataCommand.SetDelegationToken set -> AccessCommands.setToken(image, set);
                 case MetadataCommand.DeleteDelegationTokens delete -> AccessCommands.deleteTokens(image, delete);
                 case MetadataCommand.SetFeatureVersions set -> ClusterCommands.setFeatures(image, set);
+                case MetadataCommand.MoveReplicas move -> AutomaticMoveCommands.move(image, move);
+                case MetadataCommand.RecordOutages outages -> AutomaticMoveCommands.recordOutages(image, outages);
+                case MetadataCommand.SetMaintenance set -> BrokerCommands.setMaintenance(image, set);
             };
         } catch (RefusedCommandException e) {
             return new Applied(image, new CommandResult.Refused(e.error(), e.reason()));

@@ -11,11 +11,13 @@ import io.millrace.metadata.ReplicaIndex;
 import io.millrace.metadata.StoredScramCredential;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.access.AccessImage;
+import io.millrace.metadata.repair.RepairImage;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -42,6 +44,7 @@ final class ImageBuilder {
     private PMap<String, PMap<ScramMechanism, StoredScramCredential>> users;
     private AccessImage access;
     private PMap<String, Integer> features;
+    private RepairImage repair;
     private ReplicaIndex replicas;
 
     private ImageBuilder(ClusterImage before) {
@@ -57,6 +60,7 @@ final class ImageBuilder {
         users = before.users();
         access = before.access();
         features = before.features();
+        repair = before.repair();
         replicas = before.replicas();
     }
 
@@ -91,6 +95,7 @@ final class ImageBuilder {
         changedBrokers.add(brokerId);
         members = members.minus(brokerId);
         brokers = brokers.minus(brokerId);
+        repair = repair.withMaintenance(repair.maintenance().minus(brokerId));
         return this;
     }
 
@@ -117,6 +122,9 @@ final class ImageBuilder {
                     .computeIfAbsent(topicName, name -> new HashSet<>())
                     .add(index);
         }
+        if (!partition.isReassigning()) {
+            repair = repair.withoutMove(topic.id(), index);
+        }
         replicas = replicas.withReplicas(topicName, current.replicas(), partition.replicas());
         topics = topics.plus(
                 topicName,
@@ -139,6 +147,7 @@ final class ImageBuilder {
         replicas = replicas.withTopic(topic.name(), topic.partitions(), List.of());
         topics = topics.minus(topic.name());
         topicNames = topicNames.minus(topic.id());
+        repair = repair.withoutMoves(topic.id());
         return configs(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), null);
     }
 
@@ -158,6 +167,11 @@ final class ImageBuilder {
 
     ImageBuilder features(PMap<String, Integer> changed) {
         features = changed;
+        return this;
+    }
+
+    ImageBuilder repair(UnaryOperator<RepairImage> change) {
+        repair = change.apply(repair);
         return this;
     }
 
@@ -187,6 +201,7 @@ final class ImageBuilder {
                 users,
                 access,
                 features,
+                repair,
                 replicas);
     }
 
@@ -201,7 +216,10 @@ final class ImageBuilder {
 
     /** Returns the previous image if the command has changed nothing. */
     Applied doneIfChanged(CommandResult result) {
-        boolean hasChanged = !changedTopics.isEmpty() || !changedBrokers.isEmpty() || !changedConfigs.isEmpty();
+        boolean hasChanged = !changedTopics.isEmpty()
+                || !changedBrokers.isEmpty()
+                || !changedConfigs.isEmpty()
+                || !repair.equals(before.repair());
         return hasChanged ? done(result) : new Applied(before, result);
     }
 }

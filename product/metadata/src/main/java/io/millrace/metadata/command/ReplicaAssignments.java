@@ -16,7 +16,7 @@ final class ReplicaAssignments {
 
     private ReplicaAssignments() {}
 
-    /** Appends a partition for each list of replicas. Its leader is the first replica on an active broker. */
+    /** Appends a partition for each list of replicas. Its leader is the first replica on an active broker, if possible not one in maintenance. */
     static PVector<PartitionImage> append(
             ClusterImage image,
             PVector<PartitionImage> existing,
@@ -47,7 +47,11 @@ final class ReplicaAssignments {
             throw invalid("All brokers specified in the manual partition assignment " + replicas
                     + " are fenced or in controlled shutdown.");
         }
-        return new PartitionImage(replicas, active, active.getFirst(), 0, 0);
+        int leader = active.stream()
+                .filter(id -> !image.repair().isInMaintenance(id))
+                .findFirst()
+                .orElse(active.getFirst());
+        return new PartitionImage(replicas, active, leader, 0, 0);
     }
 
     /** Refuses replicas that are empty, contain duplicates or name unregistered brokers. */

@@ -174,7 +174,7 @@ class CodecTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1a01", "0102", "0200", "0203", "0001", "7f01", "ff01"})
+    @ValueSource(strings = {"6001", "0102", "0200", "0203", "0001", "7f01", "ff01"})
     void rejectsUnknownTagsAndVersions(String hex) {
         ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(hex + "00".repeat(40)));
         assertThatThrownBy(() -> CommandCodec.decode(bytes))

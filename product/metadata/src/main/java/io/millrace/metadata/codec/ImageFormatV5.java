@@ -1,0 +1,25 @@
+package io.millrace.metadata.codec;
+
+/**
+ * Version 5 of a whole image, in the notation of {@link CommandFormatV1}: {@link ImageFormatV4} followed by the state of feature level 7.
+ * It is written only if there is such state. {@link RepairFields} numbers the kinds, causes and states.
+ *
+ * <pre>
+ * image  = ... as in version 4 ..., repair
+ * repair = onByDefault int8, moves [topicId uuid, [partition int32, kind int8, original [int32]]], latestBatch [batch] (at most one),
+ *          outages [outage], maintenance [brokerId int32, sinceMs int64]
+ * batch  = version int64, kind int8, reason string, partitions int32
+ * outage = brokerId int32, cause int8, elapsedMs int64, state int8
+ * </pre>
+ */
+final class ImageFormatV5 {
+    static final int VERSION = 5;
+
+    static final int MIN_TOPIC_MOVES_BYTES = CommandFormatV1.UUID_BYTES + 4;
+    static final int MIN_MOVE_BYTES = 4 + 1 + 4;
+    static final int MIN_BATCH_BYTES = 8 + 1 + 4 + 4;
+    static final int OUTAGE_BYTES = 4 + 1 + 8 + 1;
+    static final int MAINTENANCE_BYTES = 4 + 8;
+
+    private ImageFormatV5() {}
+}

@@ -1,0 +1,138 @@
+package io.millrace.metadata.codec;
+
+import io.millrace.metadata.MetadataCommand.MoveReplicas;
+import io.millrace.metadata.MetadataCommand.PartitionMove;
+import io.millrace.metadata.MetadataCommand.SetMaintenance;
+import io.millrace.metadata.repair.AutomaticMove;
+import io.millrace.metadata.repair.MoveBatch;
+import io.millrace.metadata.repair.MoveKind;
+import io.millrace.metadata.repair.Outage;
+import io.millrace.metadata.repair.RepairImage;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/** Writes and reads automatic moves, outages and maintenance, as {@link ImageFormatV5} and {@link CommandFormatV1} define them. */
+final class RepairFields {
+    // A constant is stored as its index in these lists, so new ones go last.
+    private static final List<MoveKind> KINDS = List.of(MoveKind.REPAIR, MoveKind.GROWTH, MoveKind.BALANCE);
+    private static final List<Outage.Cause> CAUSES = List.of(Outage.Cause.ABSENT_BROKER, Outage.Cause.FAILED_DISK);
+    private static final List<Outage.State> STATES = List.of(
+            Outage.State.DELAY,
+            Outage.State.MAINTENANCE,
+            Outage.State.TOO_MANY_ABSENT,
+            Outage.State.COPYING,
+            Outage.State.NO_BROKER,
+            Outage.State.NO_SPACE,
+            Outage.State.NO_LEADER,
+            Outage.State.USER_REASSIGNMENT);
+
+    private RepairFields() {}
+
+    static void write(MetadataWriter out, MoveReplicas command) {
+        out.int8(KINDS.indexOf(command.kind()))
+                .string(command.reason())
+                .list(
+                        command.moves(),
+                        move -> out.uuid(move.topicId())
+                                .int32(move.partition())
+                                .int32(move.partitionEpoch())
+                                .ints(move.replicas()));
+    }
+
+    static MoveReplicas moveReplicas(MetadataReader in) {
+        return new MoveReplicas(
+                constant(in, KINDS),
+                in.string(),
+                in.list(
+                        CommandFormatV1.MIN_PARTITION_MOVE_BYTES,
+                        () -> new PartitionMove(in.uuid(), in.int32(), in.int32(), in.ints())));
+    }
+
+    static void write(MetadataWriter out, SetMaintenance command) {
+        out.int32(command.brokerId()).bool(command.inMaintenance()).int64(command.timeMs());
+    }
+
+    static SetMaintenance setMaintenance(MetadataReader in) {
+        return new SetMaintenance(in.int32(), in.bool(), in.int64());
+    }
+
+    static void writeOutages(MetadataWriter out, List<Outage> outages) {
+        out.list(
+                outages,
+                outage -> out.int32(outage.brokerId())
+                        .int8(CAUSES.indexOf(outage.cause()))
+                        .int64(outage.elapsedMs())
+                        .int8(STATES.indexOf(outage.state())));
+    }
+
+    static List<Outage> outages(MetadataReader in) {
+        return in.list(
+                ImageFormatV5.OUTAGE_BYTES,
+                () -> new Outage(in.int32(), constant(in, CAUSES), in.int64(), constant(in, STATES)));
+    }
+
+    static void write(MetadataWriter out, RepairImage repair) {
+        out.bool(repair.onByDefault());
+        out.list(
+                new TreeMap<>(repair.moves()).entrySet(),
+                topic -> writeMoves(out.uuid(topic.getKey()), topic.getValue()));
+        out.list(
+                repair.latestBatch().stream().toList(),
+                batch -> out.int64(batch.version())
+                        .int8(KINDS.indexOf(batch.kind()))
+                        .string(batch.reason())
+                        .int32(batch.partitions()));
+        writeOutages(out, repair.outages());
+        out.list(
+                new TreeMap<>(repair.maintenance()).entrySet(),
+                broker -> out.int32(broker.getKey()).int64(broker.getValue()));
+    }
+
+    private static void writeMoves(MetadataWriter out, Map<Integer, AutomaticMove> moves) {
+        out.list(
+                new TreeMap<>(moves).entrySet(),
+                move -> out.int32(move.getKey())
+                        .int8(KINDS.indexOf(move.getValue().kind()))
+                        .ints(move.getValue().original()));
+    }
+
+    static RepairImage repair(MetadataReader in) {
+        boolean onByDefault = in.bool();
+        PMap<Uuid, PMap<Integer, AutomaticMove>> moves =
+                map(in.list(ImageFormatV5.MIN_TOPIC_MOVES_BYTES, () -> Map.entry(in.uuid(), moves(in))));
+        List<MoveBatch> batches = in.list(
+                ImageFormatV5.MIN_BATCH_BYTES,
+                () -> new MoveBatch(in.int64(), constant(in, KINDS), in.string(), in.int32()));
+        List<Outage> outages = outages(in);
+        PMap<Integer, Long> maintenance =
+                map(in.list(ImageFormatV5.MAINTENANCE_BYTES, () -> Map.entry(in.int32(), in.int64())));
+        return new RepairImage(onByDefault, moves, batches.stream().findFirst(), outages, maintenance);
+    }
+
+    private static PMap<Integer, AutomaticMove> moves(MetadataReader in) {
+        return map(in.list(
+                ImageFormatV5.MIN_MOVE_BYTES,
+                () -> Map.entry(in.int32(), new AutomaticMove(constant(in, KINDS), in.ints()))));
+    }
+
+    private static <K, V> PMap<K, V> map(List<Map.Entry<K, V>> entries) {
+        PMap<K, V> map = HashTreePMap.empty();
+        for (Map.Entry<K, V> entry : entries) {
+            map = map.plus(entry.getKey(), entry.getValue());
+        }
+        return map;
+    }
+
+    private static <E extends Enum<E>> E constant(MetadataReader in, List<E> constants) {
+        int number = in.int8();
+        if (number < 0 || number >= constants.size()) {
+            throw MetadataFormatException.newer("Value " + number + " of "
+                    + constants.getFirst().getDeclaringClass().getSimpleName());
+        }
+        return constants.get(number);
+    }
+}

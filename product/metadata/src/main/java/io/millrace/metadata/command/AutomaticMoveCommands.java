@@ -1,0 +1,134 @@
+package io.millrace.metadata.command;
+
+import static io.millrace.metadata.PartitionChangeBuilder.without;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommandResult;
+import io.millrace.metadata.CommandResult.PartitionResult;
+import io.millrace.metadata.CommandResult.PartitionResults;
+import io.millrace.metadata.ElectionSettings;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand.MoveReplicas;
+import io.millrace.metadata.MetadataCommand.PartitionMove;
+import io.millrace.metadata.MetadataCommand.RecordOutages;
+import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.PartitionChangeBuilder;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.PartitionImage.Reassignment;
+import io.millrace.metadata.RefusedCommandException;
+import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.repair.AutomaticMove;
+import io.millrace.metadata.repair.MoveBatch;
+import io.millrace.metadata.repair.MoveKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Applies the moves that the controller has decided itself. A move is a reassignment with a mark. The mark ends with the reassignment,
+ * or when a user reassigns the partition.
+ *
+ * <p>A replica that was there before the move, or that has all committed records, is only removed when all target replicas are in sync.
+ * That also holds for a cancellation, which is a move back. So no sequence of moves removes the last complete copy.
+ */
+final class AutomaticMoveCommands {
+    private AutomaticMoveCommands() {}
+
+    static Applied move(ClusterImage image, MoveReplicas command) {
+        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
+        ImageBuilder next = ImageBuilder.of(image);
+        List<PartitionResult> results = new ArrayList<>();
+        int changed = 0;
+        for (PartitionMove move : command.moves()) {
+            String name = image.topicNames().getOrDefault(move.topicId(), "");
+            try {
+                PartitionImage after = move(next, command.kind(), move);
+                changed += after.partitionEpoch() == move.partitionEpoch() ? 0 : 1;
+                results.add(new PartitionResult(name, move.topicId(), move.partition(), Errors.NONE, null, after));
+            } catch (RefusedCommandException e) {
+                results.add(new PartitionResult(name, move.topicId(), move.partition(), e.error(), e.reason(), null));
+            }
+        }
+        if (changed > 0) {
+            MoveBatch batch = new MoveBatch(image.version() + 1, command.kind(), command.reason(), changed);
+            next.repair(repair -> repair.withLatestBatch(batch));
+        }
+        return next.doneIfChanged(new PartitionResults(results));
+    }
+
+    private static PartitionImage move(ImageBuilder next, MoveKind kind, PartitionMove move) {
+        ClusterImage image = next.image();
+        TopicImage topic = image.topic(move.topicId())
+                .filter(found -> move.partition() >= 0
+                        && move.partition() < found.partitions().size())
+                .orElseThrow(() -> new RefusedCommandException(
+                        Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                        "Partition " + move.partition() + " of the topic with id " + move.topicId()
+                                + " does not exist"));
+        PartitionImage before = topic.partitions().get(move.partition());
+        Optional<AutomaticMove> running = image.repair().move(topic.id(), move.partition());
+        if (before.isReassigning() && running.isEmpty()) {
+            throw new RefusedCommandException(Errors.REASSIGNMENT_IN_PROGRESS, "A user is reassigning the partition");
+        }
+        requireValid(image, before, move);
+        List<Integer> original = running.map(AutomaticMove::original).orElse(before.replicas());
+        PartitionChangeBuilder change =
+                new PartitionChangeBuilder(before, ElectionSettings.of(image, topic.name()), image.brokers());
+        reassign(change, before, original, move.replicas());
+        if (kind == MoveKind.BALANCE && Set.copyOf(move.replicas()).equals(Set.copyOf(before.replicas()))) {
+            change.electPreferred();
+        }
+        PartitionImage after = change.build();
+        next.partition(topic.name(), move.partition(), after);
+        if (after.isReassigning()) {
+            next.repair(repair -> repair.withMove(topic.id(), move.partition(), new AutomaticMove(kind, original)));
+        }
+        return after;
+    }
+
+    private static void requireValid(ClusterImage image, PartitionImage partition, PartitionMove move) {
+        if (partition.partitionEpoch() != move.partitionEpoch()) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_UPDATE_VERSION,
+                    "The move was planned at partition epoch " + move.partitionEpoch() + ", not "
+                            + partition.partitionEpoch());
+        }
+        List<Integer> target = move.replicas();
+        boolean areNewBrokersUsable = without(target, partition.replicas()).stream()
+                .allMatch(id ->
+                        BrokerCommands.isActive(image, id) && !image.repair().isInMaintenance(id));
+        if (target.isEmpty() || Set.copyOf(target).size() < target.size() || !areNewBrokersUsable) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_REPLICA_ASSIGNMENT,
+                    "Cannot move the replicas " + partition.replicas() + " to " + target
+                            + ": each broker must occur once, and a new one must be active and not in maintenance");
+        }
+    }
+
+    /** Unfinished copies that are no longer a target are dropped at once. */
+    private static void reassign(
+            PartitionChangeBuilder change, PartitionImage before, List<Integer> original, List<Integer> target) {
+        List<Integer> removing = without(before.replicas(), target).stream()
+                .filter(id -> original.contains(id) || mayBeComplete(before, id))
+                .sorted()
+                .toList();
+        List<Integer> adding = without(target, original).stream().sorted().toList();
+        change.reassign(Stream.concat(target.stream(), removing.stream()).toList(), new Reassignment(adding, removing));
+    }
+
+    private static boolean mayBeComplete(PartitionImage partition, int brokerId) {
+        return partition.inSync().contains(brokerId)
+                || partition.recovery().eligible().contains(brokerId)
+                || partition.recovery().lastLeader().contains(brokerId);
+    }
+
+    static Applied recordOutages(ClusterImage image, RecordOutages command) {
+        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
+        return ImageBuilder.of(image)
+                .repair(repair -> repair.withOutages(command.outages()))
+                .doneIfChanged(new CommandResult.Done());
+    }
+}

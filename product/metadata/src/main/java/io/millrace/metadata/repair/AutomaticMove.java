@@ -1,0 +1,14 @@
+package io.millrace.metadata.repair;
+
+import java.util.List;
+
+/**
+ * A reassignment in progress that the controller has started by itself.
+ *
+ * @param original the replicas before the move, preferred leader first. A move back to them cancels it
+ */
+public record AutomaticMove(MoveKind kind, List<Integer> original) {
+    public AutomaticMove {
+        original = List.copyOf(original);
+    }
+}

@@ -28,6 +28,7 @@ import org.pcollections.PMap;
  * @param access ACLs, client quotas and delegation tokens
  * @param features versions of Kafka features that were set, such as {@code group.version}; others have their default
  * @param repair automatic moves, outages and maintenance
+ * @param deleted topics that can be restored
  * @param replicas index of the replicas in {@code topics}
  */
 public record ClusterImage(
@@ -44,6 +45,7 @@ public record ClusterImage(
         AccessImage access,
         PMap<String, Integer> features,
         RepairImage repair,
+        DeletedTopics deleted,
         ReplicaIndex replicas) {
 
     public static final ClusterImage EMPTY = new ClusterImage(
@@ -60,6 +62,7 @@ public record ClusterImage(
             AccessImage.EMPTY,
             HashTreePMap.empty(),
             RepairImage.EMPTY,
+            DeletedTopics.EMPTY,
             ReplicaIndex.EMPTY);
 
     /** An image without members and users. Builds the indexes from the topics. */
@@ -95,6 +98,7 @@ public record ClusterImage(
                 AccessImage.EMPTY,
                 HashTreePMap.empty(),
                 RepairImage.EMPTY,
+                DeletedTopics.EMPTY,
                 ReplicaIndex.of(topicsByName));
     }
 
@@ -117,6 +121,7 @@ public record ClusterImage(
                 access,
                 features,
                 repair,
+                deleted,
                 replicas);
     }
 
@@ -135,6 +140,7 @@ public record ClusterImage(
                 access,
                 features,
                 repair,
+                deleted,
                 replicas);
     }
 
@@ -153,6 +159,7 @@ public record ClusterImage(
                 newAccess,
                 newFeatures,
                 repair,
+                deleted,
                 replicas);
     }
 
@@ -171,6 +178,26 @@ public record ClusterImage(
                 access,
                 features,
                 newRepair,
+                deleted,
+                replicas);
+    }
+
+    public ClusterImage withDeleted(DeletedTopics newDeleted) {
+        return new ClusterImage(
+                version,
+                clusterId,
+                featureLevel,
+                brokers,
+                members,
+                topics,
+                topicNames,
+                configs,
+                nextProducerId,
+                users,
+                access,
+                features,
+                repair,
+                newDeleted,
                 replicas);
     }
 
@@ -189,6 +216,7 @@ public record ClusterImage(
                 access,
                 features,
                 repair,
+                deleted,
                 replicas);
     }
 

@@ -34,6 +34,11 @@ public record ElectionSettings(int minInSync, boolean uncleanElections, Set<Inte
         return value(image, topic, DURABILITY);
     }
 
+    /** As {@link #durability(ClusterImage, String)}, for the configuration of a deleted topic. */
+    public static @Nullable String durability(ClusterImage image, Map<String, String> topicValues) {
+        return topicValues.getOrDefault(DURABILITY, image.configs(ALL_BROKERS).get(DURABILITY));
+    }
+
     private static @Nullable String value(ClusterImage image, String topic, String key) {
         Map<String, String> topicValues = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
         String value = topicValues.get(key);

@@ -217,4 +217,34 @@ public sealed interface MetadataCommand {
      * @param timeMs the present time
      */
     record SetMaintenance(int brokerId, boolean inMaintenance, long timeMs) implements MetadataCommand {}
+
+    /**
+     * Deletes a topic so that {@link RestoreTopic} can bring it back. {@link DeleteTopic} then discards it for good.
+     *
+     * @param timeMs the present time
+     * @param maxHeapBytes limit for all deleted topics, above which the oldest are discarded
+     */
+    record KeepDeletedTopic(Uuid id, long timeMs, long maxHeapBytes) implements MetadataCommand {}
+
+    /**
+     * Restores a deleted topic with its configuration.
+     *
+     * @param idIfRenamed its id if the name is not the one that it had. Clients may still take the old id for the old name
+     */
+    record RestoreTopic(Uuid id, String name, Uuid idIfRenamed) implements MetadataCommand {}
+
+    /** Discards the topics that were deleted at or before a time. */
+    record ExpireDeletedTopics(long deletedUntilMs) implements MetadataCommand {}
+
+    /** Gives up a broker's replicas of a deleted topic. The broker deletes their files only when this is applied. */
+    record FreeDeletedReplicas(int brokerId, Uuid topicId, List<Integer> partitions) implements MetadataCommand {}
+
+    /**
+     * Records the end of a transaction that was open when one of its topics was deleted.
+     *
+     * @param topicId of the {@link Deletion}
+     * @param deletedMs time of the {@link Deletion}
+     */
+    record RecordTransactionOutcome(Uuid topicId, long deletedMs, Deletion.TransactionOutcome outcome)
+            implements MetadataCommand {}
 }

@@ -18,7 +18,10 @@ import static io.millrace.metadata.codec.CommandFormatV1.DELETE_DELEGATION_TOKEN
 import static io.millrace.metadata.codec.CommandFormatV1.DELETE_SCRAM_CREDENTIAL;
 import static io.millrace.metadata.codec.CommandFormatV1.DELETE_TOPIC;
 import static io.millrace.metadata.codec.CommandFormatV1.ELECT_LEADERS;
+import static io.millrace.metadata.codec.CommandFormatV1.EXPIRE_DELETED_TOPICS;
 import static io.millrace.metadata.codec.CommandFormatV1.FIRST_TAG;
+import static io.millrace.metadata.codec.CommandFormatV1.FREE_DELETED_REPLICAS;
+import static io.millrace.metadata.codec.CommandFormatV1.KEEP_DELETED_TOPIC;
 import static io.millrace.metadata.codec.CommandFormatV1.LAST_TAG;
 import static io.millrace.metadata.codec.CommandFormatV1.MARK_DIRECTORIES_OFFLINE;
 import static io.millrace.metadata.codec.CommandFormatV1.MIN_CONFIG_CHANGE_BYTES;
@@ -26,7 +29,9 @@ import static io.millrace.metadata.codec.CommandFormatV1.MIN_LIST_BYTES;
 import static io.millrace.metadata.codec.CommandFormatV1.MOVE_REPLICAS;
 import static io.millrace.metadata.codec.CommandFormatV1.RAISE_FEATURE_LEVEL;
 import static io.millrace.metadata.codec.CommandFormatV1.RECORD_OUTAGES;
+import static io.millrace.metadata.codec.CommandFormatV1.RECORD_TRANSACTION_OUTCOME;
 import static io.millrace.metadata.codec.CommandFormatV1.REGISTER_BROKER;
+import static io.millrace.metadata.codec.CommandFormatV1.RESTORE_TOPIC;
 import static io.millrace.metadata.codec.CommandFormatV1.SET_DELEGATION_TOKEN;
 import static io.millrace.metadata.codec.CommandFormatV1.SET_FEATURE_VERSIONS;
 import static io.millrace.metadata.codec.CommandFormatV1.SET_MAINTENANCE;
@@ -54,11 +59,16 @@ import io.millrace.metadata.MetadataCommand.DeleteDelegationTokens;
 import io.millrace.metadata.MetadataCommand.DeleteScramCredential;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.metadata.MetadataCommand.ElectLeaders;
+import io.millrace.metadata.MetadataCommand.ExpireDeletedTopics;
+import io.millrace.metadata.MetadataCommand.FreeDeletedReplicas;
+import io.millrace.metadata.MetadataCommand.KeepDeletedTopic;
 import io.millrace.metadata.MetadataCommand.MarkDirectoriesOffline;
 import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.RecordOutages;
+import io.millrace.metadata.MetadataCommand.RecordTransactionOutcome;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
+import io.millrace.metadata.MetadataCommand.RestoreTopic;
 import io.millrace.metadata.MetadataCommand.SetDelegationToken;
 import io.millrace.metadata.MetadataCommand.SetFeatureVersions;
 import io.millrace.metadata.MetadataCommand.SetMaintenance;
@@ -116,6 +126,13 @@ public final class CommandCodec {
             case MoveReplicas move -> RepairFields.write(header(out, MOVE_REPLICAS), move);
             case RecordOutages outages -> RepairFields.writeOutages(header(out, RECORD_OUTAGES), outages.outages());
             case SetMaintenance set -> RepairFields.write(header(out, SET_MAINTENANCE), set);
+            case KeepDeletedTopic keep -> DeletedTopicFields.write(header(out, KEEP_DELETED_TOPIC), keep);
+            case RestoreTopic restore -> DeletedTopicFields.write(header(out, RESTORE_TOPIC), restore);
+            case ExpireDeletedTopics expire ->
+                header(out, EXPIRE_DELETED_TOPICS).int64(expire.deletedUntilMs());
+            case FreeDeletedReplicas free -> DeletedTopicFields.write(header(out, FREE_DELETED_REPLICAS), free);
+            case RecordTransactionOutcome recordOutcome ->
+                DeletedTopicFields.write(header(out, RECORD_TRANSACTION_OUTCOME), recordOutcome);
         }
         return out.toBytes();
     }
@@ -171,6 +188,11 @@ public final class CommandCodec {
             case MOVE_REPLICAS -> RepairFields.moveReplicas(in);
             case RECORD_OUTAGES -> new RecordOutages(RepairFields.outages(in));
             case SET_MAINTENANCE -> RepairFields.setMaintenance(in);
+            case KEEP_DELETED_TOPIC -> DeletedTopicFields.keep(in);
+            case RESTORE_TOPIC -> DeletedTopicFields.restore(in);
+            case EXPIRE_DELETED_TOPICS -> new ExpireDeletedTopics(in.int64());
+            case FREE_DELETED_REPLICAS -> DeletedTopicFields.free(in);
+            case RECORD_TRANSACTION_OUTCOME -> DeletedTopicFields.recordOutcome(in);
             default -> throw new AssertionError("unhandled tag " + tag);
         };
     }

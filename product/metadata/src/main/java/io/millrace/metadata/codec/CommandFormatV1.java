@@ -40,6 +40,11 @@ import io.millrace.metadata.FeatureLevelRange;
  * MoveReplicas           = kind int8, reason string, [topicId uuid, partition int32, partitionEpoch int32, replicas [int32]]
  * RecordOutages          = [outage] (see {@link ImageFormatV5})
  * SetMaintenance         = brokerId int32, inMaintenance int8, timeMs int64
+ * KeepDeletedTopic       = id uuid, timeMs int64, maxHeapBytes int64
+ * RestoreTopic           = id uuid, name string, idIfRenamed uuid
+ * ExpireDeletedTopics    = deletedUntilMs int64
+ * FreeDeletedReplicas    = brokerId int32, topicId uuid, partitions [int32]
+ * RecordTransactionOutcome = topicId uuid, deletedMs int64, outcome (see {@link ImageFormatV5})
  *
  * broker                 = id int32, incarnation uuid, epoch int64, [endpoint], rack string, fenced int8
  * change                 = topicId uuid, partition int32, leaderEpoch int32, partitionEpoch int32,
@@ -81,9 +86,14 @@ final class CommandFormatV1 {
     static final int MOVE_REPLICAS = 26;
     static final int RECORD_OUTAGES = 27;
     static final int SET_MAINTENANCE = 28;
+    static final int KEEP_DELETED_TOPIC = 29;
+    static final int RESTORE_TOPIC = 30;
+    static final int EXPIRE_DELETED_TOPICS = 31;
+    static final int FREE_DELETED_REPLICAS = 32;
+    static final int RECORD_TRANSACTION_OUTCOME = 33;
 
     static final int FIRST_TAG = CREATE_CLUSTER;
-    static final int LAST_TAG = SET_MAINTENANCE;
+    static final int LAST_TAG = RECORD_TRANSACTION_OUTCOME;
 
     /** Feature levels that are supported by brokers which write version 1 of a registration. */
     static final FeatureLevelRange FEATURE_LEVELS = new FeatureLevelRange(0, 1);

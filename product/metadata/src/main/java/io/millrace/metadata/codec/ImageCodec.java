@@ -55,13 +55,14 @@ public final class ImageCodec {
         }
         if (format >= ImageFormatV5.VERSION) {
             RepairFields.write(out, image.repair());
+            DeletedTopicFields.write(out, image.deleted());
         }
         return out.toBytes();
     }
 
     /** The oldest format that can hold the image. */
     private static int format(ClusterImage image) {
-        if (!image.repair().equals(RepairImage.EMPTY)) {
+        if (!image.repair().equals(RepairImage.EMPTY) || !image.deleted().isEmpty()) {
             return ImageFormatV5.VERSION;
         }
         if (!image.access().isEmpty() || !image.features().isEmpty()) {
@@ -99,7 +100,7 @@ public final class ImageCodec {
             image = image.withAccess(access, HashTreePMap.from(FeatureFields.read(in)));
         }
         if (format >= ImageFormatV5.VERSION) {
-            image = image.withRepair(RepairFields.repair(in));
+            image = image.withRepair(RepairFields.repair(in)).withDeleted(DeletedTopicFields.read(in));
         }
         in.requireEnd();
         return image;
@@ -121,13 +122,13 @@ public final class ImageCodec {
         return new ClusterMember(id, directory, address, rack, in.bool());
     }
 
-    private static void write(MetadataWriter out, TopicImage topic) {
+    static void write(MetadataWriter out, TopicImage topic) {
         out.string(topic.name())
                 .uuid(topic.id())
                 .list(topic.partitions(), partition -> PartitionFields.write(out, partition));
     }
 
-    private static TopicImage topic(MetadataReader in, boolean isV1) {
+    static TopicImage topic(MetadataReader in, boolean isV1) {
         String name = in.string();
         Uuid id = in.uuid();
         List<PartitionImage> partitions = isV1

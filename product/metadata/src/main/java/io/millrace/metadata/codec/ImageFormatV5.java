@@ -5,11 +5,15 @@ package io.millrace.metadata.codec;
  * It is written only if there is such state. {@link RepairFields} numbers the kinds, causes and states.
  *
  * <pre>
- * image  = ... as in version 4 ..., repair
+ * image  = ... as in version 4 ..., repair, deleted
  * repair = onByDefault int8, moves [topicId uuid, [partition int32, kind int8, original [int32]]], latestBatch [batch] (at most one),
  *          outages [outage], maintenance [brokerId int32, sinceMs int64]
  * batch  = version int64, kind int8, reason string, partitions int32
  * outage = brokerId int32, cause int8, elapsedMs int64, state int8
+ *
+ * deleted  = [currentId uuid, [deletion]], kept [topic, configs [key string, value string], deletedMs int64]
+ * deletion = topicId uuid, name string, timeMs int64, lastLeaderEpoch int32, [outcome]
+ * outcome  = producerId int64, producerEpoch int32, commit int8, coordinatorEpoch int32, transactionVersion int32
  * </pre>
  */
 final class ImageFormatV5 {

@@ -46,17 +46,18 @@ final class BrokerCommands {
             }
             if (command.loss() == DataLoss.ALL) {
                 change.lostAllRecords(broker.id());
-            } else if (hasLostLastRecords(image, topic, command.loss())) {
+            } else if (hasLostLastRecords(ElectionSettings.durability(image, topic), command.loss())) {
                 change.lostLastRecords(broker.id());
             } else if (!broker.active() || !broker.hasOnlineDir(partition.directory(broker.id()))) {
                 change.removeFromInSync(broker.id());
             }
         });
+        DeletedReplicas.registered(next, broker, command.loss());
         return next.done();
     }
 
     /** Whether the broker no longer has the log directory that its replica was in: it was replaced, or the replica was moved. */
-    private static boolean isDirectoryRemoved(ClusterImage image, BrokerRegistration broker, PartitionImage partition) {
+    static boolean isDirectoryRemoved(ClusterImage image, BrokerRegistration broker, PartitionImage partition) {
         Uuid directory = partition.directory(broker.id());
         return image.featureLevel() >= FeatureLevel.LOST_REPLICAS
                 && !directory.equals(PartitionImage.LOST)
@@ -83,11 +84,10 @@ final class BrokerCommands {
         }
     }
 
-    private static boolean hasLostLastRecords(ClusterImage image, String topic, DataLoss loss) {
+    static boolean hasLostLastRecords(@Nullable String durability, DataLoss loss) {
         if (loss == DataLoss.NONE) {
             return false;
         }
-        @Nullable String durability = ElectionSettings.durability(image, topic);
         return durability == null ? loss == DataLoss.ALL_BUT_DISK_TOPICS : !durability.equals("disk");
     }
 

@@ -49,6 +49,12 @@ public final class CommandProcessor {
                 case MetadataCommand.MoveReplicas move -> AutomaticMoveCommands.move(image, move);
                 case MetadataCommand.RecordOutages outages -> AutomaticMoveCommands.recordOutages(image, outages);
                 case MetadataCommand.SetMaintenance set -> BrokerCommands.setMaintenance(image, set);
+                case MetadataCommand.KeepDeletedTopic keep -> DeletedTopicCommands.keep(image, keep);
+                case MetadataCommand.RestoreTopic restore -> DeletedTopicCommands.restore(image, restore);
+                case MetadataCommand.ExpireDeletedTopics expire -> DeletedTopicCommands.expire(image, expire);
+                case MetadataCommand.FreeDeletedReplicas free -> DeletedReplicas.free(image, free);
+                case MetadataCommand.RecordTransactionOutcome recordOutcome ->
+                    DeletedTopicCommands.recordOutcome(image, recordOutcome);
             };
         } catch (RefusedCommandException e) {
             return new Applied(image, new CommandResult.Refused(e.error(), e.reason()));

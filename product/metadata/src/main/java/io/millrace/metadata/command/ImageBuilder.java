@@ -4,6 +4,7 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.CommandResult;
+import io.millrace.metadata.DeletedTopics;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionImage;
@@ -45,6 +46,7 @@ final class ImageBuilder {
     private AccessImage access;
     private PMap<String, Integer> features;
     private RepairImage repair;
+    private DeletedTopics deleted;
     private ReplicaIndex replicas;
 
     private ImageBuilder(ClusterImage before) {
@@ -61,6 +63,7 @@ final class ImageBuilder {
         access = before.access();
         features = before.features();
         repair = before.repair();
+        deleted = before.deleted();
         replicas = before.replicas();
     }
 
@@ -175,6 +178,11 @@ final class ImageBuilder {
         return this;
     }
 
+    ImageBuilder deleted(DeletedTopics changed) {
+        deleted = changed;
+        return this;
+    }
+
     ImageBuilder nextProducerId(long id) {
         nextProducerId = id;
         return this;
@@ -202,6 +210,7 @@ final class ImageBuilder {
                 access,
                 features,
                 repair,
+                deleted,
                 replicas);
     }
 
@@ -219,7 +228,8 @@ final class ImageBuilder {
         boolean hasChanged = !changedTopics.isEmpty()
                 || !changedBrokers.isEmpty()
                 || !changedConfigs.isEmpty()
-                || !repair.equals(before.repair());
+                || !repair.equals(before.repair())
+                || !deleted.equals(before.deleted());
         return hasChanged ? done(result) : new Applied(before, result);
     }
 }

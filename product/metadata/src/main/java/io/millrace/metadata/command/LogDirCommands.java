@@ -31,6 +31,10 @@ final class LogDirCommands {
         ImageBuilder next = ImageBuilder.of(image);
         List<PartitionResult> results = new ArrayList<>();
         for (DirectoryAssignment assignment : command.assignments()) {
+            if (next.image().deleted().topic(assignment.topicId()).isPresent()) {
+                DeletedReplicas.assign(
+                        next, broker.id(), assignment.topicId(), assignment.partitions(), assignment.directory());
+            }
             for (int index : assignment.partitions()) {
                 results.add(assign(next, broker, assignment, index));
             }

@@ -22,11 +22,7 @@ final class TopicCommands {
 
     static Applied create(ClusterImage image, CreateTopic command) {
         String name = command.name();
-        TopicNames.requireValid(name);
-        if (image.topics().containsKey(name)) {
-            throw new RefusedCommandException(Errors.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists");
-        }
-        TopicNames.requireNoCollision(image, name);
+        requireFreeName(image, name);
         requireUnusedId(image, command.id());
         if (command.assignment().isEmpty()) {
             throw new RefusedCommandException(Errors.INVALID_PARTITIONS, "A topic needs at least one partition");
@@ -40,15 +36,28 @@ final class TopicCommands {
                 .done();
     }
 
-    private static void requireUnusedId(ClusterImage image, Uuid id) {
-        if (Uuid.RESERVED.contains(id) || image.topicNames().containsKey(id)) {
+    static void requireFreeName(ClusterImage image, String name) {
+        TopicNames.requireValid(name);
+        if (image.topics().containsKey(name)) {
+            throw new RefusedCommandException(Errors.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists");
+        }
+        TopicNames.requireNoCollision(image, name);
+    }
+
+    static void requireUnusedId(ClusterImage image, Uuid id) {
+        if (Uuid.RESERVED.contains(id)
+                || image.topicNames().containsKey(id)
+                || image.deleted().currentIds().containsKey(id)) {
             throw new RefusedCommandException(
                     Errors.INVALID_REQUEST, "Topic id " + id + " is reserved or already in use");
         }
     }
 
     static Applied delete(ClusterImage image, DeleteTopic command) {
-        return ImageBuilder.of(image).withoutTopic(require(image, command.id())).done();
+        ImageBuilder next = ImageBuilder.of(image).deleted(image.deleted().without(command.id()));
+        return image.deleted().topic(command.id()).isPresent()
+                ? next.done()
+                : next.withoutTopic(require(image, command.id())).done();
     }
 
     static Applied createPartitions(ClusterImage image, CreatePartitions command) {
@@ -73,7 +82,7 @@ final class TopicCommands {
                 .done();
     }
 
-    private static TopicImage require(ClusterImage image, Uuid id) {
+    static TopicImage require(ClusterImage image, Uuid id) {
         return image.topic(id)
                 .orElseThrow(() -> new RefusedCommandException(
                         Errors.UNKNOWN_TOPIC_ID, "The topic with id " + id + " does not exist"));

@@ -1,0 +1,128 @@
+package io.millrace.metadata;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.pcollections.HashTreePMap;
+import org.pcollections.HashTreePSet;
+import org.pcollections.PMap;
+import org.pcollections.PSet;
+
+/**
+ * The deleted topics that can be restored, and the deletions in the past of restored ones. A topic that is restored
+ * under another name gets a new id. All methods take the current id, except {@link #currentId}. Immutable.
+ *
+ * @param kept the topics that can be restored, by id
+ * @param deletions the deletions of each kept or restored topic, the oldest first
+ * @param currentIds index: the current id for the id of each deletion
+ * @param idsByName index: the current ids for the name of each deletion
+ */
+public record DeletedTopics(
+        PMap<Uuid, Kept> kept,
+        PMap<Uuid, List<Deletion>> deletions,
+        PMap<Uuid, Uuid> currentIds,
+        PMap<String, PSet<Uuid>> idsByName) {
+
+    public static final DeletedTopics EMPTY =
+            new DeletedTopics(HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty());
+
+    /**
+     * A topic that can be restored.
+     *
+     * @param topic as it was at its deletion, but without leaders. Replicas that have lost their files since are
+     *     neither in sync nor eligible
+     */
+    public record Kept(TopicImage topic, PMap<String, String> configs, long deletedMs) {
+        public static final Comparator<Kept> OLDEST_FIRST =
+                Comparator.comparingLong(Kept::deletedMs).thenComparing(Kept::id);
+
+        public Uuid id() {
+            return topic.id();
+        }
+
+        public String name() {
+            return topic.name();
+        }
+
+        /** Whether a broker has a replica of a partition, and has neither freed nor lost its files. */
+        public boolean hasReplica(int partition, int brokerId) {
+            if (partition >= topic.partitions().size()) {
+                return false;
+            }
+            PartitionImage image = topic.partitions().get(partition);
+            return image.replicas().contains(brokerId)
+                    && !image.directory(brokerId).equals(PartitionImage.LOST);
+        }
+
+        /** The partitions for which {@link #hasReplica} holds. */
+        public List<Integer> partitionsOn(int brokerId) {
+            return IntStream.range(0, topic.partitions().size())
+                    .filter(partition -> hasReplica(partition, brokerId))
+                    .boxed()
+                    .toList();
+        }
+    }
+
+    public boolean isEmpty() {
+        return deletions.isEmpty();
+    }
+
+    public Optional<Kept> topic(Uuid id) {
+        return Optional.ofNullable(kept.get(id));
+    }
+
+    /** The topics that can be restored and had this name last, the oldest first. */
+    public List<Kept> named(String name) {
+        return idsOnceNamed(name).stream()
+                .flatMap(id -> topic(id).stream())
+                .filter(topic -> topic.name().equals(name))
+                .sorted(Kept.OLDEST_FIRST)
+                .toList();
+    }
+
+    /** The kept and restored topics that were deleted under this name at some time. */
+    public PSet<Uuid> idsOnceNamed(String name) {
+        return idsByName.getOrDefault(name, HashTreePSet.empty());
+    }
+
+    /** The id that a topic has now. Returns the argument unless the topic was restored under another name. */
+    public Uuid currentId(Uuid id) {
+        return currentIds.getOrDefault(id, id);
+    }
+
+    /** The deletions of a topic, the oldest first. Empty for most topics. */
+    public List<Deletion> deletionsOf(Uuid id) {
+        return deletions.getOrDefault(id, List.of());
+    }
+
+    public DeletedTopics with(Kept topic) {
+        return new DeletedTopics(kept.plus(topic.id(), topic), deletions, currentIds, idsByName);
+    }
+
+    /** Replaces the deletions of a topic. */
+    public DeletedTopics with(Uuid id, List<Deletion> changed) {
+        DeletedTopics others = without(id);
+        PMap<Uuid, Uuid> ids = others.currentIds;
+        PMap<String, PSet<Uuid>> byName = others.idsByName;
+        for (Deletion deletion : changed) {
+            ids = ids.plus(deletion.topicId(), id);
+            byName = byName.plus(
+                    deletion.name(), others.idsOnceNamed(deletion.name()).plus(id));
+        }
+        return new DeletedTopics(kept, deletions.plus(id, List.copyOf(changed)), ids, byName);
+    }
+
+    /** Forgets a topic with all its deletions. */
+    public DeletedTopics without(Uuid id) {
+        PMap<Uuid, Uuid> ids = currentIds;
+        PMap<String, PSet<Uuid>> byName = idsByName;
+        for (Deletion deletion : deletionsOf(id)) {
+            ids = ids.minus(deletion.topicId());
+            PSet<Uuid> remaining = idsOnceNamed(deletion.name()).minus(id);
+            byName = remaining.isEmpty() ? byName.minus(deletion.name()) : byName.plus(deletion.name(), remaining);
+        }
+        return new DeletedTopics(kept.minus(id), deletions.minus(id), ids, byName);
+    }
+}

@@ -1,0 +1,175 @@
+package io.millrace.metadata.command;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommandResult;
+import io.millrace.metadata.DeletedTopics;
+import io.millrace.metadata.DeletedTopics.Kept;
+import io.millrace.metadata.Deletion;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand.ExpireDeletedTopics;
+import io.millrace.metadata.MetadataCommand.KeepDeletedTopic;
+import io.millrace.metadata.MetadataCommand.RecordTransactionOutcome;
+import io.millrace.metadata.MetadataCommand.RestoreTopic;
+import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.RefusedCommandException;
+import io.millrace.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+import org.pcollections.HashTreePMap;
+
+/** Deletes topics so that they can be restored, restores them, and bounds how many are kept (decision 0037). */
+final class DeletedTopicCommands {
+    static final int MAX_TOPICS = 5_000;
+
+    /** A program that creates and deletes one topic again and again must not displace all others. */
+    static final int MAX_TOPICS_OF_ONE_NAME = 100;
+
+    static final int MAX_TRANSACTIONS = 10_000;
+    static final int MAX_DELETIONS = 100;
+
+    /** Estimates of the heap. They are part of the meaning of a command, and must not change. */
+    private static final int TOPIC_BYTES = 1_500;
+
+    private static final int PARTITION_BYTES = 800;
+    private static final int CONFIG_BYTES = 150;
+    private static final int TRANSACTION_BYTES = 150;
+
+    private DeletedTopicCommands() {}
+
+    static Applied keep(ClusterImage image, KeepDeletedTopic command) {
+        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
+        TopicImage topic = TopicCommands.require(image, command.id());
+        List<Kept> sameName = image.deleted().named(topic.name());
+        // The clocks of brokers differ, but the order of the deletions of one name must be the real one.
+        long timeMs = sameName.isEmpty()
+                ? command.timeMs()
+                : Math.max(command.timeMs(), sameName.getLast().deletedMs() + 1);
+        Kept kept = new Kept(DeletedReplicas.withoutLeaders(topic), image.configs(resource(topic.name())), timeMs);
+        DeletedTopics deleted = image.deleted()
+                .with(topic.id(), deletions(image, topic, timeMs))
+                .with(kept);
+        if (sameName.size() >= MAX_TOPICS_OF_ONE_NAME) {
+            deleted = deleted.without(sameName.getFirst().id());
+        }
+        deleted = withinLimits(deleted, topic.id(), command.maxHeapBytes());
+        return ImageBuilder.of(image)
+                .withoutTopic(topic)
+                .deleted(DeletedReplicas.isRestorable(kept) ? deleted : deleted.without(topic.id()))
+                .done();
+    }
+
+    private static ConfigResource resource(String topic) {
+        return new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    }
+
+    /** Adds a deletion. It replaces earlier ones that say nothing else. */
+    private static List<Deletion> deletions(ClusterImage image, TopicImage topic, long timeMs) {
+        List<Deletion> deletions = new ArrayList<>(image.deleted().deletionsOf(topic.id()));
+        deletions.removeIf(earlier ->
+                earlier.topicId().equals(topic.id()) && earlier.transactions().isEmpty());
+        deletions.add(new Deletion(
+                topic.id(), topic.name(), timeMs, DeletedReplicas.lastLeaderEpoch(topic), HashTreePMap.empty()));
+        return deletions;
+    }
+
+    /** Discards the oldest topics, but never the one that was just deleted. */
+    private static DeletedTopics withinLimits(DeletedTopics all, Uuid newest, long maxHeapBytes) {
+        DeletedTopics deleted = all;
+        long bytes = all.kept().values().stream()
+                .mapToLong(topic -> heapBytes(all, topic))
+                .sum();
+        while (deleted.kept().size() > MAX_TOPICS
+                || (bytes > maxHeapBytes && deleted.kept().size() > 1)) {
+            Kept oldest = deleted.kept().values().stream()
+                    .filter(topic -> !topic.id().equals(newest))
+                    .min(Kept.OLDEST_FIRST)
+                    .orElseThrow();
+            bytes -= heapBytes(all, oldest);
+            deleted = deleted.without(oldest.id());
+        }
+        return deleted;
+    }
+
+    private static long heapBytes(DeletedTopics all, Kept kept) {
+        long bytes = (long) PARTITION_BYTES * kept.topic().partitions().size();
+        for (Deletion deletion : all.deletionsOf(kept.id())) {
+            bytes += TOPIC_BYTES
+                    + (long) TRANSACTION_BYTES * deletion.transactions().size();
+        }
+        for (String value : kept.configs().values()) {
+            bytes += CONFIG_BYTES + value.length();
+        }
+        return bytes;
+    }
+
+    static Applied restore(ClusterImage image, RestoreTopic command) {
+        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
+        Kept kept = require(image, command.id());
+        String name = command.name();
+        TopicCommands.requireFreeName(image, name);
+        Uuid id = name.equals(kept.name()) ? kept.id() : command.idIfRenamed();
+        if (!name.equals(kept.name())) {
+            TopicCommands.requireUnusedId(image, id);
+        }
+        List<Deletion> deletions = image.deleted().deletionsOf(kept.id());
+        if (deletions.size() > MAX_DELETIONS) {
+            throw new RefusedCommandException(
+                    Errors.POLICY_VIOLATION,
+                    "Topic '" + kept.name() + "' has been restored " + MAX_DELETIONS + " times, which is the limit");
+        }
+        ImageBuilder next = ImageBuilder.of(image)
+                .configs(resource(name), kept.configs())
+                .deleted(image.deleted().without(kept.id()).with(id, deletions));
+        return next.topic(new TopicImage(name, id, DeletedReplicas.restored(next.image(), kept, name)))
+                .done();
+    }
+
+    static Kept require(ClusterImage image, Uuid id) {
+        return image.deleted()
+                .topic(id)
+                .orElseThrow(() -> new RefusedCommandException(
+                        Errors.UNKNOWN_TOPIC_ID,
+                        "No deleted topic has the id " + id + ": it has been restored, or its files have been freed"));
+    }
+
+    static Applied expire(ClusterImage image, ExpireDeletedTopics command) {
+        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
+        DeletedTopics deleted = image.deleted();
+        for (Kept kept : image.deleted().kept().values()) {
+            if (kept.deletedMs() <= command.deletedUntilMs()) {
+                deleted = deleted.without(kept.id());
+            }
+        }
+        return ImageBuilder.of(image).deleted(deleted).doneIfChanged(new CommandResult.Done());
+    }
+
+    /** Only the first outcome of a producer counts: its later transactions have begun after the deletion. */
+    static Applied recordOutcome(ClusterImage image, RecordTransactionOutcome command) {
+        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
+        Uuid id = image.deleted().currentId(command.topicId());
+        List<Deletion> deletions = new ArrayList<>(image.deleted().deletionsOf(id));
+        deletions.replaceAll(deletion -> deletion.topicId().equals(command.topicId())
+                        && deletion.timeMs() == command.deletedMs()
+                        && !deletion.transactions()
+                                .containsKey(command.outcome().producerId())
+                ? deletion.with(command.outcome())
+                : deletion);
+        if (deletions.equals(image.deleted().deletionsOf(id))) {
+            return new Applied(image, new CommandResult.Done());
+        }
+        ImageBuilder next = ImageBuilder.of(image);
+        if (deletions.stream().anyMatch(deletion -> deletion.transactions().size() > MAX_TRANSACTIONS)) {
+            // Without the outcome, aborted records could become visible. So the topic cannot be restored any more.
+            return next.deleted(
+                            image.topic(id).isPresent()
+                                    ? image.deleted()
+                                    : image.deleted().without(id))
+                    .doneIfChanged(new CommandResult.Done());
+        }
+        image.topic(id).ifPresent(next::topic); // the leaders of a restored topic write the markers
+        return next.deleted(image.deleted().with(id, deletions)).done();
+    }
+}

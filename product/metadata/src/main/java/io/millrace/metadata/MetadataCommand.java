@@ -247,4 +247,10 @@ public sealed interface MetadataCommand {
      */
     record RecordTransactionOutcome(Uuid topicId, long deletedMs, Deletion.TransactionOutcome outcome)
             implements MetadataCommand {}
+
+    /**
+     * Reports that a broker's replica has damaged records, or has none any more. A damaged replica leads only if no intact one can.
+     */
+    record ReportDamage(int brokerId, long brokerEpoch, Uuid topicId, int partition, boolean damaged)
+            implements MetadataCommand {}
 }

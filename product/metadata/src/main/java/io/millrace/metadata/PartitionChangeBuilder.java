@@ -36,6 +36,7 @@ public final class PartitionChangeBuilder {
     private List<Integer> eligible;
     private List<Integer> lastLeader;
     private List<Uuid> directories;
+    private final Set<Integer> damaged;
     private boolean recovering;
     private boolean electPreferred;
     private boolean allowUnclean;
@@ -55,6 +56,7 @@ public final class PartitionChangeBuilder {
                 ? List.of(before.leader())
                 : before.recovery().lastLeader();
         directories = before.directories();
+        damaged = new HashSet<>(before.recovery().damaged());
         recovering = before.recovery().recovering();
         allowUnclean = settings.uncleanElections();
     }
@@ -66,6 +68,16 @@ public final class PartitionChangeBuilder {
 
     public PartitionChangeBuilder recovering(boolean isRecovering) {
         recovering = isRecovering;
+        return this;
+    }
+
+    /** Sets whether a replica has damaged records. */
+    public PartitionChangeBuilder damaged(int brokerId, boolean isDamaged) {
+        if (isDamaged) {
+            damaged.add(brokerId);
+        } else {
+            damaged.remove(brokerId);
+        }
         return this;
     }
 
@@ -84,6 +96,7 @@ public final class PartitionChangeBuilder {
     /** Marks a replica that has lost all its records. */
     public PartitionChangeBuilder lostAllRecords(int brokerId) {
         lastLeader = without(lastLeader, List.of(brokerId));
+        damaged.remove(brokerId);
         return directory(brokerId, PartitionImage.LOST).lostLastRecords(brokerId);
     }
 
@@ -144,7 +157,11 @@ public final class PartitionChangeBuilder {
                 leader,
                 before.leaderEpoch() + (raisesLeaderEpoch ? 1 : 0),
                 before.partitionEpoch(),
-                new Recovery(eligible, lastLeader(leader), recovering),
+                new Recovery(
+                        eligible,
+                        lastLeader(leader),
+                        recovering,
+                        replicas.stream().filter(damaged::contains).toList()),
                 reassignment,
                 directories);
         return after.equals(before) ? before : withNextEpoch(after);
@@ -214,7 +231,8 @@ public final class PartitionChangeBuilder {
                 electPreferred ? Stream.of(replicas.getFirst(), before.leader()) : Stream.of(before.leader());
         return Stream.concat(first, replicas.stream())
                 .filter(this::canLeadCleanly)
-                .sorted(Comparator.comparing(settings.inMaintenance()::contains))
+                .sorted(Comparator.<Integer, Boolean>comparing(damaged::contains)
+                        .thenComparing(settings.inMaintenance()::contains))
                 .findFirst()
                 .orElse(NO_LEADER);
     }

@@ -48,6 +48,11 @@ public record PartitionImage(
         return leader != NO_LEADER;
     }
 
+    /** Whether a broker has reported that its replica has damaged records. */
+    public boolean isDamaged(int brokerId) {
+        return recovery.damaged.contains(brokerId);
+    }
+
     public boolean isReassigning() {
         return !reassignment.adding.isEmpty() || !reassignment.removing.isEmpty();
     }
@@ -64,19 +69,27 @@ public record PartitionImage(
     }
 
     /**
-     * State for the election of a leader when no replica is in sync (KIP-966).
+     * State for the election of a leader when no replica is in sync (KIP-966), or some are damaged.
      *
      * @param eligible eligible leader replicas: not in sync, but with every committed record. They left the in-sync replicas when fewer
      *     than min.insync.replicas remained, and nothing was committed since
      * @param lastLeader the last leader, if the partition has none now; at most one
      * @param recovering whether the leader was elected uncleanly and has not finished the recovery yet (KIP-704)
+     * @param damaged replicas that have reported damaged records. They lead only if no other replica can
      */
-    public record Recovery(List<Integer> eligible, List<Integer> lastLeader, boolean recovering) {
+    public record Recovery(
+            List<Integer> eligible, List<Integer> lastLeader, boolean recovering, List<Integer> damaged) {
         public static final Recovery NONE = new Recovery(List.of(), List.of(), false);
 
         public Recovery {
             eligible = List.copyOf(eligible);
             lastLeader = List.copyOf(lastLeader);
+            damaged = List.copyOf(damaged);
+        }
+
+        /** Without damaged replicas. */
+        public Recovery(List<Integer> eligible, List<Integer> lastLeader, boolean recovering) {
+            this(eligible, lastLeader, recovering, List.of());
         }
     }
 

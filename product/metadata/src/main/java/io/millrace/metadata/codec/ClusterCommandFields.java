@@ -22,6 +22,7 @@ import io.millrace.metadata.MetadataCommand.InSyncReplica;
 import io.millrace.metadata.MetadataCommand.MarkDirectoriesOffline;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
+import io.millrace.metadata.MetadataCommand.ReportDamage;
 import io.millrace.metadata.MetadataCommand.TopicPartitions;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -193,5 +194,17 @@ final class ClusterCommandFields {
             throw new MetadataFormatException("Damaged metadata: a cancelled reassignment contains replicas");
         }
         return new ReplicaTarget(topic, partition, cancel ? null : replicas);
+    }
+
+    static void write(MetadataWriter out, ReportDamage report) {
+        out.int32(report.brokerId())
+                .int64(report.brokerEpoch())
+                .uuid(report.topicId())
+                .int32(report.partition())
+                .bool(report.damaged());
+    }
+
+    static ReportDamage reportDamage(MetadataReader in) {
+        return new ReportDamage(in.int32(), in.int64(), in.uuid(), in.int32(), in.bool());
     }
 }

@@ -40,6 +40,7 @@ import io.millrace.metadata.FeatureLevelRange;
  * MoveReplicas           = kind int8, reason string, [topicId uuid, partition int32, partitionEpoch int32, replicas [int32]]
  * RecordOutages          = [outage] (see {@link ImageFormatV5})
  * SetMaintenance         = brokerId int32, inMaintenance int8, timeMs int64
+ * ReportDamage           = brokerId int32, brokerEpoch int64, topicId uuid, partition int32, damaged int8
  * KeepDeletedTopic       = id uuid, timeMs int64, maxHeapBytes int64
  * RestoreTopic           = id uuid, name string, idIfRenamed uuid
  * ExpireDeletedTopics    = deletedUntilMs int64
@@ -91,9 +92,10 @@ final class CommandFormatV1 {
     static final int EXPIRE_DELETED_TOPICS = 31;
     static final int FREE_DELETED_REPLICAS = 32;
     static final int RECORD_TRANSACTION_OUTCOME = 33;
+    static final int REPORT_DAMAGE = 34;
 
     static final int FIRST_TAG = CREATE_CLUSTER;
-    static final int LAST_TAG = RECORD_TRANSACTION_OUTCOME;
+    static final int LAST_TAG = REPORT_DAMAGE;
 
     /** Feature levels that are supported by brokers which write version 1 of a registration. */
     static final FeatureLevelRange FEATURE_LEVELS = new FeatureLevelRange(0, 1);

@@ -62,7 +62,9 @@ public final class ImageCodec {
 
     /** The oldest format that can hold the image. */
     private static int format(ClusterImage image) {
-        if (!image.repair().equals(RepairImage.EMPTY) || !image.deleted().isEmpty()) {
+        if (!image.repair().equals(RepairImage.EMPTY)
+                || PartitionFields.hasDamage(image)
+                || !image.deleted().isEmpty()) {
             return ImageFormatV5.VERSION;
         }
         if (!image.access().isEmpty() || !image.features().isEmpty()) {

@@ -15,6 +15,8 @@ package io.millrace.metadata.codec;
  * deletion = topicId uuid, name string, timeMs int64, lastLeaderEpoch int32, [outcome]
  * outcome  = producerId int64, producerEpoch int32, commit int8, coordinatorEpoch int32, transactionVersion int32
  * </pre>
+ *
+ * In a partition with damaged replicas, the byte that announces further fields is 2, and {@code damaged [int32]} comes first among them.
  */
 final class ImageFormatV5 {
     static final int VERSION = 5;

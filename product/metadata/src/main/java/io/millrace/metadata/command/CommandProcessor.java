@@ -26,6 +26,7 @@ public final class CommandProcessor {
                 case MetadataCommand.MarkDirectoriesOffline mark -> BrokerCommands.markDirectoriesOffline(image, mark);
                 case MetadataCommand.AssignDirectories assign -> LogDirCommands.assign(image, assign);
                 case MetadataCommand.AlterPartitions alter -> IsrCommands.alter(image, alter);
+                case MetadataCommand.ReportDamage report -> ElectionCommands.reportDamage(image, report);
                 case MetadataCommand.ElectLeaders elect -> ElectionCommands.elect(image, elect);
                 case MetadataCommand.AlterReassignments alter -> ReassignmentCommands.alter(image, alter);
                 case MetadataCommand.RaiseFeatureLevel raise -> ClusterCommands.raiseFeatureLevel(image, raise);

@@ -1,15 +1,18 @@
 package io.millrace.metadata.command;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.CommandResult.PartitionResult;
 import io.millrace.metadata.CommandResult.PartitionResults;
 import io.millrace.metadata.ElectionSettings;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.ElectLeaders;
+import io.millrace.metadata.MetadataCommand.ReportDamage;
 import io.millrace.metadata.MetadataCommand.TopicPartitions;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionChangeBuilder;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +41,27 @@ final class ElectionCommands {
             }
         }
         return next.doneIfChanged(new PartitionResults(results));
+    }
+
+    /** Records the damage of a replica, which may change the leader. */
+    static Applied reportDamage(ClusterImage image, ReportDamage report) {
+        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
+        BrokerCommands.requireCurrent(image, report.brokerId(), report.brokerEpoch());
+        TopicImage topic = image.topic(report.topicId())
+                .filter(found -> report.partition() >= 0
+                        && report.partition() < found.partitions().size())
+                .orElseThrow(() -> new RefusedCommandException(
+                        Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                        "No partition " + report.partition() + " of the topic with id " + report.topicId()));
+        PartitionImage after = new PartitionChangeBuilder(
+                        topic.partitions().get(report.partition()),
+                        ElectionSettings.of(image, topic.name()),
+                        image.brokers())
+                .damaged(report.brokerId(), report.damaged())
+                .build();
+        return ImageBuilder.of(image)
+                .partition(topic.name(), report.partition(), after)
+                .doneIfChanged(new CommandResult.Done());
     }
 
     private static List<TopicPartitions> allPartitions(ClusterImage image) {

@@ -44,6 +44,7 @@ public final class PreferredLeaderElection {
         @Nullable BrokerRegistration broker = image.brokers().get(preferred);
         return partition.leader() != preferred
                 && partition.inSync().contains(preferred)
+                && !partition.isDamaged(preferred)
                 && !image.repair().isInMaintenance(preferred)
                 && broker != null
                 && broker.active();

@@ -198,7 +198,7 @@ public sealed interface MetadataCommand {
      * reassignment of a user, and do not make replicas or their number explicit. A {@link MoveKind#BALANCE} that only changes the
      * order of replicas also elects the new preferred leader. The result is {@link CommandResult.PartitionResults}.
      *
-     * @param reason for operators; completes the sentence "Moves 3 partitions: ..."
+     * @param reason for operators: what the moves do and why, such as "rebuilding replicas, because broker 3 is absent"
      */
     record MoveReplicas(MoveKind kind, String reason, List<PartitionMove> moves) implements MetadataCommand {}
 

@@ -57,6 +57,15 @@ public record PartitionImage(
         return !reassignment.adding.isEmpty() || !reassignment.removing.isEmpty();
     }
 
+    /** Whether all replicas that a reassignment adds are in sync, and none of those that it removes is known to have all committed records. */
+    public boolean hasReplacementsInSync() {
+        return hasLeader()
+                && !reassignment.adding.isEmpty()
+                && inSync.containsAll(reassignment.adding)
+                && reassignment.removing.stream()
+                        .noneMatch(id -> inSync.contains(id) || recovery.eligible.contains(id));
+    }
+
     /** The replicas after the current reassignment, if there is one. */
     public List<Integer> targetReplicas() {
         return PartitionChangeBuilder.without(replicas, reassignment.removing());

@@ -194,9 +194,10 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
      * @param leaderRate leader.replication.throttled.rate
      * @param followerRate follower.replication.throttled.rate
      * @param addedRate added.replica.max.bytes.per.second
+     * @param automaticRate auto.move.max.bytes.per.second
      */
-    public void throttle(long leaderRate, long followerRate, long addedRate) {
-        throttle.limit(leaderRate, followerRate, addedRate);
+    public void throttle(long leaderRate, long followerRate, long addedRate, long automaticRate) {
+        throttle.limit(leaderRate, followerRate, addedRate, automaticRate);
     }
 
     /** @param fetchersPerLeader num.replica.fetchers */

@@ -83,7 +83,7 @@ public record BrokerConfig(
 
     NodeSettings node() {
         return ClusterSettings.node(
-                values(),
+                properties,
                 metadataDirectory(),
                 join.stream().map(ListenerConfig::hostAndPort).toList(),
                 newClusterId);

@@ -7,12 +7,16 @@ import io.millrace.coordinator.group.GroupConfig;
 import io.millrace.coordinator.group.consumer.ConsumerGroupConfig;
 import io.millrace.coordinator.transaction.TransactionConfig;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand.CreateCluster;
+import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.config.CordonedLogDirs;
 import io.millrace.metadata.config.ListenerKeys;
 import io.millrace.metadata.config.keys.BrokerBearerTokenKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.config.keys.ConnectionOverrides;
+import io.millrace.metadata.controller.AutomationSettings;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.network.NetworkConfig;
 import io.millrace.network.NetworkConfig.ConnectionLimits;
@@ -35,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
@@ -56,6 +61,7 @@ final class BrokerKeyEffects {
     static Map<String, Effect> all() {
         BrokerKeyEffects all = new BrokerKeyEffects();
         all.cluster();
+        all.automaticMoves();
         all.network();
         all.handlers();
         all.security();
@@ -114,6 +120,22 @@ final class BrokerKeyEffects {
                 "5",
                 config -> controller(config).replicas().replaceAfterNanos(),
                 5_000_000L);
+    }
+
+    private void automaticMoves() {
+        ClusterImage created = CommandProcessor.apply(
+                        ClusterImage.EMPTY, new CreateCluster(Uuid.ONE_UUID, FeatureLevel.LATEST))
+                .image();
+        Function<BrokerConfig, AutomationSettings> settings =
+                config -> controller(config).replicas().automation(created);
+        add("auto.repair.enable", "false", settings.andThen(AutomationSettings::repair), false);
+        add("auto.repair.delay.ms", "5", settings.andThen(AutomationSettings::repairDelayNanos), 5_000_000L);
+        add("auto.balance.enable", "false", settings.andThen(AutomationSettings::balance), false);
+        addValue(
+                "auto.move.max.bytes.per.second",
+                "5",
+                values -> Throttles.of(values).automaticMoves(),
+                5L);
     }
 
     private void network() {

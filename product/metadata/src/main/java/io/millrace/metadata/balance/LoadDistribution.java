@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /**
  * The load of the brokers that accept replicas. It combines replicas and bytes: bytes are converted to replicas of average size, so both have
@@ -68,10 +69,15 @@ public final class LoadDistribution {
      * @param others brokers with the other replicas of the partition
      */
     public OptionalInt chooseBroker(PlacedPartition partition, Collection<Integer> others) {
+        return chooseBroker(partition, others, id -> true);
+    }
+
+    /** Chooses among the brokers that meet a further condition. */
+    public OptionalInt chooseBroker(PlacedPartition partition, Collection<Integer> others, IntPredicate isSuitable) {
         Set<Optional<String>> usedRacks = new HashSet<>();
         others.forEach(id -> usedRacks.add(rack(id)));
         return loads.keySet().stream()
-                .filter(id -> !others.contains(id))
+                .filter(id -> !others.contains(id) && isSuitable.test(id))
                 .min(Comparator.<Integer, Boolean>comparing(id -> usedRacks.contains(rack(id)))
                         .thenComparingDouble(id -> load(id) + replicasOfTopic(id, partition))
                         .thenComparing(Comparator.naturalOrder()))

@@ -28,7 +28,8 @@ final class RepairFields {
             Outage.State.NO_BROKER,
             Outage.State.NO_SPACE,
             Outage.State.NO_LEADER,
-            Outage.State.USER_REASSIGNMENT);
+            Outage.State.USER_REASSIGNMENT,
+            Outage.State.NO_LOAD_REPORTS);
 
     private RepairFields() {}
 

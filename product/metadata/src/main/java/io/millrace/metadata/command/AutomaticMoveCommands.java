@@ -31,8 +31,9 @@ import org.apache.kafka.common.protocol.Errors;
  * Applies the moves that the controller has decided itself. A move is a reassignment with a mark. The mark ends with the reassignment,
  * or when a user reassigns the partition.
  *
- * <p>A replica that was there before the move, or that has all committed records, is only removed when all target replicas are in sync.
- * That also holds for a cancellation, which is a move back. So no sequence of moves removes the last complete copy.
+ * <p>A replica that may have all committed records is only removed when all target replicas are in sync. That also holds for a
+ * cancellation, which is a move back. So no sequence of moves removes the last complete copy. A repair that is repeated with the same target
+ * completes as soon as its new replicas are in sync.
  */
 final class AutomaticMoveCommands {
     private AutomaticMoveCommands() {}
@@ -77,7 +78,13 @@ final class AutomaticMoveCommands {
         List<Integer> original = running.map(AutomaticMove::original).orElse(before.replicas());
         PartitionChangeBuilder change =
                 new PartitionChangeBuilder(before, ElectionSettings.of(image, topic.name()), image.brokers());
-        reassign(change, before, original, move.replicas());
+        if (kind == MoveKind.REPAIR
+                && move.replicas().equals(before.targetReplicas())
+                && before.hasReplacementsInSync()) {
+            change.reassign(move.replicas(), Reassignment.NONE);
+        } else {
+            reassign(change, before, original, move.replicas());
+        }
         if (kind == MoveKind.BALANCE && Set.copyOf(move.replicas()).equals(Set.copyOf(before.replicas()))) {
             change.electPreferred();
         }

@@ -17,8 +17,13 @@ import org.jspecify.annotations.Nullable;
  * @param broker dynamic values of this broker
  * @param allBrokers dynamic values of all brokers
  * @param file values that the broker was started with
+ * @param defaults defaults of this cluster that differ from those of the catalogue
  */
-record BrokerConfigLayers(Map<String, String> broker, Map<String, String> allBrokers, Map<String, String> file) {
+record BrokerConfigLayers(
+        Map<String, String> broker,
+        Map<String, String> allBrokers,
+        Map<String, String> file,
+        Map<String, String> defaults) {
     @Nullable
     Object value(ConfigKey key) {
         @Nullable String text = broker.get(key.name());
@@ -26,9 +31,13 @@ record BrokerConfigLayers(Map<String, String> broker, Map<String, String> allBro
             text = allBrokers.get(key.name());
         }
         if (text == null) {
-            text = file.getOrDefault(key.name(), key.defaultValue());
+            text = file.getOrDefault(key.name(), defaultValue(key));
         }
         return text == null ? null : key.parse(text);
+    }
+
+    private @Nullable String defaultValue(ConfigKey key) {
+        return defaults.getOrDefault(key.name(), key.defaultValue());
     }
 
     /**
@@ -44,7 +53,7 @@ record BrokerConfigLayers(Map<String, String> broker, Map<String, String> allBro
         add(all, keys, file, ConfigSource.STATIC_BROKER_CONFIG);
         keys.stream()
                 .filter(each -> each.defaultValue() != null)
-                .forEach(each -> all.add(new Synonym(each.name(), each.defaultValue(), ConfigSource.DEFAULT_CONFIG)));
+                .forEach(each -> all.add(new Synonym(each.name(), defaultValue(each), ConfigSource.DEFAULT_CONFIG)));
         return all.stream()
                 .dropWhile(synonym -> !synonym.name().equals(key.name()))
                 .toList();

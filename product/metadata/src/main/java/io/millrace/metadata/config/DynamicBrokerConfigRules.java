@@ -2,6 +2,7 @@ package io.millrace.metadata.config;
 
 import io.millrace.metadata.config.keys.BrokerConfigConflicts;
 import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.BrokerRepairKeys;
 import io.millrace.metadata.config.keys.BrokerReplicationKeys;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
@@ -42,6 +43,14 @@ final class DynamicBrokerConfigRules {
         if (broker.isEmpty() && !perBroker.isEmpty()) {
             throw new InvalidRequestException(
                     "Cannot update these configs for all brokers, a broker id must be given: " + perBroker);
+        }
+        List<String> ofController = set.keySet().stream()
+                .filter(BrokerRepairKeys.OF_CONTROLLER::contains)
+                .sorted()
+                .toList();
+        if (!broker.isEmpty() && !ofController.isEmpty()) {
+            throw new InvalidRequestException("Cannot set " + ofController + " for broker " + broker
+                    + " alone, because any broker can become the controller. Set the default of all brokers");
         }
         set.forEach(DynamicBrokerConfigRules::checkValue);
         checkCordonedLogDirs(current, set);

@@ -3,6 +3,7 @@ package io.millrace.metadata.config;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.DescribedConfig.Synonym;
 import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.BrokerRepairKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.config.keys.GroupConfigs;
@@ -41,7 +42,12 @@ public final class EffectiveConfig {
 
     /** Broker values without dynamic configuration, for startup, when there is no image yet. */
     public static ConfigValues staticValues(StaticConfig staticConfig) {
-        return new EffectiveConfig(-1, staticConfig).brokerValues(ClusterImage.EMPTY);
+        return clusterValues(staticConfig, ClusterImage.EMPTY);
+    }
+
+    /** Broker values without the dynamic configuration of single brokers. */
+    public static ConfigValues clusterValues(StaticConfig staticConfig, ClusterImage image) {
+        return new EffectiveConfig(-1, staticConfig).brokerValues(image);
     }
 
     public ConfigValues brokerValues(ClusterImage image) {
@@ -55,7 +61,8 @@ public final class EffectiveConfig {
         BrokerConfigLayers current = layers(image);
         Map<String, String> changed = new HashMap<>(current.broker());
         changed.putAll(changes);
-        BrokerConfigLayers layers = new BrokerConfigLayers(changed, current.allBrokers(), current.file());
+        BrokerConfigLayers layers =
+                new BrokerConfigLayers(changed, current.allBrokers(), current.file(), current.defaults());
         return new ConfigValues(name -> layers.value(BrokerConfigs.catalogue().require(name)));
     }
 
@@ -135,7 +142,7 @@ public final class EffectiveConfig {
     /** The dynamic defaults of all brokers, sorted by name. Keys without one are left out. */
     public List<DescribedConfig> describeBrokerDefault(ClusterImage image) {
         BrokerConfigLayers layers =
-                new BrokerConfigLayers(Map.of(), layers(image).allBrokers(), Map.of());
+                new BrokerConfigLayers(Map.of(), layers(image).allBrokers(), Map.of(), Map.of());
         return layers.allBrokers().keySet().stream()
                 .sorted()
                 .flatMap(name -> brokerKey(name).stream())
@@ -155,7 +162,8 @@ public final class EffectiveConfig {
         return new BrokerConfigLayers(
                 image.configs(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(brokerId))),
                 image.configs(new ConfigResource(ConfigResource.Type.BROKER, "")),
-                staticConfig.values());
+                staticConfig.values(),
+                image.repair().onByDefault() ? Map.of() : BrokerRepairKeys.DEFAULTS_OF_OLDER_CLUSTERS);
     }
 
     private static @Nullable Object value(ConfigKey key, Map<String, String> ownValues, BrokerConfigLayers layers) {

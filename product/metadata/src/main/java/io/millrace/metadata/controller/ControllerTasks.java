@@ -1,9 +1,11 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
+import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.controller.BrokerLiveness.Heartbeat;
 import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
@@ -12,7 +14,6 @@ import io.millrace.metadata.load.LoadReports;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -176,7 +177,7 @@ public final class ControllerTasks {
         if (isElectionDue()) {
             electPreferredLeaders();
         }
-        nextReassignment().ifPresent(this::reassign);
+        repair(nextRepairs());
     }
 
     private List<ChangeBrokerState> nextFencing() {
@@ -214,25 +215,39 @@ public final class ControllerTasks {
         var _ = done.whenComplete((applied, failure) -> withLock(() -> isElectionPending = false));
     }
 
-    private Optional<AlterReassignments> nextReassignment() {
+    private List<MetadataCommand> nextRepairs() {
         lock.lock();
         try {
-            Optional<AlterReassignments> next = active && !isReassignmentPending
-                    ? repair.next(log.image(), nanoTime.getAsLong())
-                    : Optional.empty();
-            isReassignmentPending |= next.isPresent();
+            if (!active || isReassignmentPending) {
+                return List.of();
+            }
+            ClusterImage image = log.image();
+            long now = nanoTime.getAsLong();
+            List<MetadataCommand> next = repair.next(image, loads.complete(image, now), now);
+            isReassignmentPending = !next.isEmpty();
             return next;
         } finally {
             lock.unlock();
         }
     }
 
-    private void reassign(AlterReassignments next) {
-        LOG.info(
-                "Adding or replacing replicas of {} partition(s)",
-                next.targets().size());
-        var _ = log.submit(next, term)
-                .whenComplete((applied, failure) -> withLock(() -> isReassignmentPending = false));
+    private void repair(List<MetadataCommand> commands) {
+        if (!commands.isEmpty()) {
+            var _ = CompletableFuture.allOf(
+                            commands.stream().map(this::submitLogged).toArray(CompletableFuture<?>[]::new))
+                    .whenComplete((applied, failure) -> withLock(() -> isReassignmentPending = false));
+        }
+    }
+
+    private CompletableFuture<?> submitLogged(MetadataCommand command) {
+        if (command instanceof MoveReplicas move) {
+            LOG.info("Moving {} partition(s): {}", move.moves().size(), move.reason());
+        } else if (command instanceof AlterReassignments alter) {
+            LOG.info(
+                    "Adding or replacing replicas of {} partition(s)",
+                    alter.targets().size());
+        }
+        return log.submit(command, term);
     }
 
     private void withLock(Runnable action) {

@@ -28,7 +28,7 @@ public final class MissingReplicaPlacement {
     private final Map<Integer, Integer> preferredByBroker = new HashMap<>();
 
     private MissingReplicaPlacement(ClusterImage image) {
-        distribution = ReplicaLayout.distribution(image, Set.of());
+        distribution = ReplicaLayout.distribution(image, Set.of(), ReplicaLayout.UNKNOWN_LOAD);
         image.brokers()
                 .keySet()
                 .forEach(id ->
@@ -107,7 +107,7 @@ public final class MissingReplicaPlacement {
         if (!isIncomplete(partition, factor)) {
             return Optional.empty();
         }
-        PlacedPartition placed = ReplicaLayout.placed(topic, index);
+        PlacedPartition placed = ReplicaLayout.placed(topic, index, ReplicaLayout.UNKNOWN_LOAD);
         List<Integer> replicas = new ArrayList<>(partition.replicas());
         while (replicas.size() < factor) {
             OptionalInt added = distribution.chooseBroker(placed, replicas);

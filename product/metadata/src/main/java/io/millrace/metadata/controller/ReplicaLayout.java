@@ -8,20 +8,27 @@ import io.millrace.metadata.balance.LoadDistribution;
 import io.millrace.metadata.balance.PlacedPartition;
 import io.millrace.metadata.balance.UsableBroker;
 import io.millrace.metadata.config.CordonedLogDirs;
+import io.millrace.metadata.load.ClusterLoad;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Converts an image for {@link LoadDistribution}. The sizes of partitions are unknown, because only their brokers know them. */
+/** Converts an image for {@link LoadDistribution}. */
 final class ReplicaLayout {
+    /** All partitions are empty, and all brokers have space. */
+    static final ClusterLoad UNKNOWN_LOAD = new ClusterLoad(List.of());
+
     private ReplicaLayout() {}
 
-    /** Whether the broker is active and not cordoned. */
+    /** Whether the broker is active, not cordoned and not in maintenance. */
     static boolean acceptsReplicas(ClusterImage image, BrokerRegistration broker) {
-        return broker.active() && !CordonedLogDirs.coverAll(image, broker);
+        return broker.active()
+                && !CordonedLogDirs.coverAll(image, broker)
+                && !image.repair().isInMaintenance(broker.id());
     }
 
     /** @param excluded ids of brokers that get no replicas, in addition to those that do not accept any */
-    static LoadDistribution distribution(ClusterImage image, Set<Integer> excluded) {
+    static LoadDistribution distribution(ClusterImage image, Set<Integer> excluded, ClusterLoad load) {
         LoadDistribution distribution = new LoadDistribution(image.brokers().values().stream()
                 .map(broker -> new UsableBroker(
                         broker.id(),
@@ -30,15 +37,15 @@ final class ReplicaLayout {
                 .toList());
         for (TopicImage topic : image.topics().values()) {
             for (int index = 0; index < topic.partitions().size(); index++) {
-                distribution.add(placed(topic, index));
+                distribution.add(placed(topic, index, load));
             }
         }
         return distribution;
     }
 
-    static PlacedPartition placed(TopicImage topic, int index) {
+    static PlacedPartition placed(TopicImage topic, int index, ClusterLoad load) {
         return new PlacedPartition(
-                topic.name(), index, topic.partitions().get(index).replicas(), 0);
+                topic.name(), index, topic.partitions().get(index).replicas(), load.bytes(topic.id(), index));
     }
 
     /** Number of partitions whose reassignment is copying records, and not only waiting for an inactive broker. */
@@ -49,7 +56,7 @@ final class ReplicaLayout {
                 .count();
     }
 
-    private static boolean isCopying(ClusterImage image, PartitionImage partition) {
+    static boolean isCopying(ClusterImage image, PartitionImage partition) {
         return partition.hasLeader()
                 && partition.targetReplicas().stream()
                         .anyMatch(id -> !partition.inSync().contains(id) && isActive(image, id));

@@ -32,6 +32,8 @@ public record Outage(int brokerId, Cause cause, long elapsedMs, State state) {
         /** The partitions have no leader to copy from. */
         NO_LEADER,
         /** The partitions are in a reassignment that a user has started. */
-        USER_REASSIGNMENT
+        USER_REASSIGNMENT,
+        /** Not all brokers have reported their free space to this controller. */
+        NO_LOAD_REPORTS
     }
 }

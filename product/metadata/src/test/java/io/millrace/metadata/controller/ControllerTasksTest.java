@@ -150,7 +150,10 @@ class ControllerTasksTest {
         tasks = new ControllerTasks(
                 log,
                 new ControllerTasks.Settings(
-                        SESSION, false, SESSION, new ReplicaRepair.Settings(true, new Factors(3, 3), -1)),
+                        SESSION,
+                        false,
+                        SESSION,
+                        new ReplicaRepair.Settings(true, new Factors(3, 3), -1, _ -> AutomationSettings.OFF)),
                 clock::get);
         tasks.activate(1);
         heartbeat(0);

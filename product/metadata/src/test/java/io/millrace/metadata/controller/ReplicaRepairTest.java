@@ -24,13 +24,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 
-/** Reassignments that add missing replicas and replace lost ones. */
+/** Reassignments that add missing replicas and replace lost ones, in a cluster without automatic moves. */
 class ReplicaRepairTest {
     private static final Uuid TOPIC = new Uuid(2, 2);
 
@@ -38,7 +39,7 @@ class ReplicaRepairTest {
 
     /** Four brokers, the first and the last of them in the same rack. */
     ReplicaRepairTest() {
-        apply(new CreateCluster(new Uuid(1, 1), FeatureLevel.LATEST));
+        apply(new CreateCluster(new Uuid(1, 1), FeatureLevel.ACCESS));
         for (int id = 0; id < 4; id++) {
             apply(new RegisterBroker(RandomCommands.broker(id, id == 3 ? "a" : "abc".substring(id, id + 1), false)));
         }
@@ -93,15 +94,16 @@ class ReplicaRepairTest {
         createTopic(List.of(List.of(0, 1)));
         apply(new CreateTopic("alone", new Uuid(3, 3), Collections.nCopies(60, List.of(1)), Map.of()));
         changeState(1, BrokerState.FENCED);
-        ReplicaRepair repair = new ReplicaRepair(new ReplicaRepair.Settings(false, new Factors(3, 3), 0));
+        ReplicaRepair repair =
+                new ReplicaRepair(new ReplicaRepair.Settings(false, new Factors(3, 3), 0, _ -> AutomationSettings.OFF));
         AlterReassignments expected = new AlterReassignments(List.of(new ReplicaTarget("t", 0, List.of(0, 2))), false);
-        assertThat(repair.next(image, second)).contains(expected);
+        assertThat(repair.next(image, Optional.empty(), second)).contains(expected);
 
         List<ReplicaTarget> withoutSource = IntStream.range(0, 60)
                 .mapToObj(index -> new ReplicaTarget("alone", index, List.of(2)))
                 .toList();
         apply(new AlterReassignments(withoutSource, false));
-        assertThat(repair.next(image, 2 * second))
+        assertThat(repair.next(image, Optional.empty(), 2 * second))
                 .as("60 reassignments without a replica to copy from")
                 .contains(expected);
     }
@@ -185,19 +187,25 @@ class ReplicaRepairTest {
     void replacesABrokerThatIsAwayForLongIfConfigured() {
         createTopic(List.of(List.of(0, 1)));
         long second = 1_000_000_000;
-        ReplicaRepair never = new ReplicaRepair(new ReplicaRepair.Settings(false, new Factors(3, 3), -1));
-        ReplicaRepair repair = new ReplicaRepair(new ReplicaRepair.Settings(false, new Factors(3, 3), 10 * second));
+        ReplicaRepair never = new ReplicaRepair(
+                new ReplicaRepair.Settings(false, new Factors(3, 3), -1, _ -> AutomationSettings.OFF));
+        ReplicaRepair repair = new ReplicaRepair(
+                new ReplicaRepair.Settings(false, new Factors(3, 3), 10 * second, _ -> AutomationSettings.OFF));
         changeState(1, BrokerState.FENCED);
-        assertThat(repair.next(image, 50 * second)).isEmpty();
-        assertThat(repair.next(image, 59 * second)).isEmpty();
-        assertThat(repair.next(image, 60 * second))
+        assertThat(repair.next(image, Optional.empty(), 50 * second)).isEmpty();
+        assertThat(repair.next(image, Optional.empty(), 59 * second)).isEmpty();
+        assertThat(repair.next(image, Optional.empty(), 60 * second))
                 .contains(new AlterReassignments(List.of(new ReplicaTarget("t", 0, List.of(0, 2))), false));
-        assertThat(never.next(image, 50 * second)).isEmpty();
-        assertThat(never.next(image, 1L << 60)).isEmpty();
+        assertThat(never.next(image, Optional.empty(), 50 * second)).isEmpty();
+        assertThat(never.next(image, Optional.empty(), 1L << 60)).isEmpty();
 
         changeState(1, BrokerState.UNFENCED);
-        assertThat(repair.next(image, 70 * second)).as("unfenced again").isEmpty();
+        assertThat(repair.next(image, Optional.empty(), 70 * second))
+                .as("unfenced again")
+                .isEmpty();
         changeState(1, BrokerState.FENCED);
-        assertThat(repair.next(image, 79 * second)).as("the time starts again").isEmpty();
+        assertThat(repair.next(image, Optional.empty(), 79 * second))
+                .as("the time starts again")
+                .isEmpty();
     }
 }

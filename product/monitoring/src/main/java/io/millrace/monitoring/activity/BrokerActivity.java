@@ -54,6 +54,7 @@ public final class BrokerActivity implements AutoCloseable {
     private final CoordinatedGroups groups;
     private final ProcessRows process;
     private final ChangeHistory history;
+    private final MoveChanges moves;
     private final Map<Path, DiskTrend> trends = new HashMap<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Mark older = new Mark(nowSeconds(), Map.of());
@@ -76,12 +77,13 @@ public final class BrokerActivity implements AutoCloseable {
         this.groups = groups;
         this.process = process;
         this.history = new ChangeHistory(directories.getFirst());
+        this.moves = new MoveChanges(history::add);
         directories.forEach(directory -> trends.put(directory.toAbsolutePath().normalize(), new DiskTrend()));
     }
 
     public void start() {
         history.add(ObservedChanges.row("broker", Integer.toString(brokerId()), "started"));
-        metadata.subscribe(new ObservedChanges(brokerId(), history));
+        metadata.subscribe(new ObservedChanges(brokerId(), history, moves));
         Thread.ofPlatform().daemon().name("activity").start(this::sampleUntilClosed);
     }
 
@@ -93,6 +95,7 @@ public final class BrokerActivity implements AutoCloseable {
                     mark();
                     sampleDisks();
                 }
+                moves.flush(System.currentTimeMillis());
                 history.write();
             }
         } catch (InterruptedException e) {
@@ -255,6 +258,7 @@ public final class BrokerActivity implements AutoCloseable {
     @Override
     public void close() {
         closed.countDown();
+        moves.flushAll(System.currentTimeMillis());
         history.write();
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.monitoring.activity;
 
+import io.millrace.metadata.repair.MoveKind;
 import io.millrace.monitoring.activity.ActivityRows.ChangeRow;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -43,6 +44,9 @@ public final class ChangeHistory {
         // Prometheus sees the first increase of a counter only if it has seen its zero.
         for (String kind : List.of("topic", "group", "broker", "user", "acl", "quota")) {
             counts.put(kind, 0L);
+        }
+        for (MoveKind kind : MoveKind.values()) {
+            counts.put(kind.label(), 0L);
         }
     }
 

@@ -13,10 +13,10 @@ import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records changes that need no administrative request: brokers that come and go, and new topics. All brokers see them, so
+ * Records changes that need no administrative request: brokers that come and go, new topics, and automatic moves. All brokers see them, so
  * only the active one with the lowest id records them. Runs on the metadata log's thread.
  */
-record ObservedChanges(int brokerId, ChangeHistory history) implements MetadataLog.ImageListener {
+record ObservedChanges(int brokerId, ChangeHistory history, MoveChanges moves) implements MetadataLog.ImageListener {
     private static final String TOPIC = "topic";
     private static final String CREATED = "created";
     private static final long SAME_CREATION_MS = 60_000;
@@ -39,6 +39,10 @@ record ObservedChanges(int brokerId, ChangeHistory history) implements MetadataL
                 history.add(row("broker", Integer.toString(broker), state));
             }
         }
+        after.repair()
+                .latestBatch()
+                .filter(batch -> batch.version() > before.version())
+                .ifPresent(batch -> moves.add(batch, System.currentTimeMillis()));
     }
 
     private boolean isRecorder(ClusterImage image) {

@@ -3,6 +3,7 @@ package io.millrace.replication.follower;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.replication.partition.FollowerPosition;
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.throttle.CopyBacklog;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.PartitionLog;
 import java.nio.ByteBuffer;
@@ -31,6 +32,7 @@ final class FollowerPartition {
     private final Partition partition;
     private final int leaderEpoch;
     private final Fetcher fetcher;
+    private final CopyBacklog backlog = new CopyBacklog();
     /** Offset that the last request named. */
     private volatile long fetchOffset = NOT_FETCHED;
 
@@ -60,7 +62,7 @@ final class FollowerPartition {
          * @return whether there is a quota. The partition is then paused until the quota allows more, which ends with
          *     {@link FollowerPartition#throttlingEnded}
          */
-        boolean throttle(FollowerPartition partition, int bytes);
+        boolean throttle(FollowerPartition partition, ByteBuffer batches, long highWatermark);
 
         /** Pauses the partition, for longer the more often it has failed in a row. */
         void retryLater(FollowerPartition partition, int earlierFailures);
@@ -78,6 +80,10 @@ final class FollowerPartition {
 
     Partition partition() {
         return partition;
+    }
+
+    CopyBacklog backlog() {
+        return backlog;
     }
 
     int leaderEpoch() {
@@ -169,7 +175,7 @@ final class FollowerPartition {
         if (batches.hasRemaining()) {
             writing = true;
             throttled = true; // set before the call: the fetcher may end the throttling at once, on another thread
-            if (!fetcher.throttle(this, batches.remaining())) {
+            if (!fetcher.throttle(this, batches, response.highWatermark())) {
                 throttled = false;
             }
             partition.append(new FollowerAppend(this, batches, fetchOffset, response.highWatermark(), appends));

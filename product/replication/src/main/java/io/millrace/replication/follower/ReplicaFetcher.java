@@ -3,6 +3,7 @@ package io.millrace.replication.follower;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.throttle.ByteRate;
 import io.millrace.replication.throttle.ReplicationThrottle;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -165,13 +166,14 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     }
 
     @Override
-    public boolean throttle(FollowerPartition partition, int bytes) {
+    public boolean throttle(FollowerPartition partition, ByteBuffer batches, long highWatermark) {
         ByteRate rate = throttle.atFollower(partition.partition());
-        if (rate == null) {
+        if (rate == null
+                || (throttle.countsOnlyBacklog(rate) && !partition.backlog().isReducedBy(batches, highWatermark))) {
             return false;
         }
         long nowNanos = environment.nanoTime().getAsLong();
-        rate.take(bytes, nowNanos);
+        rate.take(batches.remaining(), nowNanos);
         pause(partition);
         schedule(TimeUnit.NANOSECONDS.toMillis(rate.waitNanos(nowNanos)), () -> {
             partition.throttlingEnded();

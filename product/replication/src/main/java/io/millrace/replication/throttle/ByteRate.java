@@ -24,6 +24,10 @@ public final class ByteRate {
         return bytesPerSecond < Long.MAX_VALUE;
     }
 
+    boolean isBelow(ByteRate other) {
+        return bytesPerSecond < other.bytesPerSecond;
+    }
+
     /** Counts transferred bytes. */
     public synchronized void take(int bytes, long nowNanos) {
         long from = used && readyNanos - nowNanos > 0 ? readyNanos : nowNanos;

@@ -2,6 +2,7 @@ package io.millrace.replication.throttle;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.repair.RepairImage;
 import io.millrace.replication.partition.LeaderAndEpoch;
 import io.millrace.replication.partition.Partition;
 import java.util.Map;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Replication quotas (KIP-73), which protect client traffic while replicas are copied. The replicas that topics list in
  * their configuration share one rate for what this broker sends as leader, and one for what it fetches as follower.
- * Other replicas that a reassignment adds to this broker have a third rate. Replicas in sync are never throttled.
+ * Other replicas that a reassignment adds to this broker have a third rate. Those of automatic moves have a fourth, unless
+ * the operator has set a lower one. Replicas in sync are never throttled.
  *
  * <p>{@link #changed} runs on the metadata log's thread, everything else on any thread.
  */
@@ -23,6 +25,8 @@ public final class ReplicationThrottle {
     private final ByteRate sent = new ByteRate();
     private final ByteRate fetched = new ByteRate();
     private final ByteRate added = new ByteRate();
+    private final ByteRate automatic = new ByteRate();
+    private volatile RepairImage repair = RepairImage.EMPTY;
     /** By topic name; without the topics that throttle nothing. */
     private final Map<String, TopicThrottle> topics = new ConcurrentHashMap<>();
 
@@ -30,14 +34,16 @@ public final class ReplicationThrottle {
         static final TopicThrottle NONE = new TopicThrottle(ThrottledReplicas.NONE, ThrottledReplicas.NONE);
     }
 
-    /** Sets the three rates, in bytes per second. */
-    public void limit(long leaderRate, long followerRate, long addedRate) {
+    /** Sets the rates, in bytes per second. */
+    public void limit(long leaderRate, long followerRate, long addedRate, long automaticRate) {
         sent.limit(leaderRate);
         fetched.limit(followerRate);
         added.limit(addedRate);
+        automatic.limit(automaticRate);
     }
 
     public void changed(ClusterImage image, ImageDelta delta) {
+        repair = image.repair();
         for (ConfigResource resource : delta.configs()) {
             if (resource.type() == ConfigResource.Type.TOPIC) {
                 Map<String, String> configs = image.configs(resource);
@@ -75,7 +81,26 @@ public final class ReplicationThrottle {
         } else if (added.isLimited() && current.image().reassignment().adding().contains(self)) {
             rate = added;
         }
+        if (isAddedAutomatically(partition) && (rate == null || automatic.isBelow(rate))) {
+            rate = automatic;
+        }
         return rate == null || isInSync(partition, self) ? null : rate;
+    }
+
+    private boolean isAddedAutomatically(Partition partition) {
+        LeaderAndEpoch current = partition.leaderAndEpoch();
+        return automatic.isLimited()
+                && current.image().reassignment().adding().contains(current.brokerId())
+                && repair.move(partition.id().topicId(), partition.id().partition())
+                        .isPresent();
+    }
+
+    /**
+     * Whether a rate of {@link #atFollower} leaves out the records that producers write during the copy. Nobody watches an automatic move,
+     * and it has to finish even if they write faster than the rate.
+     */
+    public boolean countsOnlyBacklog(ByteRate rate) {
+        return rate.equals(automatic);
     }
 
     private @Nullable TopicThrottle topicThrottle(Partition partition) {

@@ -132,7 +132,7 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
     }
 
     @Override
-    public boolean throttle(FollowerPartition partition, int bytes) {
+    public boolean throttle(FollowerPartition partition, ByteBuffer batches, long highWatermark) {
         return false;
     }
 

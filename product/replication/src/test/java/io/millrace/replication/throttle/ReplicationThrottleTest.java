@@ -34,7 +34,7 @@ class ReplicationThrottleTest {
         ReplicationThrottle throttle = new ReplicationThrottle();
         Partition added = partition(List.of(1), new Reassignment(List.of(2), List.of()));
         assertThat(throttle.atFollower(added)).as("no limit").isNull();
-        throttle.limit(Long.MAX_VALUE, Long.MAX_VALUE, 1_000);
+        throttle.limit(Long.MAX_VALUE, Long.MAX_VALUE, 1_000, Long.MAX_VALUE);
 
         assertThat(throttle.atFollower(added)).isNotNull();
         assertThat(throttle.atFollower(partition(List.of(1, 2), new Reassignment(List.of(2), List.of()))))

@@ -1,10 +1,13 @@
 package io.millrace.server.settings;
 
 import io.millrace.broker.cluster.NodeSettings;
+import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerTransactionKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.config.keys.TopicConfigs;
+import io.millrace.metadata.controller.AutomationSettings;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
 import io.millrace.metadata.controller.ReplicaRepair;
@@ -21,7 +24,8 @@ public final class ClusterSettings {
 
     /** @param join HOST:PORT of brokers whose cluster this one joins */
     public static NodeSettings node(
-            ConfigValues values, Path metaDirectory, List<String> join, Optional<Uuid> newClusterId) {
+            StaticConfig config, Path metaDirectory, List<String> join, Optional<Uuid> newClusterId) {
+        ConfigValues values = EffectiveConfig.staticValues(config);
         return new NodeSettings(
                 metaDirectory,
                 values.find(BrokerConfigs.NODE_ID)
@@ -33,24 +37,25 @@ public final class ClusterSettings {
                 "disk".equals(values.string(TopicConfigs.DURABILITY)),
                 Math.max(1, values.intValue(BrokerConfigs.BROKER_HEARTBEAT_INTERVAL_MS)),
                 values.bool(BrokerConfigs.CONTROLLED_SHUTDOWN_ENABLE),
-                controller(values));
+                controller(config, values));
     }
 
-    private static ControllerTasks.Settings controller(ConfigValues values) {
+    private static ControllerTasks.Settings controller(StaticConfig config, ConfigValues values) {
         return new ControllerTasks.Settings(
                 TimeUnit.MILLISECONDS.toNanos(Math.max(1, values.intValue(BrokerConfigs.BROKER_SESSION_TIMEOUT_MS))),
                 values.bool(BrokerConfigs.AUTO_LEADER_REBALANCE_ENABLE),
                 TimeUnit.SECONDS.toNanos(values.longValue(BrokerConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS)),
-                replicaRepair(values));
+                replicaRepair(config, values));
     }
 
-    private static ReplicaRepair.Settings replicaRepair(ConfigValues values) {
+    private static ReplicaRepair.Settings replicaRepair(StaticConfig config, ConfigValues values) {
         return new ReplicaRepair.Settings(
                 values.bool(BrokerConfigs.AUTO_REPLICATION_ENABLE),
                 new Factors(
                         values.intValue(BrokerConfigs.DEFAULT_REPLICATION_FACTOR),
                         values.intValue(BrokerConfigs.OFFSETS_TOPIC_REPLICATION_FACTOR),
                         values.intValue(BrokerTransactionKeys.TOPIC_REPLICATION_FACTOR)),
-                TimeUnit.MILLISECONDS.toNanos(values.longValue(BrokerConfigs.LOST_REPLICA_REPLACE_AFTER_MS)));
+                TimeUnit.MILLISECONDS.toNanos(values.longValue(BrokerConfigs.LOST_REPLICA_REPLACE_AFTER_MS)),
+                image -> AutomationSettings.of(EffectiveConfig.clusterValues(config, image)));
     }
 }

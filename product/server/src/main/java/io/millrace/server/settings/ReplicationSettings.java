@@ -1,6 +1,7 @@
 package io.millrace.server.settings;
 
 import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.BrokerRepairKeys;
 import io.millrace.metadata.config.keys.BrokerReplicationKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.replication.follower.ReplicationConfig;
@@ -50,14 +51,16 @@ public final class ReplicationSettings {
      * @param leader for throttled replicas, as sent by leaders: {@code leader.replication.throttled.rate}
      * @param follower for throttled replicas, as received by followers: {@code follower.replication.throttled.rate}
      * @param addedReplicas for replicas that are being added: {@code added.replica.max.bytes.per.second}
+     * @param automaticMoves for replicas that the controller adds by itself: {@code auto.move.max.bytes.per.second}
      * @param logDirMoves between log directories: {@code replica.alter.log.dirs.io.max.bytes.per.second}
      */
-    public record Throttles(long leader, long follower, long addedReplicas, long logDirMoves) {
+    public record Throttles(long leader, long follower, long addedReplicas, long automaticMoves, long logDirMoves) {
         public static Throttles of(ConfigValues values) {
             return new Throttles(
                     values.longValue(BrokerReplicationKeys.LEADER_THROTTLED_RATE),
                     values.longValue(BrokerReplicationKeys.FOLLOWER_THROTTLED_RATE),
                     values.longValue(BrokerReplicationKeys.ADDED_REPLICA_RATE),
+                    values.longValue(BrokerRepairKeys.MOVE_RATE),
                     values.longValue(BrokerConfigs.REPLICA_ALTER_LOG_DIRS_IO_MAX_BYTES_PER_SECOND));
         }
     }

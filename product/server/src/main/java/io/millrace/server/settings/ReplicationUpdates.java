@@ -25,7 +25,8 @@ public final class ReplicationUpdates implements Consumer<ConfigValues> {
     @Override
     public void accept(ConfigValues values) {
         Throttles throttles = Throttles.of(values);
-        replication.throttle(throttles.leader(), throttles.follower(), throttles.addedReplicas());
+        replication.throttle(
+                throttles.leader(), throttles.follower(), throttles.addedReplicas(), throttles.automaticMoves());
         replication.resizeFetchers(values.intValue(BrokerReplicationKeys.FETCHERS));
         moves.cordon(CordonedLogDirs.of(values)::contains);
         if (throttles.logDirMoves() != logDirMoveRate) {

@@ -93,6 +93,7 @@ public final class BrokerConfigs {
                             BrokerBearerTokenKeys.bearerTokens(),
                             BrokerDelegationTokenKeys.delegationTokens(),
                             BrokerClusterKeys.cluster(),
+                            BrokerRepairKeys.automaticMoves(),
                             BrokerLogKeys.topics(),
                             BrokerLogKeys.replicas(),
                             BrokerLogKeys.topicDefaults(),

@@ -1,6 +1,7 @@
 package io.millrace.replication;
 
 import io.millrace.storage.AbortedRecords;
+import io.millrace.storage.LogDamage;
 import io.millrace.storage.LogProducer;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.verification.Verifications;
@@ -17,6 +18,16 @@ public abstract class TestPartitionLog implements PartitionLog {
     @Override
     public boolean isRecent(long offset) {
         return true;
+    }
+
+    @Override
+    public List<LogDamage> damage() {
+        return List.of();
+    }
+
+    @Override
+    public CompletableFuture<Void> suspect(long fromOffset, long toOffset) {
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

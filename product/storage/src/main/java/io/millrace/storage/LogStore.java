@@ -38,7 +38,10 @@ public interface LogStore extends AutoCloseable {
     /** Moves logs between the directories. */
     AlterLogDirs moves();
 
-    /** Returns how often a read has found a corrupt batch since the start. */
+    /** Finds and lists damage. */
+    LogChecks checks();
+
+    /** Returns the number of damaged ranges that were found since the start. */
     long corruptBatches();
 
     /** Returns the durations of flushes by log directory. */

@@ -56,9 +56,21 @@ public interface PartitionLog {
      * @return a slice that the caller must release. Empty if there are no records before the limit, if the first batch is too
      *     large, or if {@linkplain OpenFileLimits#inUseMax too many files} are in use
      * @throws org.apache.kafka.common.errors.OffsetOutOfRangeException if the offset is outside of the log
+     * @throws org.apache.kafka.common.errors.CorruptRecordException if the offset is damaged. A slice ends before {@link #damage}
      * @throws org.apache.kafka.common.errors.KafkaStorageException if the disk has failed
      */
     LogSlice read(long offset, int maxBytes, LogPosition limit, boolean atLeastOneBatch);
+
+    /** Returns the known damage behind the log's start, in the order of its offsets. */
+    List<LogDamage> damage();
+
+    /**
+     * Has a range checked in which a reader has found an invalid batch. Never blocks.
+     *
+     * @param toOffset the last offset to check
+     * @return completes when {@link #damage} has the result, or when the check was not possible
+     */
+    CompletableFuture<Void> suspect(long fromOffset, long toOffset);
 
     /** Finds the first record below {@code limitOffset} with at least this timestamp. May read from disk. */
     Optional<TimestampedOffset> firstAtOrAfter(long timestampMs, long limitOffset);

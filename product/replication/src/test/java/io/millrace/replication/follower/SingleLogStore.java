@@ -2,6 +2,7 @@ package io.millrace.replication.follower;
 
 import io.millrace.storage.AlterLogDirs;
 import io.millrace.storage.CleanerConfig;
+import io.millrace.storage.LogChecks;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.PartitionLog;
@@ -48,6 +49,11 @@ public record SingleLogStore(PartitionLog log) implements LogStore {
     @Override
     public AlterLogDirs moves() {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public LogChecks checks() {
+        throw new UnsupportedOperationException("fake logs have no files");
     }
 
     @Override

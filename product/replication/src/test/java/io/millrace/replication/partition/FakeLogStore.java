@@ -2,6 +2,7 @@ package io.millrace.replication.partition;
 
 import io.millrace.storage.AlterLogDirs;
 import io.millrace.storage.CleanerConfig;
+import io.millrace.storage.LogChecks;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.PartitionLog;
@@ -69,6 +70,11 @@ public final class FakeLogStore implements LogStore {
     @Override
     public AlterLogDirs moves() {
         throw new UnsupportedOperationException("fake logs have no directories");
+    }
+
+    @Override
+    public LogChecks checks() {
+        throw new UnsupportedOperationException("fake logs have no files");
     }
 
     @Override

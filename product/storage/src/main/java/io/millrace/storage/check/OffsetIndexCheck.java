@@ -43,6 +43,11 @@ final class OffsetIndexCheck {
         }
     }
 
+    /** Returns the offset of the next entry if it has this position, else -1. */
+    long offsetAt(int position) {
+        return hasEntry && position() == position ? offset() : -1;
+    }
+
     /** Skips the entries of a damaged batch. */
     void skipDamaged(int position) throws IOException {
         while (hasEntry && position() < position) {

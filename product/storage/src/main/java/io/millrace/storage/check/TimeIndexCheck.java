@@ -48,6 +48,10 @@ final class TimeIndexCheck {
         }
     }
 
+    boolean isNextEntry(long timestampMs, long offset) {
+        return hasEntry && timestampMs() == timestampMs && offset() == offset;
+    }
+
     /** Skips a damaged batch. The largest timestamp is unknown from here on, so the remaining entries are not checked. */
     void skipDamaged() {
         hasEntry = false;

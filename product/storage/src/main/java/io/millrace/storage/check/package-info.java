@@ -1,5 +1,5 @@
 /**
- * Checks the files of a log against each other, for {@code millrace log verify}. The checks read the batches in order, keep only their
+ * Checks the files of a log against each other, for {@code millrace log verify} and for a running broker. The checks read the batches in order, keep only their
  * position, and change nothing. They have no threads and no clock.
  *
  * <pre>
@@ -9,6 +9,8 @@
  * {@link io.millrace.storage.check.TimeIndexCheck}         timestamps in the time index
  * {@link io.millrace.storage.check.TransactionIndexCheck}  aborted transactions in the transaction index
  * {@link io.millrace.storage.check.RecordsCheck}           records against the headers of their batches
+ * {@link io.millrace.storage.check.DamageScan}             the ranges between intact batches, in a running broker
+ * {@link io.millrace.storage.check.IndexChecks}            the three indexes, in a running broker
  * </pre>
  */
 @NullMarked

@@ -106,7 +106,7 @@ public final class FoundLogs {
     }
 
     /** Returns the checkpoint's entry of a log. */
-    Checkpoint.Point point(TopicIdPartition log) {
+    public Checkpoint.Point point(TopicIdPartition log) {
         return points.getOrDefault(log, Checkpoint.NOTHING_KNOWN);
     }
 

@@ -14,6 +14,13 @@ public interface Disk {
     /** Opens an existing file for reading. */
     FileChannel openToRead(Path file) throws IOException;
 
+    /**
+     * Opens an existing file for reads that bypass the page cache, if the file system can. Only a {@link BlockReader} can read it.
+     */
+    default FileChannel openUncached(Path file) throws IOException {
+        return openToRead(file);
+    }
+
     /** Opens a file for writing and reading, at position 0. Creates it if it is missing. */
     FileChannel openToWrite(Path file) throws IOException;
 

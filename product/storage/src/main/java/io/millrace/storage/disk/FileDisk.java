@@ -35,6 +35,16 @@ public final class FileDisk implements Disk {
     }
 
     @Override
+    public FileChannel openUncached(Path file) throws IOException {
+        try {
+            return DirectReads.open(file);
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.trace("Cannot bypass the page cache for {}: {}", file, e.toString());
+            return openToRead(file);
+        }
+    }
+
+    @Override
     public FileChannel openToWrite(Path file) throws IOException {
         return FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
     }

@@ -18,6 +18,11 @@ public record PatientDisk(Disk disk) implements Disk {
     }
 
     @Override
+    public FileChannel openUncached(Path file) throws IOException {
+        return OsError.whenFilesCanBeOpened(() -> disk.openUncached(file));
+    }
+
+    @Override
     public FileChannel openToWrite(Path file) throws IOException {
         return OsError.whenFilesCanBeOpened(() -> disk.openToWrite(file));
     }

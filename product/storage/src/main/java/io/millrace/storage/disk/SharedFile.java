@@ -1,6 +1,7 @@
 package io.millrace.storage.disk;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -31,6 +32,21 @@ public final class SharedFile {
     public synchronized void rename(Path to) throws IOException {
         files.disk().rename(path, to);
         path = to;
+    }
+
+    /**
+     * Replaces the contents durably, and retires this file. Present readers keep the old contents.
+     *
+     * @return the file with the new contents
+     * @throws NoSuchFileException if the file is retired
+     */
+    public synchronized SharedFile replaceBy(ByteBuffer contents) throws IOException {
+        if (retired) {
+            throw new NoSuchFileException(path.toString(), null, "the file was deleted or replaced");
+        }
+        CheckedFile.replace(files.disk(), path, contents);
+        retire();
+        return files.file(path);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.millrace.storage.log;
 
+import io.millrace.storage.LogDamage;
 import io.millrace.storage.segment.Segment;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -98,5 +99,23 @@ public final class SegmentList {
             sum += segment.sizeInBytes();
         }
         return sum;
+    }
+
+    /** Returns the known damage that reaches an offset or lies behind it. */
+    public List<LogDamage> damageFrom(long offset) {
+        return Arrays.stream(segments)
+                .flatMap(segment -> segment.damage().ranges().stream())
+                .filter(range -> range.lastOffset() >= offset)
+                .toList();
+    }
+
+    /** Takes the damage of the segments that had the same files before the log was opened again, up to the log's end. */
+    public void takeDamageOf(SegmentList earlier, long logEnd) {
+        for (Segment old : earlier.segments) {
+            int index = floor(old.baseOffset());
+            if (index >= 0 && segments[index].baseOffset() == old.baseOffset()) {
+                segments[index].damage(old.damage().truncatedTo(segments[index].sizeInBytes(), logEnd));
+            }
+        }
     }
 }

@@ -14,16 +14,13 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -62,9 +59,7 @@ public final class Volume {
     private final AtomicLong lastTemporaryFailureMs = new AtomicLong();
 
     private final FlushTimes flushTimes = new FlushTimes();
-    private final LongAdder corruptBatches = new LongAdder();
-    private final Set<TopicPartition> corruptLogs = ConcurrentHashMap.newKeySet();
-
+    private volatile DamageReports damageReports = DamageReports.NONE;
     private volatile boolean shortOfSpace;
     private volatile long totalBytes;
     /** Free bytes above the reserve at the last check, less the bytes written since. */
@@ -214,26 +209,32 @@ public final class Volume {
         }
     }
 
-    /** Counts a corrupt batch that a reader found, and logs the first of each log. Returns its argument. */
-    public CorruptRecordException foundCorrupt(TopicPartition log, CorruptRecordException found) {
-        corruptBatches.increment();
-        if (corruptLogs.add(log)) {
-            LOG.error("The log of {} is corrupt and cannot be read beyond this batch: {}", log, found.getMessage());
+    public void reportDamageTo(DamageReports receiver) {
+        damageReports = receiver;
+    }
+
+    /** See {@link DamageReports#suspect}. */
+    public CompletableFuture<Void> suspect(
+            TopicIdPartition log, long fromOffset, long toOffset, DamageReports.Evidence evidence) {
+        return damageReports.suspect(log, fromOffset, toOffset, evidence);
+    }
+
+    /**
+     * Handles a failed read of a segment or its indexes, or an invalid batch in it. A check finds out whether that range is damaged, or the
+     * disk has failed.
+     *
+     * @param toOffset the last offset that the reader needed
+     */
+    public void failedToRead(TopicIdPartition log, long fromOffset, long toOffset, Exception cause) {
+        boolean isHarmless = cause instanceof NoSuchFileException
+                || (cause instanceof IOException failure && DiskFault.mayPass(failure));
+        if (!isHarmless) {
+            var _ = suspect(log, fromOffset, toOffset, DamageReports.Evidence.FAILED_READ);
         }
-        return found;
     }
 
     public FlushTimes flushTimes() {
         return flushTimes;
-    }
-
-    public long corruptBatches() {
-        return corruptBatches.sum();
-    }
-
-    public KafkaStorageException cannotRead(TopicPartition log, IOException cause) {
-        failedToRead(cause);
-        return new KafkaStorageException("cannot read the log of " + log, cause);
     }
 
     public KafkaStorageException offline() {

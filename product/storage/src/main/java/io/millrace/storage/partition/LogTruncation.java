@@ -7,6 +7,7 @@ import io.millrace.storage.disk.Disk;
 import io.millrace.storage.log.Checkpoint.Point;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.PartitionMetadata;
+import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.maintenance.MaintenanceTask;
 import io.millrace.storage.recovery.LogTruncationFiles;
@@ -87,9 +88,14 @@ public final class LogTruncation {
 
     private CompletableFuture<SegmentedLog> truncate(SegmentedLog before) {
         Volume volume = before.volume();
+        SegmentList segments = before.state().segments();
         return before.settle()
                 .thenComposeAsync(nothing -> truncateFiles(before), volume.helpers())
-                .thenApplyAsync(point -> reopen(before, point), volume.helpers());
+                .thenApplyAsync(point -> reopen(before, point), volume.helpers())
+                .thenApply(after -> {
+                    after.state().segments().takeDamageOf(segments, after.end().offset());
+                    return after;
+                });
     }
 
     private CompletableFuture<Point> truncateFiles(SegmentedLog before) {

@@ -3,6 +3,7 @@ package io.millrace.storage.partition;
 import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogDamage;
 import io.millrace.storage.LogListener;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogProducer;
@@ -10,6 +11,8 @@ import io.millrace.storage.LogSlice;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.append.AppendTask;
 import io.millrace.storage.append.LogQuery;
+import io.millrace.storage.log.DamageReports;
+import io.millrace.storage.log.LogState;
 import io.millrace.storage.verification.Verifications;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -246,6 +249,17 @@ public final class RelocatableLog implements PartitionLog {
     @Override
     public LogSlice read(long offset, int maxBytes, LogPosition limit, boolean atLeastOneBatch) {
         return read(seen -> seen.log.read(offset, maxBytes, seen.current(limit), atLeastOneBatch));
+    }
+
+    @Override
+    public List<LogDamage> damage() {
+        LogState state = location.log.state();
+        return state.segments().damageFrom(state.startOffset());
+    }
+
+    @Override
+    public CompletableFuture<Void> suspect(long fromOffset, long toOffset) {
+        return location.log.volume().suspect(partition(), fromOffset, toOffset, DamageReports.Evidence.FAILED_READ);
     }
 
     @Override

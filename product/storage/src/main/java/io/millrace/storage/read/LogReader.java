@@ -1,14 +1,17 @@
 package io.millrace.storage.read;
 
+import io.millrace.storage.LogDamage;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.disk.SharedFile;
+import io.millrace.storage.log.DamageReports;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentDamage;
 import io.millrace.storage.segment.TransactionIndex;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -24,6 +27,7 @@ public final class LogReader {
     private final Volume volume;
     private final LogState state;
     private final ReadHints hints = new ReadHints();
+    private final RepeatedReads repeatedReads = new RepeatedReads();
 
     public LogReader(Volume volume, LogState state) {
         this.volume = volume;
@@ -38,18 +42,27 @@ public final class LogReader {
             SegmentList seen = state.segments();
             checkInRange(offset);
             try {
-                return offset >= limit.offset() || (!atLeastOneBatch && tooManyFilesInUse())
+                LogSlice slice = offset >= limit.offset() || (!atLeastOneBatch && tooManyFilesInUse())
                         ? LogSlice.empty()
                         : find(seen, offset, maxBytes, locate(seen, limit), atLeastOneBatch);
-            } catch (CorruptRecordException e) {
-                throw volume.foundCorrupt(state.partition().topicPartition(), e);
+                checkIfRepeated(offset, slice);
+                return slice;
             } catch (NoSuchFileException e) {
                 if (seen.equals(state.segments())) {
-                    throw failed(e);
+                    throw cannotRead(state, e);
                 }
             } catch (IOException e) {
-                throw failed(e);
+                throw cannotRead(state, e);
             }
+        }
+    }
+
+    private void checkIfRepeated(long offset, LogSlice slice) {
+        if (slice.isEmpty()) {
+            repeatedReads.forgetReadsBefore(offset);
+        } else if (repeatedReads.repeats(offset, slice.upperOffset(), volume.nowMs())) {
+            var _ = volume.suspect(
+                    state.partition(), offset, slice.upperOffset() - 1, DamageReports.Evidence.REPEATED_READ);
         }
     }
 
@@ -66,8 +79,9 @@ public final class LogReader {
         }
     }
 
-    private KafkaStorageException failed(IOException e) {
-        return volume.cannotRead(state.partition().topicPartition(), e);
+    static KafkaStorageException cannotRead(LogState state, IOException cause) {
+        return new KafkaStorageException(
+                "cannot read the log of " + state.partition().topicPartition(), cause);
     }
 
     private LogSlice find(SegmentList segments, long offset, int maxBytes, LogPosition limit, boolean atLeastOneBatch)
@@ -75,16 +89,37 @@ public final class LogReader {
         ReadHints.Hint hint = hints.find(offset);
         for (int i = Math.max(0, segments.floor(offset)); i < segments.size(); i++) {
             Segment segment = segments.get(i);
-            int end = endIn(segment, limit);
-            int from = hint != null && hint.segment() == segment ? hint.position() : segment.positionOf(offset, end);
-            if (from >= 0 && from < end) {
-                long upperOffset = i + 1 < segments.size()
-                        ? Math.min(limit.offset(), segments.get(i + 1).baseOffset())
-                        : limit.offset();
-                return slice(segment, from, end, maxBytes, limit, upperOffset, atLeastOneBatch);
+            LogPosition intact = limitBeforeDamage(segment, offset, limit);
+            int end = endIn(segment, intact);
+            long upperOffset = Math.min(intact.offset(), segments.endOf(i, intact.offset()));
+            try {
+                int from =
+                        hint != null && hint.segment() == segment ? hint.position() : segment.positionOf(offset, end);
+                if (from >= 0 && from < end) {
+                    return slice(segment, offset, from, maxBytes, intact, upperOffset, atLeastOneBatch);
+                }
+            } catch (IOException | CorruptRecordException e) {
+                volume.failedToRead(state.partition(), offset, Math.max(offset, upperOffset - 1), e);
+                throw e;
             }
         }
         return LogSlice.empty();
+    }
+
+    /**
+     * Returns the start of the next damage in a segment if it is before the limit, else the limit.
+     *
+     * @throws CorruptRecordException if the segment has no intact record between the offset and that damage
+     */
+    private static LogPosition limitBeforeDamage(Segment segment, long offset, LogPosition limit) {
+        LogDamage next = segment.damage().reaching(offset);
+        if (next == null || next.firstOffset() >= limit.offset()) {
+            return limit;
+        }
+        if (next.firstOffset() <= offset || next.position() == 0) {
+            throw SegmentDamage.error(next);
+        }
+        return new LogPosition(next.firstOffset(), segment.baseOffset(), next.position());
     }
 
     /** Returns the position up to which a segment may be read. */
@@ -101,14 +136,15 @@ public final class LogReader {
     /** @param upperOffset all records that may be read from the segment are before this offset */
     private LogSlice slice(
             Segment segment,
+            long offset,
             int from,
-            int end,
             int maxBytes,
             LogPosition limit,
             long upperOffset,
             boolean atLeastOneBatch)
             throws IOException {
         int max = Math.max(0, maxBytes);
+        int end = endIn(segment, limit);
         int to = end;
         long nextOffset = segment.baseOffset() == limit.segmentBaseOffset() ? limit.offset() : -1;
         if (end - from > max) {
@@ -129,13 +165,14 @@ public final class LogReader {
         }
         SharedFile file = segment.log();
         FileChannel channel = file.acquire();
+        long upper = nextOffset >= 0 ? nextOffset : upperOffset;
         return new LogSlice(
                 channel,
                 from,
                 to - from,
-                nextOffset >= 0 ? nextOffset : upperOffset,
+                upper,
                 file::release,
-                volume::failedToRead);
+                failure -> volume.failedToRead(state.partition(), offset, upper - 1, failure));
     }
 
     /** See {@link PartitionLog#abortedTransactions}. */
@@ -146,10 +183,22 @@ public final class LogReader {
                 return abortedTransactions(seen, from, to);
             } catch (NoSuchFileException e) {
                 if (seen.equals(state.segments())) {
-                    throw failed(e);
+                    throw cannotRead(state, e);
                 }
             } catch (IOException e) {
-                throw failed(e);
+                suspectTransactionIndexes(seen, from, e);
+                throw cannotRead(state, e);
+            }
+        }
+    }
+
+    /** Has the first segment checked whose transaction index cannot be read. */
+    private void suspectTransactionIndexes(SegmentList segments, long from, IOException cause) {
+        for (int i = Math.max(0, segments.floor(from)); i < segments.size(); i++) {
+            if (!segments.get(i).transactions().isReadable()) {
+                long endOffset = segments.endOf(i, state.end().offset());
+                volume.failedToRead(state.partition(), segments.get(i).baseOffset(), endOffset - 1, cause);
+                return;
             }
         }
     }
@@ -191,7 +240,7 @@ public final class LogReader {
         try {
             return locate(state.segments(), limit.offset());
         } catch (IOException e) {
-            throw failed(e);
+            throw cannotRead(state, e);
         }
     }
 
@@ -202,9 +251,15 @@ public final class LogReader {
         }
         Segment segment = segments.get(i);
         ReadHints.Hint hint = hints.find(offset);
-        int position = hint != null && hint.segment() == segment
-                ? hint.position()
-                : segment.positionOf(offset, segment.sizeInBytes());
+        int position;
+        try {
+            position = hint != null && hint.segment() == segment
+                    ? hint.position()
+                    : segment.positionOf(offset, segment.sizeInBytes());
+        } catch (IOException | CorruptRecordException e) {
+            volume.failedToRead(state.partition(), offset, offset, e);
+            throw e;
+        }
         return new LogPosition(offset, segment.baseOffset(), position >= 0 ? position : segment.sizeInBytes());
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.storage.read;
 
 import io.millrace.protocol.records.RecordStream;
+import io.millrace.storage.LogDamage;
 import io.millrace.storage.PartitionLog.TimestampedOffset;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.SegmentList;
@@ -8,12 +9,12 @@ import io.millrace.storage.log.Volume;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.Segment.FoundBatch;
+import io.millrace.storage.segment.SegmentDamage;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.CorruptRecordException;
-import org.apache.kafka.common.errors.KafkaStorageException;
 
 /** Finds records by timestamp. Time indexes lead to the batch, whose records are then read. Safe for any thread. */
 public final class TimestampLookup {
@@ -46,37 +47,60 @@ public final class TimestampLookup {
             SegmentList seen = state.segments();
             try {
                 return search.in(seen);
-            } catch (CorruptRecordException e) {
-                throw volume.foundCorrupt(state.partition().topicPartition(), e);
             } catch (NoSuchFileException e) {
                 if (seen.equals(state.segments())) {
-                    throw failed(e);
+                    throw LogReader.cannotRead(state, e);
                 }
             } catch (IOException e) {
-                throw failed(e);
+                throw LogReader.cannotRead(state, e);
             }
         }
     }
 
-    private KafkaStorageException failed(IOException e) {
-        return volume.cannotRead(state.partition().topicPartition(), e);
+    /** A search in one segment. */
+    private interface SegmentSearch {
+        Optional<TimestampedOffset> in(Segment segment) throws IOException;
+    }
+
+    /** Searches a segment, and has it checked if that fails. */
+    private Optional<TimestampedOffset> search(SegmentList segments, int index, SegmentSearch search)
+            throws IOException {
+        Segment segment = segments.get(index);
+        try {
+            return search.in(segment);
+        } catch (IOException | CorruptRecordException e) {
+            long endOffset = segments.endOf(index, state.end().offset());
+            volume.failedToRead(state.partition(), segment.baseOffset(), endOffset - 1, e);
+            throw e;
+        }
     }
 
     private Optional<TimestampedOffset> firstAtOrAfter(SegmentList segments, long timestampMs, long limitOffset)
             throws IOException {
         long start = state.startOffset();
-        for (Segment segment : segments.all()) {
-            if (segment.baseOffset() >= limitOffset) {
-                break;
-            }
-            if (segment.maxTimestampMs() >= timestampMs) {
-                Optional<TimestampedOffset> found = firstIn(segment, timestampMs, start);
-                if (found.isPresent()) {
-                    return found.filter(record -> record.offset() < limitOffset);
-                }
+        for (int i = 0; i < segments.size() && segments.get(i).baseOffset() < limitOffset; i++) {
+            Optional<TimestampedOffset> found = search(
+                    segments,
+                    i,
+                    segment -> segment.maxTimestampMs() >= timestampMs
+                            ? firstIn(segment, timestampMs, start)
+                            : Optional.empty());
+            if (found.isPresent()) {
+                requireIntactBefore(segments, found.get().offset(), start);
+                return found.filter(record -> record.offset() < limitOffset);
             }
         }
+        requireIntactBefore(segments, limitOffset, start);
         return Optional.empty();
+    }
+
+    /** If damage ends directly before the result, the damaged records may have the timestamp, and a consumer would skip them. */
+    private static void requireIntactBefore(SegmentList segments, long offset, long start) {
+        int index = offset > start ? segments.floor(offset - 1) : -1;
+        LogDamage before = index < 0 ? null : segments.get(index).damage().reaching(offset - 1);
+        if (before != null && before.contains(offset - 1)) {
+            throw SegmentDamage.error(before);
+        }
     }
 
     private static Optional<TimestampedOffset> firstIn(Segment segment, long timestampMs, long start)
@@ -99,11 +123,14 @@ public final class TimestampLookup {
         long start = state.startOffset();
         Optional<TimestampedOffset> best = Optional.empty();
         for (int i = 0; i < segments.size() && segments.get(i).baseOffset() < limitOffset; i++) {
-            Segment segment = segments.get(i);
-            if (best.isPresent() && segment.maxTimestampMs() <= best.get().timestampMs()) {
-                continue;
-            }
-            Optional<TimestampedOffset> found = latestIn(segment, start, limitOffset);
+            Optional<TimestampedOffset> before = best;
+            Optional<TimestampedOffset> found = search(
+                    segments,
+                    i,
+                    segment -> before.isPresent()
+                                    && segment.maxTimestampMs() <= before.get().timestampMs()
+                            ? Optional.empty()
+                            : latestIn(segment, start, limitOffset));
             if (found.isPresent()
                     && (best.isEmpty() || found.get().timestampMs() > best.get().timestampMs())) {
                 best = found;

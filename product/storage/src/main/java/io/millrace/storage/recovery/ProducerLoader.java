@@ -4,6 +4,7 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.disk.CheckedFile;
 import io.millrace.storage.disk.Disk;
+import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.UnstableTransactions;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.producer.ProducerSnapshot;
@@ -17,10 +18,13 @@ import io.millrace.storage.segment.TransactionIndex;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,6 +87,46 @@ public final class ProducerLoader {
             loader.replay(loader.readNewestSnapshot(older, first), Long.MAX_VALUE);
             CheckedFile.replace(disk, snapshot, ProducerSnapshot.write(loader.producers));
         }
+    }
+
+    /**
+     * Replaces the transaction index of a finished segment of an open log, from a producer snapshot and the batches behind it.
+     *
+     * @throws CorruptRecordException if one of these batches is damaged
+     */
+    public static void rebuildTransactionIndex(Volume volume, LogState log, Segment segment) throws IOException {
+        List<Segment> segments = log.segments().all();
+        ProducerStates producers =
+                new ProducerStates(volume.config().producers().perLogMax());
+        ProducerLoader loader = new ProducerLoader(volume, log.path(), segments, Long.MAX_VALUE, producers);
+        long first = Math.min(segments.getFirst().baseOffset(), segment.baseOffset());
+        long from = loader.readNewestSnapshot(
+                snapshots(volume.disk().list(log.path())).subSet(first, true, segment.baseOffset(), true), first);
+        List<AbortedTransaction> aborted = new ArrayList<>();
+        for (int i = 0; i < segments.size() && segments.get(i).baseOffset() <= segment.baseOffset(); i++) {
+            if (loader.endOf(i) > from) {
+                aborted = loader.abortedIn(segments.get(i), from);
+            }
+        }
+        segment.transactions().replace(aborted);
+    }
+
+    private List<AbortedTransaction> abortedIn(Segment segment, long from) throws IOException {
+        return segment.log().using(channel -> {
+            List<AbortedTransaction> aborted = new ArrayList<>();
+            BatchCursor cursor = new BatchCursor(channel, 0, segment.sizeInBytes(), BatchCursor.SCAN_BYTES);
+            while (cursor.next() && cursor.hasValidChecksum()) {
+                AbortedTransaction transaction = cursor.baseOffset() >= from ? apply(cursor) : null;
+                if (transaction != null) {
+                    aborted.add(transaction);
+                }
+            }
+            if (cursor.position() < segment.sizeInBytes()) {
+                throw new CorruptRecordException("a transaction index cannot be rebuilt while the batch at position "
+                        + cursor.position() + " of " + segment.log().path() + " is damaged");
+            }
+            return aborted;
+        });
     }
 
     /** Returns the offsets of the snapshots among a log's files. */
@@ -206,20 +250,22 @@ public final class ProducerLoader {
             throws IOException {
         BatchCursor cursor = new BatchCursor(channel, position, segment.sizeInBytes(), BatchCursor.SCAN_BYTES);
         while (cursor.next()) {
-            if (cursor.baseOffset() >= from) {
-                boolean needsRecord = RecordBatchFormat.isControl(cursor.header(), cursor.headerIndex());
-                TransactionChange change = needsRecord
-                        ? producers.apply(cursor.batch(), 0, volume.nowMs())
-                        : producers.apply(cursor.header(), cursor.headerIndex(), volume.nowMs());
-                producers.confirmChanges();
-                if (change instanceof TransactionChange.Ended ended
-                        && !ended.committed()
-                        && ended.lastOffset() >= indexFrom) {
-                    segment.transactions().add(disk, aborted(ended));
-                }
+            AbortedTransaction aborted = cursor.baseOffset() >= from ? apply(cursor) : null;
+            if (aborted != null && aborted.lastOffset() >= indexFrom) {
+                segment.transactions().add(disk, aborted);
             }
         }
         return cursor;
+    }
+
+    /** Applies a batch to the producers. Returns the transaction that it aborts. */
+    private @Nullable AbortedTransaction apply(BatchCursor batch) throws IOException {
+        boolean needsRecord = RecordBatchFormat.isControl(batch.header(), batch.headerIndex());
+        TransactionChange change = needsRecord
+                ? producers.apply(batch.batch(), 0, volume.nowMs())
+                : producers.apply(batch.header(), batch.headerIndex(), volume.nowMs());
+        producers.confirmChanges();
+        return change instanceof TransactionChange.Ended ended && !ended.committed() ? aborted(ended) : null;
     }
 
     public static AbortedTransaction aborted(TransactionChange.Ended ended) {

@@ -6,6 +6,7 @@ import io.millrace.protocol.records.LoadedBatch;
 import io.millrace.protocol.records.RecordMemory;
 import io.millrace.protocol.records.RecordMemory.Lease;
 import io.millrace.protocol.records.RecordStream;
+import io.millrace.storage.LogDamage;
 import io.millrace.storage.disk.FileRangeInput;
 import io.millrace.storage.disk.Reads;
 import java.io.IOException;
@@ -28,6 +29,11 @@ public final class BatchCursor {
 
     private final FileChannel channel;
     private final int limit;
+    private final SegmentDamage skipped;
+
+    /** The limit, or the start of the next damage. */
+    private int readLimit;
+
     private ByteBuffer chunk;
     private int chunkStart;
     private int position;
@@ -35,7 +41,14 @@ public final class BatchCursor {
     private long nextOffset;
 
     public BatchCursor(FileChannel channel, int from, int limit, int chunkBytes) {
+        this(channel, from, limit, chunkBytes, SegmentDamage.NONE);
+    }
+
+    /** Makes a cursor that continues behind damaged ranges, and reads no byte of them. */
+    BatchCursor(FileChannel channel, int from, int limit, int chunkBytes, SegmentDamage skipped) {
         this.channel = channel;
+        this.skipped = skipped;
+        this.readLimit = skipped.isEmpty() ? limit : Math.min(from, limit);
         this.limit = limit;
         this.chunk = ByteBuffer.allocate(
                         Math.max(RecordBatchFormat.HEADER_SIZE, Math.min(chunkBytes, Math.max(0, limit - from))))
@@ -48,7 +61,10 @@ public final class BatchCursor {
     public boolean next() throws IOException {
         position += size;
         size = 0;
-        if (limit - position < RecordBatchFormat.HEADER_SIZE || !load(RecordBatchFormat.HEADER_SIZE)) {
+        if (position >= readLimit && position < limit) {
+            skipDamage();
+        }
+        if (readLimit - position < RecordBatchFormat.HEADER_SIZE || !load(RecordBatchFormat.HEADER_SIZE)) {
             return false;
         }
         int bytes = RecordBatchFormat.sizeInBytes(chunk, at());
@@ -60,6 +76,16 @@ public final class BatchCursor {
         return true;
     }
 
+    private void skipDamage() {
+        LogDamage next = skipped.behind(position);
+        while (next != null && next.position() <= position) {
+            position = next.endPosition();
+            next = skipped.behind(position);
+        }
+        position = Math.min(position, limit);
+        readLimit = next == null ? limit : Math.min(limit, next.position());
+    }
+
     /** Whether the cursor has reached its limit. If {@link #next} returned false before, the bytes there are not a valid batch. */
     public boolean hasReachedLimit() {
         return endPosition() >= limit;
@@ -68,7 +94,7 @@ public final class BatchCursor {
     private boolean isValid(int bytes) {
         return RecordBatchFormat.magic(chunk, at()) == RecordBatchFormat.MAGIC_V2
                 && bytes >= RecordBatchFormat.HEADER_SIZE
-                && bytes <= limit - position
+                && bytes <= readLimit - position
                 && RecordBatchFormat.baseOffset(chunk, at()) >= nextOffset
                 && RecordBatchFormat.lastOffsetDelta(chunk, at()) >= 0;
     }
@@ -81,7 +107,7 @@ public final class BatchCursor {
         if (chunk.capacity() < bytes) {
             chunk = ByteBuffer.allocate(bytes);
         }
-        chunk.clear().limit(Math.min(chunk.capacity(), limit - position));
+        chunk.clear().limit(Math.min(chunk.capacity(), readLimit - position));
         chunkStart = position;
         Reads.fully(channel, chunk, chunkStart);
         chunk.flip();

@@ -10,4 +10,8 @@ final class CorruptIndexException extends IOException {
     CorruptIndexException(Path file) {
         super("The index " + file + " does not match its segment");
     }
+
+    CorruptIndexException(Path file, IOException cause) {
+        super("The index " + file + " cannot be read: " + cause.getMessage(), cause);
+    }
 }

@@ -35,11 +35,12 @@ public final class EntryCursor implements AutoCloseable {
 
     /** Opens a file with its present size. A missing file has no entries. */
     public static EntryCursor open(Disk disk, Path file, int entrySize) throws IOException {
-        if (!disk.exists(file)) {
-            return new EntryCursor(null, entrySize, 0);
-        }
-        FileChannel channel = disk.openToRead(file);
-        return new EntryCursor(channel, entrySize, channel.size());
+        return of(disk.exists(file) ? disk.openToRead(file) : null, entrySize);
+    }
+
+    /** Takes over an open file with its present size. Without a file there are no entries. */
+    public static EntryCursor of(@Nullable FileChannel channel, int entrySize) throws IOException {
+        return new EntryCursor(channel, entrySize, channel == null ? 0 : channel.size());
     }
 
     /** Number of bytes behind the last complete entry. */

@@ -1,6 +1,7 @@
 package io.millrace.storage.segment;
 
 import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.Reads;
 import io.millrace.storage.disk.SharedFile;
 import java.io.IOException;
@@ -247,7 +248,13 @@ final class IndexFile {
 
     private ByteBuffer read(FileChannel channel, int first, int count) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(count * entrySize);
-        if (!Reads.fully(channel, bytes, (long) first * entrySize)) {
+        boolean complete;
+        try {
+            complete = Reads.fully(channel, bytes, (long) first * entrySize);
+        } catch (IOException e) {
+            throw DiskFault.mayPass(e) ? e : new CorruptIndexException(file.path(), e);
+        }
+        if (!complete) {
             throw new CorruptIndexException(file.path());
         }
         return bytes.flip();

@@ -65,6 +65,14 @@ final class RebuildableIndexes {
         }
     }
 
+    /** Rebuilds the files of a finished segment. For an active one it only drops the copy in memory. */
+    void rebuild(Segment segment) throws IOException {
+        substitute = null;
+        if (segment.isSealed()) {
+            rebuild(segment, indexes);
+        }
+    }
+
     private synchronized SegmentIndexes rebuild(Segment segment, SegmentIndexes damaged) throws IOException {
         if (indexes != damaged) {
             return indexes;
@@ -89,8 +97,8 @@ final class RebuildableIndexes {
         SegmentIndexes fresh = new SegmentIndexes(files, segment.directory(), segment.baseOffset());
         fresh.startEmpty();
         return segment.log().using(channel -> {
-            BatchCursor cursor = new BatchCursor(channel, 0, segment.sizeInBytes(), BatchCursor.SCAN_BYTES);
-            while (cursor.next()) {
+            BatchCursor cursor = segment.batches(channel, 0, segment.sizeInBytes(), BatchCursor.SCAN_BYTES);
+            while (cursor.next() && cursor.lastOffset() - segment.baseOffset() <= Integer.MAX_VALUE) {
                 fresh.add(
                         cursor.position(),
                         cursor.sizeInBytes(),

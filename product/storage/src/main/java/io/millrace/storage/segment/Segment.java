@@ -5,6 +5,7 @@ import io.millrace.storage.disk.SharedFile;
 import io.millrace.storage.segment.SegmentIndexes.OffsetEntry;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -39,6 +40,7 @@ public final class Segment {
     private volatile boolean latestProven;
     private volatile int size;
     private volatile boolean sealed;
+    private volatile SegmentDamage damage = SegmentDamage.NONE;
     private final boolean cleaned;
 
     /** @param sealed whether the segment is finished: nothing more is written to it */
@@ -116,6 +118,46 @@ public final class Segment {
         return cleaned;
     }
 
+    /** The ranges that a check has found damaged. Lookups skip them. */
+    public SegmentDamage damage() {
+        return damage;
+    }
+
+    public void damage(SegmentDamage known) {
+        damage = known;
+    }
+
+    /** Returns a cursor over the batches outside of the known damage. */
+    public BatchCursor batches(FileChannel channel, int from, int limit, int chunkBytes) {
+        return new BatchCursor(channel, from, limit, chunkBytes, damage);
+    }
+
+    /** Rebuilds the offset index and the time index from the batches. */
+    public void rebuildIndexes() throws IOException {
+        indexes.rebuild(this);
+    }
+
+    /** Rebuilds indexes that a lookup has rebuilt before the damage was known, so that they end there. */
+    public void rebuildIndexesAroundDamage() throws IOException {
+        if (indexes.isRebuilt() || !sealed) {
+            rebuildIndexes();
+        }
+    }
+
+    /** An entry of the offset index, which may be wrong. */
+    public record IndexedBatch(int position, long lastOffset) {}
+
+    /** Returns the last entry before an offset. Null if there is none, or if the index is damaged. Rebuilds nothing. */
+    @Nullable
+    public IndexedBatch indexedBatchBefore(long offset) throws IOException {
+        try {
+            OffsetEntry entry = indexes.current().floorByOffset(offset - 1);
+            return entry == null ? null : new IndexedBatch(entry.position(), entry.lastOffset());
+        } catch (CorruptIndexException | NoSuchFileException e) {
+            return null;
+        }
+    }
+
     void resizeTo(int bytes) {
         size = bytes;
     }
@@ -175,7 +217,7 @@ public final class Segment {
      */
     public void retire() {
         log.retire();
-        transactions.file().retire();
+        transactions.retire();
         indexes.retire();
     }
 
@@ -195,8 +237,8 @@ public final class Segment {
     private int firstBatchReaching(long offset, int limit, @Nullable OffsetEntry entry, FileChannel channel)
             throws IOException {
         int from = entry == null ? 0 : entry.position();
-        BatchCursor cursor = new BatchCursor(channel, from, limit, BatchCursor.LOOKUP_BYTES);
-        if (entry != null) {
+        BatchCursor cursor = batches(channel, from, limit, BatchCursor.LOOKUP_BYTES);
+        if (entry != null && !damage.hasPosition(from)) {
             requireMatch(entry, cursor);
             if (cursor.lastOffset() >= offset) {
                 return cursor.position();
@@ -302,7 +344,7 @@ public final class Segment {
 
     /** Requires that the batch of a time index entry has its timestamp. Ignores the entry of a batch that is not written yet. */
     private void requireMatch(MaxTimestamp entry, SegmentIndexes index) throws IOException {
-        if (entry.offset() < 0) {
+        if (entry.offset() < 0 || damage.hasOffset(entry.offset())) {
             return;
         }
         OffsetEntry start = index.floorByOffset(entry.offset());
@@ -336,7 +378,7 @@ public final class Segment {
 
     private Optional<FoundBatch> scanToTimestamp(long timestampMs, int from, int limit, FileChannel channel)
             throws IOException {
-        BatchCursor cursor = new BatchCursor(channel, from, limit, BatchCursor.LOOKUP_BYTES);
+        BatchCursor cursor = batches(channel, from, limit, BatchCursor.LOOKUP_BYTES);
         while (cursor.next()) {
             if (cursor.maxTimestamp() >= timestampMs) {
                 return Optional.of(foundBatch(cursor));
@@ -350,7 +392,7 @@ public final class Segment {
     public Optional<FoundBatch> batchWithMaxTimestamp(int from, int limit) throws IOException {
         return log.using(channel -> {
             FoundBatch best = null;
-            BatchCursor cursor = new BatchCursor(channel, from, limit, BatchCursor.SCAN_BYTES);
+            BatchCursor cursor = batches(channel, from, limit, BatchCursor.SCAN_BYTES);
             while (cursor.next()) {
                 if (best == null || cursor.maxTimestamp() > best.maxTimestampMs()) {
                     best = foundBatch(cursor);
@@ -368,7 +410,7 @@ public final class Segment {
     /** Largest timestamp of the first batch in ms, -1 if there is none. */
     public long firstTimestampMs() throws IOException {
         return log.using(channel -> {
-            BatchCursor cursor = new BatchCursor(channel, 0, size, 0);
+            BatchCursor cursor = batches(channel, 0, size, 0);
             return cursor.next() ? cursor.maxTimestamp() : NONE;
         });
     }
@@ -432,7 +474,7 @@ public final class Segment {
         int from = start == null ? 0 : start.position();
         long found = log.using(channel -> {
             long max = NONE;
-            BatchCursor cursor = new BatchCursor(channel, from, end, BatchCursor.LOOKUP_BYTES);
+            BatchCursor cursor = batches(channel, from, end, BatchCursor.LOOKUP_BYTES);
             while (cursor.next()) {
                 max = Math.max(max, cursor.maxTimestamp());
             }

@@ -1,6 +1,7 @@
 package io.millrace.storage.segment;
 
 import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.Reads;
 import io.millrace.storage.disk.SharedFile;
 import java.io.IOException;
@@ -33,7 +34,7 @@ public final class TransactionIndex {
     private static final int ENTRY = 34;
     private static final int CHUNK_ENTRIES = 240;
 
-    private final SharedFile file;
+    private volatile SharedFile file;
     private volatile int entries;
     private volatile @Nullable FileChannel channel;
     private volatile boolean dirty;
@@ -58,11 +59,22 @@ public final class TransactionIndex {
         }
         long size = disk.size(file.path());
         entries = (int) (size / ENTRY);
-        if (size % ENTRY == 0 && isValid()) {
+        if (size % ENTRY == 0 && isReadableAndValid()) {
             return true;
         }
         entries = 0;
         return false;
+    }
+
+    private boolean isReadableAndValid() throws IOException {
+        try {
+            return isValid();
+        } catch (IOException e) {
+            if (DiskFault.mayPass(e)) {
+                throw e;
+            }
+            return false; // if the disk has failed, so will the rebuild
+        }
     }
 
     private boolean isValid() throws IOException {
@@ -111,6 +123,19 @@ public final class TransactionIndex {
         }
         dirty = true;
         entries = before + 1;
+    }
+
+    /** Replaces all entries of a finished segment's index. A concurrent reader can fail, or still get the old entries. */
+    public synchronized void replace(List<AbortedTransaction> all) throws IOException {
+        ByteBuffer contents = ByteBuffer.allocate(all.size() * ENTRY);
+        all.forEach(transaction -> contents.put(bytes(transaction)));
+        file = file.replaceBy(contents.flip());
+        entries = all.size();
+    }
+
+    /** Closes the file when its last reader is done. It is not replaced after this call. */
+    synchronized void retire() {
+        file.retire();
     }
 
     int entries() {
@@ -185,6 +210,18 @@ public final class TransactionIndex {
             }
         }
         return false;
+    }
+
+    /** Whether all entries can be read. */
+    public boolean isReadable() {
+        try {
+            for (int from = 0; from < entries; from += CHUNK_ENTRIES) {
+                read(from);
+            }
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Returns all entries. */

@@ -3,12 +3,14 @@ package io.millrace.storage.store;
 import io.millrace.storage.AlterLogDirs;
 import io.millrace.storage.CleanerConfig;
 import io.millrace.storage.FlushTimes;
+import io.millrace.storage.LogChecks;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.compact.LogCleaner;
+import io.millrace.storage.damage.CheckRunner;
 import io.millrace.storage.directory.LogDirDescription;
 import io.millrace.storage.directory.LogDirResolver;
 import io.millrace.storage.directory.LogDirectory;
@@ -53,6 +55,7 @@ public final class DiskLogStore implements LogStore {
     private final RetentionSweep retention;
     private final LogCleaner cleaner;
     private final ProducerEviction producerEviction;
+    private final CheckRunner checker;
     private volatile Consumer<Path> onOffline = path -> {};
 
     private DiskLogStore(LogStoreConfig config, Workers workers, OpenFiles openFiles, OpenLogDirs directories) {
@@ -67,6 +70,8 @@ public final class DiskLogStore implements LogStore {
         this.retention = new RetentionSweep(directories, logs, config);
         this.cleaner = new LogCleaner(config.cleaner(), logs::all, workers);
         this.producerEviction = new ProducerEviction(config.producers());
+        this.checker = new CheckRunner(directories, logs, config, workers.blocking());
+        directories.all().forEach(directory -> directory.volume().reportDamageTo(checker));
     }
 
     /** Opens a store without earlier runs. */
@@ -167,10 +172,13 @@ public final class DiskLogStore implements LogStore {
     }
 
     @Override
+    public LogChecks checks() {
+        return checker;
+    }
+
+    @Override
     public long corruptBatches() {
-        return directories.all().stream()
-                .mapToLong(directory -> directory.volume().corruptBatches())
-                .sum();
+        return checker.foundRanges();
     }
 
     @Override
@@ -198,7 +206,7 @@ public final class DiskLogStore implements LogStore {
         directories.all().forEach(directory -> directory.volume().expireProducersAfter(idleMs));
     }
 
-    /** Checks the free space, deletes files that are due, continues moves, and evicts producers above their budget. */
+    /** Checks the free space, deletes files that are due, continues moves and checks, and evicts producers above their budget. */
     public void tick() {
         for (LogDirectory directory : directories.all()) {
             directory.volume().checkSpace();
@@ -206,6 +214,7 @@ public final class DiskLogStore implements LogStore {
         }
         requests.continueMoves();
         moves.wakeAll();
+        checker.tick();
         producerEviction.run(logs.all(), config.clock().millis());
     }
 
@@ -245,6 +254,7 @@ public final class DiskLogStore implements LogStore {
     @Override
     public void close() {
         workers.close();
+        checker.stop();
         List<LogDirMove> stopped = moves.stop();
         cleaner.stop();
         directories.all().forEach(LogDirectory::stopAppending);
@@ -254,6 +264,7 @@ public final class DiskLogStore implements LogStore {
         LogDirMoves.closeFiles(stopped);
         directories.all().forEach(LogDirectory::stopMaintenance);
         workers.awaitTasks(); // a truncation may be opening its log again
+        checker.close();
         directories.all().forEach(LogDirectory::close);
         openFiles.close();
     }

@@ -1,0 +1,167 @@
+package io.millrace.storage.check;
+
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.storage.LogDamage;
+import io.millrace.storage.disk.BlockReader;
+import io.millrace.storage.segment.BatchCursor;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Iterates over the intact batches of a segment, and collects the damaged ranges between them. Base offset and leader epoch lie outside the
+ * checksum, so they are compared with the neighbouring batches, the indexes and the log's epochs. A gap between the offsets of two batches is no
+ * damage: compaction, replication of a compacted log and imports leave gaps. Used by one thread.
+ */
+public final class DamageScan {
+    /** Further damage extends the last range. */
+    private static final int RANGES_MAX = 1024;
+
+    private final BlockReader file;
+    private final SegmentBounds bounds;
+    private final Predicate<BatchCursor> contradictsIndexes;
+    private final int limit;
+    private final BatchSearch search;
+    private final List<LogDamage> found = new ArrayList<>();
+    private BatchCursor batch;
+    private int position;
+    private long nextOffset;
+    private int previousEpoch = -1;
+
+    /** The position of a batch whose offset conflicts with the previous one, if either of them can be wrong. */
+    private int doubtful = -1;
+
+    /**
+     * Starts at a batch, or at the end.
+     *
+     * @param nextOffset the offset behind the batches before that position
+     * @param contradictsIndexes whether the indexes prove that a batch had another offset
+     */
+    public DamageScan(
+            BlockReader file,
+            SegmentBounds bounds,
+            int position,
+            long nextOffset,
+            Predicate<BatchCursor> contradictsIndexes) {
+        this.file = file;
+        this.bounds = bounds;
+        this.contradictsIndexes = contradictsIndexes;
+        this.limit = (int) Math.min(bounds.size(), file.size());
+        this.search = new BatchSearch(file, limit, bounds.endOffset());
+        this.position = position;
+        this.nextOffset = nextOffset;
+        this.batch = new BatchCursor(file, position, limit, BatchCursor.SCAN_BYTES);
+    }
+
+    /** Moves to the next intact batch. Returns false at the end of the segment, and must not be called again then. */
+    public boolean next() throws IOException {
+        int from = position;
+        LogDamage.Cause first = null;
+        while (position < limit) {
+            LogDamage.Cause cause = examine();
+            if (cause == null) {
+                add(from, position, batch.baseOffset(), first);
+                position = batch.endPosition();
+                nextOffset = batch.lastOffset() + 1;
+                previousEpoch = batch.leaderEpoch();
+                return true;
+            }
+            first = first == null ? cause : first;
+            position = search.behind(position, nextOffset);
+            batch = new BatchCursor(file, position, limit, BatchCursor.SCAN_BYTES);
+        }
+        boolean isMissing = limit < bounds.size() || (first == null && !bounds.mayEndWithGap());
+        position = bounds.size();
+        add(from, position, bounds.endOffset(), isMissing ? LogDamage.Cause.MISSING : first);
+        nextOffset = bounds.endOffset();
+        return false;
+    }
+
+    /** The present batch. */
+    public BatchCursor batch() {
+        return batch;
+    }
+
+    /** The position up to which the segment is checked. */
+    public int position() {
+        return position;
+    }
+
+    /** The offset up to which the segment is checked. */
+    public long nextOffset() {
+        return nextOffset;
+    }
+
+    /** The damage before {@link #position}. */
+    public List<LogDamage> found() {
+        return List.copyOf(found);
+    }
+
+    public boolean hasFound() {
+        return !found.isEmpty();
+    }
+
+    /** Adds the range before an intact batch, unless it has no offsets: no reader needs such bytes. */
+    private void add(int from, int to, long followingOffset, LogDamage.@Nullable Cause cause) {
+        if (cause == null || followingOffset <= nextOffset) {
+            return;
+        }
+        LogDamage last = found.size() == RANGES_MAX ? found.removeLast() : null;
+        found.add(new LogDamage(
+                bounds.baseOffset(),
+                last == null ? from : last.position(),
+                to,
+                last == null ? nextOffset : last.firstOffset(),
+                followingOffset - 1,
+                file.isUnreadable(from, to) ? LogDamage.Cause.UNREADABLE : cause));
+    }
+
+    private LogDamage.@Nullable Cause examine() throws IOException {
+        if (!batch.next()) {
+            return LogDamage.Cause.HEADER;
+        }
+        if (!batch.hasValidChecksum() || file.isUnreadable(position, batch.endPosition())) {
+            return LogDamage.Cause.CHECKSUM;
+        }
+        return position != doubtful && hasRightOffset() && hasRightEpoch() ? null : LogDamage.Cause.HEADER;
+    }
+
+    private boolean hasRightOffset() throws IOException {
+        long base = batch.baseOffset();
+        long count = batch.lastOffset() - base + 1;
+        if (base < nextOffset || base > bounds.endOffset() - count) {
+            return false;
+        }
+        if (base == nextOffset) {
+            return true;
+        }
+        ByteBuffer following = search.headerAt(batch.endPosition());
+        long followingBase = following == null ? bounds.endOffset() : RecordBatchFormat.baseOffset(following, 0);
+        // If this batch cannot fit before the following one, that one is wrong.
+        if (followingBase < base + count
+                && followingBase >= nextOffset + count
+                && search.hasBatchAt(batch.endPosition())) {
+            doubtful = followingBase == nextOffset + count ? -1 : batch.endPosition();
+            return false;
+        }
+        return !contradictsIndexes.test(batch);
+    }
+
+    /** The log's epochs have only those that rise. So several batches in a row with a lower epoch were written that way. */
+    private boolean hasRightEpoch() throws IOException {
+        int written = batch.leaderEpoch();
+        int known = bounds.epochs().epochAt(batch.baseOffset()).orElse(written);
+        if (written == known || written == RecordBatch.NO_PARTITION_LEADER_EPOCH) {
+            return true;
+        }
+        ByteBuffer following = search.headerAt(batch.endPosition());
+        boolean continuesRun = written == previousEpoch
+                && bounds.epochs().epochAt(nextOffset - 1).orElse(written) != written;
+        return written < known
+                && (continuesRun || (following != null && RecordBatchFormat.leaderEpoch(following, 0) == written));
+    }
+}

@@ -1,0 +1,12 @@
+package io.millrace.storage.check;
+
+import io.millrace.storage.log.LeaderEpochs;
+
+/**
+ * The facts about a segment that its batches must agree with.
+ *
+ * @param size bytes of its batches
+ * @param endOffset the base offset of the next segment, or the end of the log
+ * @param mayEndWithGap whether the offsets before the end offset may have no batch, as after compaction
+ */
+public record SegmentBounds(long baseOffset, int size, long endOffset, boolean mayEndWithGap, LeaderEpochs epochs) {}

@@ -112,20 +112,16 @@ public final class LogSlice implements TransferableRecords {
     }
 
     /**
-     * Reads the slice into the page cache, so that sending it does not wait for a disk. A failure is reported when the slice is
-     * sent.
+     * Reads the slice into the page cache unless it is there, so that sending it does not wait for a disk.
+     *
+     * @return false if it was read, and that has failed or shown a damaged batch
      */
-    public void load() {
-        if (isEmpty() || cachedBytes(size) == size) {
-            return;
-        }
-        ByteBuffer part = ByteBuffer.allocate(Math.min(size, LOAD_BYTES));
+    public boolean load() {
         try {
-            for (int at = 0; at < size && copyTo(part.clear(), at) > 0; at += part.position()) {
-                // the data is only needed in the page cache
-            }
+            return isEmpty() || cachedBytes(size) == size || new SliceCheck(this, LOAD_BYTES).isIntactBefore(size);
         } catch (IOException e) {
             LOG.debug("Cannot read {} bytes at {}", size, position, e);
+            return false;
         }
     }
 
@@ -163,7 +159,7 @@ public final class LogSlice implements TransferableRecords {
         }
     }
 
-    /** Reports to the log directory that the file could not be read while the slice was sent. */
+    /** Reports that the slice could not be read or has a damaged batch, so that its place is checked. */
     public void failedToRead(IOException failure) {
         onFailure.accept(failure);
     }

@@ -63,7 +63,7 @@ final class ShardLogReader {
         return end;
     }
 
-    /** Reads at least one whole batch, starting at this offset, into the given buffer or a larger one. */
+    /** Reads at least one whole and intact batch, starting at this offset, into the given buffer or a larger one. */
     private ByteBuffer read(PartitionLog log, long offset, LogPosition end, ByteBuffer buffer) throws IOException {
         LogSlice slice = log.read(offset, chunkBytes, end, true);
         try {
@@ -72,9 +72,11 @@ final class ShardLogReader {
                     : ByteBuffer.allocate(slice.sizeInBytes());
             chunk.limit(slice.sizeInBytes());
             int copied = slice.isEmpty() ? 0 : slice.copyTo(chunk, 0);
-            chunk.position(0).limit(wholeBatches(chunk, copied));
+            chunk.position(0).limit(intactBatches(chunk, copied));
             if (!chunk.hasRemaining()) {
-                throw new IOException("There is no complete record batch");
+                IOException failure = new IOException("The record batch is incomplete or damaged");
+                slice.failedToRead(failure);
+                throw failure;
             }
             return chunk;
         } finally {
@@ -82,11 +84,13 @@ final class ShardLogReader {
         }
     }
 
-    private static int wholeBatches(ByteBuffer chunk, int bytes) {
+    private static int intactBatches(ByteBuffer chunk, int bytes) {
         int batchStart = 0;
         while (bytes - batchStart >= RecordBatchFormat.HEADER_SIZE) {
             int size = RecordBatchFormat.sizeInBytes(chunk, batchStart);
-            if (size < RecordBatchFormat.HEADER_SIZE || size > bytes - batchStart) {
+            if (size < RecordBatchFormat.HEADER_SIZE
+                    || size > bytes - batchStart
+                    || RecordBatchFormat.computeCrc(chunk, batchStart) != RecordBatchFormat.crc(chunk, batchStart)) {
                 break;
             }
             batchStart += size;

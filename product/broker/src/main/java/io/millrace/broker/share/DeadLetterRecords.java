@@ -8,6 +8,7 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.records.LoadedBatch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogSlice;
+import io.millrace.storage.SliceCheck;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ record DeadLetterRecords(String groupId, String topic, Partition partition, Dead
     /** Says why a letter lacks key, value and headers of its record. */
     private static final String OMITTED_HEADER = "millrace.copy.omitted";
 
+    private static final int CHECK_BYTES = 32 << 10;
     private static final String DELETED = "The record has been deleted from its topic.";
     private static final String TOO_LARGE = "The record does not fit into a batch of the dead-letter topic."
             + " Raise its max.message.bytes, and the heap to eight times that.";
@@ -84,6 +86,9 @@ record DeadLetterRecords(String groupId, String topic, Partition partition, Dead
         if (slice.sizeInBytes() < RecordBatchFormat.HEADER_SIZE) {
             omit(batches, batches.nextOffset(), DELETED);
             return;
+        }
+        if (!new SliceCheck(slice, CHECK_BYTES).isIntactBefore(1)) {
+            throw new IOException("The batch at offset " + batches.nextOffset() + " does not match its checksum");
         }
         ByteBuffer header = read(slice, RecordBatchFormat.HEADER_SIZE);
         int size = RecordBatchFormat.sizeInBytes(header, 0);

@@ -7,6 +7,7 @@ import io.millrace.protocol.records.LoadedBatch;
 import io.millrace.protocol.records.RecordStream;
 import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.LogSlice;
+import io.millrace.storage.SliceCheck;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -18,10 +19,11 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The whole record batches of a log slice. Reads their headers only, unless a batch has offsets without a record. */
+/** The whole record batches of a log slice. Reads their headers, and the rest of a batch when a member is to get it. */
 record SliceBatches(LogSlice slice, List<Batch> batches) {
     private static final Logger LOG = LoggerFactory.getLogger(SliceBatches.class);
     private static final int BUFFER_BYTES = 4096;
+    private static final int CHECK_BYTES = 32 << 10;
     /** More than a group can lock in a partition. The rest of a batch is split by a later fetch. */
     private static final int RUNS_MAX = 20_000;
 
@@ -92,11 +94,26 @@ record SliceBatches(LogSlice slice, List<Batch> batches) {
      *
      * @param firstOffset the first offset of interest
      * @param aborted records that no member may get
+     * @return the batches before the first damaged one. A consumer would reject that, and its records would never be delivered again
+     * @throws CorruptRecordException if the first batch is damaged
      */
     Iterable<ReadBatch> deliverable(long firstOffset, List<AbortedRecords> aborted) {
+        SliceCheck check = new SliceCheck(slice, CHECK_BYTES);
+        if (!batches.isEmpty() && !isIntact(check, batches.getFirst())) {
+            throw new CorruptRecordException("The batch at offset " + firstOffset + " does not match its checksum");
+        }
         return () -> batches.stream()
+                .takeWhile(batch -> isIntact(check, batch))
                 .flatMap(batch -> parts(batch, firstOffset, aborted).stream())
                 .iterator();
+    }
+
+    private static boolean isIntact(SliceCheck check, Batch batch) {
+        try {
+            return check.isIntactBefore(batch.position() + batch.size());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private List<ReadBatch> parts(Batch batch, long firstOffset, List<AbortedRecords> aborted) {

@@ -123,7 +123,8 @@ final class CleanerRun {
         if (cleanable.cleanableBytes() == 0) {
             throw new CleaningStoppedException("nothing can be compacted yet");
         }
-        List<AbortedTransaction> aborted = LogReader.abortedTransactions(range.segments(), 0, cleanable.cleanableTo());
+        List<AbortedTransaction> aborted = UnreadableLogException.reading(
+                0, () -> LogReader.abortedTransactions(range.segments(), 0, cleanable.cleanableTo()));
         KeyOffsets keys = keysFor(cleanable);
         scan.collectKeys(range.segments(), cleanable.firstDirtyOffset(), cleanable.cleanableTo(), aborted, keys);
         if (keys.latestOffset() < cleanable.firstDirtyOffset()) {
@@ -197,9 +198,11 @@ final class CleanerRun {
         try {
             for (Segment segment : group) {
                 bytesBefore += segment.sizeInBytes();
-                scan.scan(segment, 0, batch -> {
+                SegmentList segments = range.segments();
+                long endOffset = segments.endOf(segments.floor(segment.baseOffset()), Long.MAX_VALUE);
+                scan.scan(segment, 0, endOffset, batch -> {
                     int written = cleaned.sizeInBytes();
-                    present.rewriter.rewrite(batch, CleanerScan.verifiedHeader(batch, segment), cleaned);
+                    present.rewriter.rewrite(batch, CleanerScan.header(batch), cleaned);
                     throttle.used(cleaned.sizeInBytes() - written);
                     return true;
                 });

@@ -24,36 +24,54 @@ final class CleanerScan {
         boolean visit(BatchCursor batch) throws IOException;
     }
 
-    /** Visits the batches of a segment from an offset on. Returns false if the visitor needed no more. */
-    boolean scan(Segment segment, long from, Visitor visitor) throws IOException {
+    /**
+     * Visits the batches of a segment from an offset on. Returns false if the visitor needed no more. Verifies each batch first: a rewritten
+     * batch gets a new checksum, which would hide the damage.
+     *
+     * @param endOffset base offset of the next segment
+     */
+    boolean scan(Segment segment, long from, long endOffset, Visitor visitor) throws IOException {
+        if (!segment.damage().isEmpty()) {
+            throw new CleaningStoppedException("a segment is damaged");
+        }
         int size = segment.sizeInBytes();
-        int position = from <= segment.baseOffset() ? 0 : segment.positionOf(from, size);
+        int position = from <= segment.baseOffset()
+                ? 0
+                : UnreadableLogException.reading(from, () -> segment.positionOf(from, size));
         return position < 0
                 || segment.log().using(channel -> {
                     BatchCursor cursor = new BatchCursor(channel, position, size, BatchCursor.SCAN_BYTES);
-                    while (cursor.next()) {
+                    long next = Math.max(from, segment.baseOffset());
+                    long doubtfulFrom = next;
+                    while (UnreadableLogException.reading(doubtfulFrom, () -> nextIntact(cursor, segment, endOffset))) {
+                        // The offset of a batch may turn out wrong when the next one is read.
+                        doubtfulFrom = next;
+                        next = cursor.lastOffset() + 1;
                         if (!visitor.visit(cursor)) {
                             return false;
                         }
                         throttle.used(cursor.sizeInBytes());
                     }
-                    if (cursor.position() < size) {
-                        throw new CorruptRecordException("there is no valid batch at byte " + cursor.position() + " of "
-                                + segment.log().path());
-                    }
                     return true;
                 });
     }
 
-    /**
-     * Returns the header of a batch from position 0 on, or all of a control batch. Verifies the checksum: a rewritten batch gets a new one, which
-     * would hide the damage.
-     */
-    static ByteBuffer verifiedHeader(BatchCursor cursor, Segment segment) throws IOException {
-        if (!cursor.hasValidChecksum()) {
-            throw new CorruptRecordException("the checksum of the batch at byte " + cursor.position() + " of "
-                    + segment.log().path() + " is wrong");
+    private static boolean nextIntact(BatchCursor cursor, Segment segment, long endOffset) throws IOException {
+        boolean found = cursor.next();
+        boolean isValid = found
+                ? cursor.hasValidChecksum()
+                        && cursor.baseOffset() >= segment.baseOffset()
+                        && cursor.lastOffset() < endOffset
+                : cursor.hasReachedLimit();
+        if (!isValid) {
+            throw new CorruptRecordException("there is no valid batch at byte " + cursor.position() + " of "
+                    + segment.log().path());
         }
+        return found;
+    }
+
+    /** Returns the header of a batch from position 0 on, or all of a control batch. */
+    static ByteBuffer header(BatchCursor cursor) throws IOException {
         return RecordBatchFormat.isControl(cursor.header(), cursor.headerIndex())
                 ? cursor.batch()
                 : RecordBatchFormat.copyHeader(cursor.header(), cursor.headerIndex());
@@ -67,8 +85,8 @@ final class CleanerScan {
             Segment segment = segments.get(i);
             long end = segments.endOf(i, to);
             if (end > from
-                    && !scan(segment, from, batch -> {
-                        ByteBuffer header = verifiedHeader(batch, segment);
+                    && !scan(segment, from, segments.endOf(i, Long.MAX_VALUE), batch -> {
+                        ByteBuffer header = header(batch);
                         boolean hasKeys = !transactions.isObsolete(header) && !RecordBatchFormat.isControl(header, 0);
                         return addKeys(batch, hasKeys, from, keys);
                     })) {

@@ -19,6 +19,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -176,7 +177,8 @@ public final class LogCleaner {
                 || !volume.isOnline()
                 || inProgress.contains(id)
                 || failedNow.contains(id)
-                || uncleanable.contains(id)) {
+                || uncleanable.contains(id)
+                || !state.segments().damageFrom(state.startOffset()).isEmpty()) {
             return null;
         }
         CleanableRange range = CleanableRange.of(state, volume.cleanedOffsets().cleanedTo(id), volume.nowMs());
@@ -185,8 +187,9 @@ public final class LogCleaner {
             return cleanable.isDue(range.config().minDirtyRatio()) ? new Candidate(log, range, cleanable) : null;
         } catch (NoSuchFileException e) {
             return null; // a segment was deleted meanwhile
-        } catch (IOException e) {
-            failed(log, e);
+        } catch (IOException | CorruptRecordException e) {
+            failedNow.add(id);
+            failed(log, new UnreadableLogException(0, e));
             return null;
         }
     }
@@ -203,6 +206,7 @@ public final class LogCleaner {
         failedNow.add(id);
         if (cause instanceof CleaningStoppedException
                 || cause instanceof NoSuchFileException
+                || cause.getCause() instanceof NoSuchFileException
                 || ErrorMapping.cause(cause) instanceof ReplicaNotAvailableException // the log is paused
                 || log.state().refusal() != null) {
             LOG.debug("Cannot compact {} now", id, cause);
@@ -215,6 +219,11 @@ public final class LogCleaner {
     }
 
     private static void failed(SegmentedLog log, IOException cause) {
+        if (cause instanceof UnreadableLogException unreadable) {
+            LOG.warn("Cannot compact {} now: {}", log.partition(), cause.getMessage());
+            unreadable.report(log);
+            return;
+        }
         switch (DiskFault.of(cause)) {
             case DISK_FULL -> LOG.warn("There is not enough space to compact {}", log.partition());
             case TRANSIENT -> LOG.warn("Cannot compact {} now", log.partition(), cause);

@@ -1,5 +1,6 @@
 package io.millrace.storage.damage;
 
+import io.millrace.protocol.KeptTopicName;
 import io.millrace.storage.CheckProgress;
 import java.util.Comparator;
 import java.util.List;
@@ -32,12 +33,13 @@ final class CheckPass {
         this.context = context;
         this.logs = context.directories().all().stream()
                 .flatMap(directory -> directory.volume().assigned().values().stream())
+                .filter(log -> !KeptTopicName.matches(log.topic()))
                 .filter(included.and(log -> from == null || ORDER.compare(log, from.log()) >= 0))
                 .distinct()
                 .sorted(ORDER)
                 .toList();
         this.fromOffset = from != null && logs.contains(from.log()) ? from.offset() : 0;
-        this.before = new CheckProgress(logs.size(), 0, 0, 0, 0, "");
+        this.before = new CheckProgress(logs.size(), 0, 0, 0, 0, 0, "");
         this.progress = before;
     }
 
@@ -66,6 +68,7 @@ final class CheckPass {
                 logs.size(),
                 before.finishedLogs() + (present.isFinished() ? 1 : 0),
                 before.bytes() + present.bytes(),
+                before.damagedRanges() + present.damagedRanges(),
                 before.rebuiltIndexes() + present.rebuiltIndexes(),
                 before.failedLogs() + (failure.isPresent() ? 1 : 0),
                 before.failedLogs() > 0 ? before.firstFailure() : failure.orElse(""));

@@ -17,9 +17,11 @@ import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentDamage;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.TopicIdPartition;
@@ -56,6 +58,9 @@ final class LogScan {
     private @Nullable String failure;
     private long bytes;
     private int rebuiltIndexes;
+
+    /** The first offsets of the damaged ranges. A segment may be scanned twice. */
+    private final Set<Long> damagedFrom = new HashSet<>();
 
     /** The log as the scan of a segment has found it. Without an open log, the state is from its files. */
     private record Target(
@@ -103,6 +108,10 @@ final class LogScan {
 
     long bytes() {
         return bytes;
+    }
+
+    int damagedRanges() {
+        return damagedFrom.size();
     }
 
     int rebuiltIndexes() {
@@ -305,7 +314,11 @@ final class LogScan {
         SegmentDamage before = scanned.damage();
         // A cached read cannot show that the disk is intact.
         SegmentDamage now = reads == ScanReads.UNCACHED ? scan.confirmed(before) : before.with(scan.found());
+        scan.found().forEach(range -> damagedFrom.add(range.firstOffset()));
         if (now.equals(before)) {
+            if (!now.isEmpty()) {
+                context.damaged().refresh(partition); // recovery records damage without reporting it
+            }
             return true;
         }
         if (DiskFailure.isBroad(context, log, now)) {

@@ -1,5 +1,7 @@
 package io.millrace.storage.damage;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** A bounded queue of ranges to check. A range that waits already is not added again. Any thread adds, one thread at a time takes steps. */
 final class RangeChecks {
     private static final int WAITING_MAX = 4096;
+    private static final int RUNNING_MAX = 4;
 
     private final CheckContext context;
     private final boolean endsAtDamage;
@@ -19,7 +22,8 @@ final class RangeChecks {
     /** In the order of their arrival. Guarded by this. */
     private final Map<Range, CompletableFuture<Void>> waiting = new LinkedHashMap<>();
 
-    private @Nullable Running running;
+    /** They take turns, so that a long range does not delay the others. */
+    private final Deque<Running> running = new ArrayDeque<>();
 
     /** @param toOffset the last offset to check */
     record Range(TopicIdPartition log, long fromOffset, long toOffset, ScanReads reads) {}
@@ -57,18 +61,26 @@ final class RangeChecks {
 
     /** Takes a step, and returns its cost in bytes. Empty if there is nothing to do now. */
     OptionalLong step() {
-        Running present = running == null ? take() : running;
-        running = present;
-        if (present == null || present.scan.isWaiting()) {
+        Running added = running.size() < RUNNING_MAX ? take() : null;
+        if (added != null) {
+            running.addFirst(added);
+        }
+        Running present = running.stream()
+                .filter(each -> !each.scan.isWaiting())
+                .findFirst()
+                .orElse(null);
+        if (present == null) {
             return OptionalLong.empty();
         }
+        running.remove(present);
         long cost = present.scan.step();
         if (endsAtDamage && present.scan.hasFoundNew()) {
             present.scan.end(null);
         }
         if (present.scan.isFinished()) {
-            running = null;
             complete(present);
+        } else {
+            running.addLast(present);
         }
         return OptionalLong.of(cost);
     }
@@ -83,10 +95,13 @@ final class RangeChecks {
 
     /** Fails all checks. */
     void close() {
-        for (Running each = running == null ? take() : running; each != null; each = take()) {
+        for (Running each = take(); each != null; each = take()) {
+            running.add(each);
+        }
+        while (!running.isEmpty()) {
+            Running each = running.remove();
             each.scan.end("the log store is closed");
             complete(each);
         }
-        running = null;
     }
 }

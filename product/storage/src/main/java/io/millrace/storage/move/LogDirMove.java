@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
@@ -122,14 +123,21 @@ public final class LogDirMove {
             takeStep();
         } catch (NoSuchFileException e) {
             moves.rest(this); // a segment of the source was deleted meanwhile
-        } catch (CorruptFileException | RecordTooLargeException e) {
+        } catch (CorruptFileException | CorruptRecordException | RecordTooLargeException e) {
             LOG.error("Cannot move {} to {}", partition(), target.volume().path(), e);
+            suspectSource(e);
             cancelled = true;
             moves.put(this::step);
         } catch (IOException e) {
-            source.volume().failedToRead(e);
+            suspectSource(e);
             rest();
         }
+    }
+
+    /** Has the part of the source checked that is not copied yet. */
+    private void suspectSource(Exception cause) {
+        SegmentedLog copy = futureLog.log();
+        source.volume().failedToRead(partition(), copy == null ? 0 : copy.end().offset(), Long.MAX_VALUE, cause);
     }
 
     private void takeStep() throws IOException {
@@ -149,7 +157,7 @@ public final class LogDirMove {
     private MoveView view() throws IOException {
         SegmentedLog open = futureLog.log();
         boolean failed = hasFailedDirectory();
-        MoveView.Progress progress = open == null || failed
+        MoveView.Progress progress = open == null || failed || cancelled || ending
                 ? new MoveView.Progress(0, 0, 0, 0)
                 : new MoveView.Progress(
                         open.end().offset(),

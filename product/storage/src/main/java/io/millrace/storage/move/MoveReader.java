@@ -34,8 +34,8 @@ final class MoveReader {
         return segments.isEmpty() ? state.end().offset() : segments.get(0).baseOffset();
     }
 
-    /** A range of a segment that starts with a batch. */
-    private record Range(Segment segment, int from, int limit) {}
+    /** A range of a segment that starts with a batch. All its offsets are before the end offset. */
+    private record Range(Segment segment, int from, int limit, long endOffset) {}
 
     /** Returns the size of all batches from an offset on. */
     long bytesFrom(long offset) throws IOException {
@@ -56,8 +56,11 @@ final class MoveReader {
             Segment segment = segments.get(i);
             int limit = segment.sizeInBytes();
             int from = segment.positionOf(offset, limit);
+            if (segment.damage().reaching(offset) != null) { // the lookup may have skipped it
+                throw new CorruptFileException(segment.log().path(), "it has damaged records");
+            }
             if (from >= 0 && from < limit) {
-                return new Range(segment, from, limit);
+                return new Range(segment, from, limit, segments.endOf(i, Long.MAX_VALUE));
             }
         }
         return null;
@@ -95,22 +98,29 @@ final class MoveReader {
         }
     }
 
-    private static Batches read(Range range, long offset) throws IOException {
+    private Batches read(Range range, long offset) throws IOException {
         int to = range.limit;
+        long endOffset = range.endOffset;
         if (to - range.from > MAX_READ_BYTES) {
             SliceEnd end = range.segment.sliceEnd(range.from, MAX_READ_BYTES, range.limit, true);
             to = end.position();
+            endOffset = end.nextOffset() >= 0 ? end.nextOffset() : endOffset;
         }
         Lease memory = reserve(to - range.from);
         try {
-            return new Batches(read(range, ByteBuffer.allocate(to - range.from), offset), memory);
+            return new Batches(
+                    read(
+                            new Range(range.segment, range.from, to, endOffset),
+                            offset,
+                            ByteBuffer.allocate(to - range.from)),
+                    memory);
         } catch (IOException | RuntimeException failure) {
             memory.close();
             throw failure;
         }
     }
 
-    private static ByteBuffer read(Range range, ByteBuffer bytes, long offset) throws IOException {
+    private ByteBuffer read(Range range, long offset, ByteBuffer bytes) throws IOException {
         boolean complete = range.segment.log().using(channel -> Reads.fully(channel, bytes, range.from));
         if (!complete) {
             throw new CorruptFileException(range.segment.log().path(), "the file is shorter than the log");
@@ -120,7 +130,7 @@ final class MoveReader {
     }
 
     /** Verifies the batches, so that damage by the disk is not copied. */
-    private static void check(Range range, ByteBuffer bytes, long offset) throws IOException {
+    private void check(Range range, ByteBuffer bytes, long offset) throws IOException {
         long next = offset;
         int at = 0;
         while (at < bytes.limit()) {
@@ -129,6 +139,8 @@ final class MoveReader {
             if (size < RecordBatchFormat.HEADER_SIZE
                     || size > bytes.limit() - at
                     || RecordBatchFormat.baseOffset(bytes, at) < next
+                    || RecordBatchFormat.lastOffset(bytes, at) >= range.endOffset
+                    || hasUnknownEpoch(bytes, at)
                     || RecordBatchFormat.computeCrc(bytes, at) != RecordBatchFormat.crc(bytes, at)) {
                 throw new CorruptFileException(
                         range.segment.log().path(), "the batch is damaged at byte " + (range.from + at));
@@ -136,5 +148,13 @@ final class MoveReader {
             next = RecordBatchFormat.lastOffset(bytes, at) + 1;
             at += size;
         }
+    }
+
+    /** The future log takes its epochs from the batches, so it could not find this damage any more. */
+    private boolean hasUnknownEpoch(ByteBuffer bytes, int at) {
+        long offset = RecordBatchFormat.baseOffset(bytes, at);
+        int written = RecordBatchFormat.leaderEpoch(bytes, at);
+        return offset < state.end().offset()
+                && written > state.epochs().epochAt(offset).orElse(written);
     }
 }

@@ -154,7 +154,8 @@ public final class LogReader {
         }
         int intact = to > from ? segment.contiguousEnd(from, to, end) : to;
         if (intact < to) {
-            to = intact; // the next read starts at the damaged batch, and reports it
+            var _ = volume.suspect(state.partition(), offset, upperOffset - 1, DamageReports.Evidence.FAILED_READ);
+            to = intact;
             nextOffset = -1;
         }
         if (to <= from) {

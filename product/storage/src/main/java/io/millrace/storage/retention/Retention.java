@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,15 +29,18 @@ final class Retention {
         long start = state.startOffset();
         SegmentList segments = state.segments();
         List<RetentionRules.SegmentAge> ages = new ArrayList<>();
-        try {
-            for (int i = 0; i < segments.size(); i++) {
-                ages.add(age(log, segments.get(i), segments.endOf(i, state.end().offset())));
+        for (int i = 0; i < segments.size(); i++) {
+            long endOffset = segments.endOf(i, state.end().offset());
+            try {
+                ages.add(age(log, segments.get(i), endOffset));
+            } catch (NoSuchFileException e) {
+                return CompletableFuture.completedFuture(state.startOffset()); // a segment was deleted meanwhile
+            } catch (IOException | CorruptRecordException e) {
+                // Once the damage is known, the age is read around it.
+                log.volume().failedToRead(state.partition(), segments.get(i).baseOffset(), endOffset - 1, e);
+                return CompletableFuture.failedFuture(
+                        new KafkaStorageException("cannot read the age of a segment: " + e.getMessage(), e));
             }
-        } catch (NoSuchFileException e) {
-            return CompletableFuture.completedFuture(state.startOffset()); // a segment was deleted meanwhile
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(
-                    new KafkaStorageException(log.volume().failed(e).message(), e));
         }
         long newStart = RetentionRules.newStart(
                 ages, state.config(), start, durable.offset(), log.volume().nowMs());

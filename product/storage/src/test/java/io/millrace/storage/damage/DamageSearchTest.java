@@ -14,8 +14,10 @@ import io.millrace.storage.Batches;
 import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogDamage;
+import io.millrace.storage.LogSlice;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.SimStore;
+import io.millrace.storage.SliceCheck;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.disk.CheckedFile;
@@ -181,6 +183,21 @@ class DamageSearchTest {
         read(log, 8);
 
         assertThat(offsets(log.damage())).containsExactly("11-11");
+    }
+
+    @Test
+    void checksASliceThatIsReadFromTheDisk() throws Exception {
+        PartitionLog log = store.fill(0, 20);
+        store.flip(log, 11, 100, 0);
+        LogSlice slice = log.read(8, 1 << 20, log.end(), true);
+
+        SliceCheck check = new SliceCheck(slice, 100);
+        assertThat(check.isIntactBefore(3 * BATCH_BYTES)).isTrue();
+        assertThat(log.damage()).isEmpty();
+        assertThat(check.isIntactBefore(3 * BATCH_BYTES + 1)).isFalse();
+
+        assertThat(offsets(log.damage())).containsExactly("11-11");
+        slice.release();
     }
 
     @Test

@@ -344,6 +344,9 @@ class LogDirMoveTest {
                     .until(() -> store.store().directories().stream()
                             .allMatch(directory -> directory.copies().isEmpty()));
             assertThat(directoryOf(store)).isEqualTo(here);
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> !log.damage().isEmpty());
             appendMany(log, 50, 1);
             Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> names().equals(List.of("events-0")));
         }

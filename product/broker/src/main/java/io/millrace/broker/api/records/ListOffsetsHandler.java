@@ -1,6 +1,7 @@
 package io.millrace.broker.api.records;
 
 import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.DamagedReads;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
@@ -151,7 +152,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
                     && (requested.timestamp() == LATEST || (requested.timestamp() >= 0 && found.isEmpty()));
             return isUncertain ? error(requested, offsetNotAvailable(version)) : toResponse(version, requested, found);
         } catch (ApiException e) {
-            return error(requested, Errors.forException(e));
+            return error(requested, DamagedReads.error(partition, e));
         }
     }
 

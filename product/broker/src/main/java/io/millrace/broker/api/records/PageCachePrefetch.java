@@ -5,6 +5,7 @@ import io.millrace.storage.LogSlice;
 import io.millrace.storage.PartitionLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.ApiException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -12,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads old records into the page cache before a fetch sends them. The blocking pool does that, since a consumer that is
- * far behind must not block the event loop that it shares with other clients. Not thread-safe.
+ * far behind must not block the event loop that it shares with other clients. What it reads is compared with its checksums. Not thread-safe.
  */
 final class PageCachePrefetch {
     private static final Logger LOG = LoggerFactory.getLogger(PageCachePrefetch.class);
@@ -22,8 +23,10 @@ final class PageCachePrefetch {
 
     private final long nowNanos;
     private List<LogRange> ranges = List.of();
+    private CompletableFuture<Void> checked = CompletableFuture.completedFuture(null);
 
-    private record LogRange(Partition partition, FetchedPartition requested, long offset, int maxBytes) {}
+    private record LogRange(
+            Partition partition, PartitionLog log, FetchedPartition requested, long offset, int maxBytes) {}
 
     PageCachePrefetch(long nowNanos) {
         this.nowNanos = nowNanos;
@@ -43,22 +46,25 @@ final class PageCachePrefetch {
         if (ranges.isEmpty()) {
             ranges = new ArrayList<>();
         }
-        ranges.add(new LogRange(partition, requested, requested.fetchOffset(), requested.maxBytes()));
+        ranges.add(new LogRange(partition, log, requested, requested.fetchOffset(), requested.maxBytes()));
     }
 
     boolean isEmpty() {
         return ranges.isEmpty();
     }
 
-    /** @param maxBytes limit of the whole response */
-    void load(int maxBytes) {
+    /**
+     * Reads the ranges.
+     *
+     * @param maxBytes limit of the whole response
+     * @return completes when the logs know the damage that was found, so that the fetch does not send it
+     */
+    CompletableFuture<Void> load(int maxBytes) {
         int remainingBytes = maxBytes;
-        for (LogRange range : ranges) {
-            if (remainingBytes <= 0) {
-                return;
-            }
-            remainingBytes -= load(range, Math.min(remainingBytes, range.maxBytes));
+        for (int i = 0; i < ranges.size() && remainingBytes > 0; i++) {
+            remainingBytes -= load(ranges.get(i), Math.min(remainingBytes, ranges.get(i).maxBytes));
         }
+        return checked;
     }
 
     /** Looks at the slice and the bytes behind it, but only if the consumer has fetched a moment ago. */
@@ -76,8 +82,9 @@ final class PageCachePrefetch {
         try {
             LogSlice slice = range.partition.read(range.offset, maxBytes, range.partition.highWatermark(), true);
             try {
-                if (!slice.isEmpty() && !isCachedAhead(range, slice)) {
-                    slice.load();
+                if (!slice.isEmpty() && !isCachedAhead(range, slice) && !slice.load()) {
+                    checked =
+                            CompletableFuture.allOf(checked, range.log.suspect(range.offset, slice.upperOffset() - 1));
                 }
                 return slice.sizeInBytes();
             } finally {

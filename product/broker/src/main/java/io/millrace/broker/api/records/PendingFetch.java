@@ -1,5 +1,6 @@
 package io.millrace.broker.api.records;
 
+import io.millrace.broker.api.DamagedReads;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.replication.TopicReplicas;
 import io.millrace.replication.partition.Partition;
@@ -39,6 +40,7 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
     private List<FetchResult> results = List.of();
     private long bytesRead;
     private boolean hasError;
+    private boolean awaitsRepair;
     private boolean mustRespondNow;
     private long deadlineNanos;
     private @Nullable Future<?> timer;
@@ -75,8 +77,7 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
             readOrWait(partitions);
         } else {
             runOn(context.blocking(), () -> {
-                prefetch.load(maxBytes);
-                runOn(context.eventLoop(), () -> readOrWait(partitions));
+                var _ = prefetch.load(maxBytes).thenRun(() -> runOn(context.eventLoop(), () -> readOrWait(partitions)));
             });
         }
     }
@@ -97,6 +98,7 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
     private void read(List<FetchedPartition> partitions, boolean isFirstRead) {
         bytesRead = 0;
         hasError = false;
+        awaitsRepair = false;
         mustRespondNow = false;
         results = new ArrayList<>(partitions.size());
         for (FetchedPartition requested : partitions) {
@@ -141,6 +143,13 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
         int maxBytesLeft = (int) Math.min(requested.maxBytes(), maxBytes - bytesRead);
         PartitionData result =
                 reader.read(partition, requested, fetcher, limit, maxBytesLeft, bytesRead == 0, isFirstRead);
+        if (result.errorCode() == Errors.CORRUPT_MESSAGE.code()
+                && fetcher instanceof Fetcher.Consumer
+                && DamagedReads.mayBeRepaired(partition)) {
+            // The error does not end the wait, or the consumer would ask again without a pause.
+            awaitsRepair = true;
+            return new FetchResult(requested, result.setErrorCode(DamagedReads.RETRIED.code()), false);
+        }
         hasError |= result.errorCode() != Errors.NONE.code();
         mustRespondNow |= hasError || result.divergingEpoch().epoch() >= 0 || result.preferredReadReplica() >= 0;
         bytesRead += result.records().sizeInBytes();
@@ -156,7 +165,7 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
                 return true;
             }
         }
-        return results.size() < fetchContext.size();
+        return awaitsRepair || results.size() < fetchContext.size();
     }
 
     private void schedule() {

@@ -1,5 +1,6 @@
 package io.millrace.broker.api.share;
 
+import io.millrace.broker.api.DamagedReads;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.share.AcquiredRecords;
 import io.millrace.broker.share.ShareFetchWaiter;
@@ -19,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -144,11 +146,17 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
             if (recordsLeft <= 0 || bytesLeft <= 0) {
                 continue;
             }
-            AcquiredRecords acquired = sharePartition.acquire(
-                    member.memberId(),
-                    Math.min(bytesLeft, PARTITION_BYTES_MAX),
-                    (int) recordsLeft,
-                    request.shareAcquireMode() == RECORD_LIMIT_MODE);
+            AcquiredRecords acquired;
+            try {
+                acquired = sharePartition.acquire(
+                        member.memberId(),
+                        Math.min(bytesLeft, PARTITION_BYTES_MAX),
+                        (int) recordsLeft,
+                        request.shareAcquireMode() == RECORD_LIMIT_MODE);
+            } catch (CorruptRecordException damaged) {
+                response.failed(key, DamagedReads.error(partition, damaged));
+                continue;
+            }
             if (!acquired.isEmpty()) {
                 response.acquired(key, acquired);
                 recordsLeft -= acquired.count();

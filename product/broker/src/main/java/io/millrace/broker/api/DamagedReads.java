@@ -1,0 +1,29 @@
+package io.millrace.broker.api;
+
+import io.millrace.replication.partition.Partition;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Chooses the error for a client that needs damaged records. */
+public final class DamagedReads {
+    /**
+     * The error while a repair is possible. All clients retry it silently, and ask for the leader first. Some take KAFKA_STORAGE_ERROR as
+     * fatal.
+     */
+    public static final Errors RETRIED = Errors.NOT_LEADER_OR_FOLLOWER;
+
+    private DamagedReads() {}
+
+    /** Whether another replica may have the records. */
+    public static boolean mayBeRepaired(Partition partition) {
+        return partition.leaderAndEpoch().image().replicas().size() > 1;
+    }
+
+    /** Returns the error for a failed read. */
+    public static Errors error(Partition partition, ApiException failure) {
+        return failure instanceof CorruptRecordException && mayBeRepaired(partition)
+                ? RETRIED
+                : Errors.forException(failure);
+    }
+}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.DataLoss;
+import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataLog.Applied;
 import java.util.Collections;
@@ -34,6 +35,15 @@ final class ClusterInvariants {
         }
         assertThat(after.replicas()).as("replica index").isEqualTo(ReplicaIndex.of(after.topics()));
         checkDelta(before, applied);
+        after.repair()
+                .moves()
+                .forEach((topic, moves) -> assertThat(moves.keySet())
+                        .as("automatic moves end with their reassignments")
+                        .allMatch(index -> after.topic(topic)
+                                .orElseThrow()
+                                .partitions()
+                                .get(index)
+                                .isReassigning()));
     }
 
     private void check(ClusterImage before, MetadataCommand command, ClusterImage after, TopicImage topic, int index) {
@@ -117,7 +127,7 @@ final class ClusterInvariants {
     private static void checkCompletedReassignment(
             PartitionImage before, PartitionImage after, MetadataCommand command) {
         boolean isCompleted = before.isReassigning() && !after.isReassigning();
-        if (isCompleted && !(command instanceof AlterReassignments)) {
+        if (isCompleted && !(command instanceof AlterReassignments || command instanceof MoveReplicas)) {
             assertThat(after.inSync())
                     .as("replicas are only removed when all target replicas are in sync")
                     .containsAll(after.replicas());

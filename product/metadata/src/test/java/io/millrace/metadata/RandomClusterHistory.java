@@ -20,12 +20,17 @@ import io.millrace.metadata.MetadataCommand.ElectLeaders;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.MetadataCommand.InSyncReplica;
 import io.millrace.metadata.MetadataCommand.MarkDirectoriesOffline;
+import io.millrace.metadata.MetadataCommand.MoveReplicas;
+import io.millrace.metadata.MetadataCommand.PartitionMove;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
+import io.millrace.metadata.MetadataCommand.SetMaintenance;
 import io.millrace.metadata.MetadataCommand.TopicPartitions;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.command.CommandProcessor;
+import io.millrace.metadata.repair.AutomaticMove;
+import io.millrace.metadata.repair.MoveKind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -96,7 +101,7 @@ final class RandomClusterHistory {
     }
 
     private void step() {
-        switch (random.nextInt(20)) {
+        switch (random.nextInt(23)) {
             case 0 -> restart(random.nextInt(brokers));
             case 1, 2 -> changeState(random.nextInt(brokers));
             case 3 -> administerTopics();
@@ -106,6 +111,8 @@ final class RandomClusterHistory {
             case 8 -> reportDirectories();
             case 9, 10, 11, 12, 13 -> replicate();
             case 14, 15, 16 -> requestInSyncChange();
+            case 17, 18 -> moveAutomatically();
+            case 19 -> apply(new SetMaintenance(random.nextInt(brokers), random.nextInt(3) == 0, 5));
             default -> applyPendingChange();
         }
     }
@@ -231,6 +238,29 @@ final class RandomClusterHistory {
         int index = random.nextInt(topic.partitions().size());
         @Nullable List<Integer> target = random.nextInt(3) == 0 ? null : replicas(1 + random.nextInt(3));
         apply(new AlterReassignments(List.of(new ReplicaTarget(topic.name(), index, target)), random.nextInt(5) > 0));
+    }
+
+    /** Starts, changes, repeats or cancels a move, also with targets that no controller would choose. */
+    private void moveAutomatically() {
+        if (image.topics().isEmpty()) {
+            return;
+        }
+        TopicImage topic = topic();
+        int index = random.nextInt(topic.partitions().size());
+        PartitionImage partition = topic.partitions().get(index);
+        List<Integer> target = switch (random.nextInt(4)) {
+            case 0 ->
+                image.repair()
+                        .move(topic.id(), index)
+                        .map(AutomaticMove::original)
+                        .orElse(partition.replicas());
+            case 1 -> partition.targetReplicas();
+            default -> replicas(partition.targetReplicas().size());
+        };
+        apply(new MoveReplicas(
+                random.nextBoolean() ? MoveKind.REPAIR : MoveKind.BALANCE,
+                "testing",
+                List.of(new PartitionMove(topic.id(), index, partition.partitionEpoch(), target))));
     }
 
     private void elect() {

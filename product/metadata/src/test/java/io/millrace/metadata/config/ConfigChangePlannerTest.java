@@ -63,6 +63,15 @@ class ConfigChangePlannerTest {
     }
 
     @Test
+    void acceptsKeysOfTheControllerOnlyForAllBrokers() {
+        Op enable = op("auto.repair.enable", OpType.SET, "true");
+        assertThat(planner.incremental(image(Map.of()), ALL_BROKERS, List.of(enable))
+                        .set())
+                .containsKey(enable.name());
+        refused(BROKER, Errors.INVALID_REQUEST, enable);
+    }
+
+    @Test
     void checksClientMetricsSubscriptions() {
         ConfigResource subscription = new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "s");
         ConfigChange change = planner.incremental(

@@ -2,19 +2,29 @@ package io.millrace.replication.throttle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.PartitionImage.Reassignment;
 import io.millrace.metadata.PartitionImage.Recovery;
+import io.millrace.metadata.repair.AutomaticMove;
+import io.millrace.metadata.repair.MoveKind;
+import io.millrace.metadata.repair.RepairImage;
 import io.millrace.replication.ModelLog;
 import io.millrace.replication.VirtualTime;
 import io.millrace.replication.follower.SingleLogStore;
 import io.millrace.replication.partition.LeaderAndEpoch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.TopicSettings;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 class ReplicationThrottleTest {
@@ -41,6 +51,35 @@ class ReplicationThrottleTest {
                 .isNull();
         assertThat(throttle.atFollower(partition(List.of(1), Reassignment.NONE)))
                 .isNull();
+    }
+
+    @Test
+    void limitsAutomaticMovesToTheLowerRate() {
+        ReplicationThrottle throttle = new ReplicationThrottle();
+        Reassignment adding = new Reassignment(List.of(2), List.of());
+        Partition added = partition(List.of(1), adding);
+        throttle.limit(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 1_000);
+        assertThat(throttle.atFollower(added)).as("the reassignment of a user").isNull();
+
+        RepairImage repair =
+                RepairImage.EMPTY.withMove(new Uuid(1, 1), 0, new AutomaticMove(MoveKind.REPAIR, List.of(1)));
+        throttle.changed(ClusterImage.EMPTY.withRepair(repair), ImageDelta.EMPTY);
+        assertThat(throttle.atFollower(added)).isNotNull().matches(throttle::countsOnlyBacklog);
+        assertThat(throttle.atFollower(partition(List.of(1, 2), adding))).isNull();
+
+        throttle.limit(Long.MAX_VALUE, Long.MAX_VALUE, 500, 1_000);
+        assertThat(throttle.atFollower(added)).isNotNull().doesNotMatch(throttle::countsOnlyBacklog);
+    }
+
+    @Test
+    void countsOnlyFetchesThatReduceTheBacklog() {
+        CopyBacklog backlog = new CopyBacklog();
+        ByteBuffer twoRecords = MemoryRecords.withRecords(
+                        Compression.NONE, new SimpleRecord(new byte[1]), new SimpleRecord(new byte[1]))
+                .buffer();
+        assertThat(LongStream.of(100, 100, 101, 105, 105, 105)
+                        .mapToObj(highWatermark -> backlog.isReducedBy(twoRecords, highWatermark)))
+                .containsExactly(true, true, true, false, false, true);
     }
 
     @Test

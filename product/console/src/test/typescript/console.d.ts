@@ -36,7 +36,7 @@ interface Partition {
 interface TopicSetting { key: string; value: string | null; own: boolean; documentation: string | null }
 interface Group extends Lag { id: string; state: string; type: string; topics: string[] }
 interface Broker {
-  id: number; running: boolean; controller: boolean; cordoned: boolean; rack: string | null; addresses: string[];
+  id: number; running: boolean; controller: boolean; cordoned: boolean; maintenance: boolean; rack: string | null; addresses: string[];
   leaders: number; replicas: number; behind: number;
 }
 interface Disk {

@@ -53,6 +53,8 @@ class MainTest {
                 "cluster remove",
                 "cluster rebalance",
                 "cluster drain",
+                "cluster maintenance",
+                "cluster safe-to-stop",
                 "cluster recover",
                 "cluster upgrade",
                 "user",

@@ -77,6 +77,33 @@ class OperatorCommandsTest {
     }
 
     @Test
+    void doesNotWaitUntilASingleBrokerIsSafeToStop() {
+        assertThat(commands.run(ExitCode.FAILED, "cluster safe-to-stop 0 --wait --json"))
+                .contains(
+                        "\"safe\":false",
+                        "\"reason\":\"last_copy\",\"temporary\":false",
+                        "orders-0",
+                        "\"reason\":\"quorum\"");
+        assertThat(commands.run(ExitCode.NOT_FOUND, "cluster safe-to-stop 7 --wait"))
+                .contains("Broker 7 does not exist");
+    }
+
+    @Test
+    void showsMaintenanceUntilItEnds() {
+        assertThat(commands.run(ExitCode.NOT_FOUND, "cluster maintenance 7")).contains("Broker 7 does not exist");
+        assertThat(commands.run("cluster maintenance 0")).contains("in maintenance", "until another replica can");
+        try {
+            assertThat(commands.run("cluster status")).contains("Broker 0 is in maintenance since");
+            assertThat(commands.run("cluster status --json")).contains("\"maintenance\":[0]");
+            assertThat(commands.run("doctor")).contains("cluster maintenance 0 --end");
+        } finally {
+            commands.run("cluster maintenance 0 --end");
+        }
+        assertThat(commands.run("cluster status")).doesNotContain("maintenance");
+        assertThat(commands.run("cluster changes")).contains("maintenance started", "maintenance ended");
+    }
+
+    @Test
     void consumesUpToAnOffsetOrATime() {
         assertThat(commands.run("consume orders --from 1 --to 2 --format %o")).isEqualTo("1\n2\n");
         assertThat(commands.run("consume orders --format %o --to " + Instant.ofEpochMilli(FIRST_MS + 2_000)))

@@ -30,6 +30,7 @@ import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.local.LogDirIds;
 import io.millrace.monitoring.activity.ClusterActivity;
 import io.millrace.monitoring.api.ActivityHandler;
+import io.millrace.monitoring.api.MaintenanceHandler;
 import io.millrace.monitoring.lag.LeaderLogs;
 import io.millrace.monitoring.telemetry.PushedMetrics;
 import io.millrace.network.NetworkConfig;
@@ -404,8 +405,10 @@ final class BrokerStartup {
                 FeatureGate.before(handlers, metadata.log()::image),
                 metadata.log()::image,
                 settings.autoCreateTopics());
-        RequestDispatcher dispatcher =
-                new RequestDispatcher(ActivityHandler.before(guarded, activity, metadata.log()::image));
+        RequestDispatcher dispatcher = new RequestDispatcher(MaintenanceHandler.before(
+                ActivityHandler.before(guarded, activity, metadata.log()::image),
+                metadata.log(),
+                activity.local().history()));
         brokers.local().serve(dispatcher);
         network.server().serve(dispatcher);
         network.listeners().open(network.server());

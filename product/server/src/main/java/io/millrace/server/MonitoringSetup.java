@@ -61,7 +61,8 @@ final class MonitoringSetup {
                 network,
                 groups,
                 config.directories(),
-                new BrokerActivity.ProcessRows(this::state, () -> memory(memory))));
+                new BrokerActivity.ProcessRows(
+                        this::state, config.node().controller().replicas()::automation, () -> memory(memory))));
         local.start();
         this.activity = new ClusterActivity(local, requests, new ConsumerLag(leaders));
     }

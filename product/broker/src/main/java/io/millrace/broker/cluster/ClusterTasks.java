@@ -30,6 +30,7 @@ final class ClusterTasks implements AutoCloseable {
     private final ActiveController controller;
     private final BrokerHeartbeats heartbeats;
     private final ControllerTransfer transfer;
+    private final MaintenanceHandover handover;
     private final ScheduledThreadPoolExecutor timer;
     /** Measures the load, which would delay heartbeats. */
     private final BlockingPool background = new BlockingPool("cluster-load", 2);
@@ -49,6 +50,7 @@ final class ClusterTasks implements AutoCloseable {
         quorum.setControllerRequestHandler(
                 request -> ControllerRequestCodec.handle(tasks, controller::quorum, request));
         transfer = ControllerTransfer.of(brokerId, quorum.membership());
+        handover = new MaintenanceHandover(brokerId, transfer);
         heartbeats = new BrokerHeartbeats(
                 brokerId,
                 metadata,
@@ -94,6 +96,7 @@ final class ClusterTasks implements AutoCloseable {
                 members.values().forEach(this::updateAddress);
             }
             controller.tick(image, now);
+            handover.tick(image, now);
             heartbeats.tick(now, quorum.membership().leader());
             if (watch != null) {
                 watch.failed.tick(metadata.image());

@@ -18,6 +18,8 @@ import picocli.CommandLine.Command;
             ClusterAddCommand.class,
             ClusterKeyCommand.class,
             ClusterRebalanceCommand.class,
+            ClusterMaintenanceCommand.class,
+            ClusterSafeToStopCommand.class,
             ClusterDrainCommand.class,
             ClusterRemoveCommand.class,
             ClusterRecoverCommand.class,

@@ -5,7 +5,10 @@ import io.millrace.cli.cluster.ClusterDescription.QuorumRole;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
+import io.millrace.cli.report.ActivityClient;
 import io.millrace.migration.admin.SuperUsers;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
+import io.millrace.monitoring.activity.RepairRow;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -44,11 +47,22 @@ final class ClusterStatusCommand extends AdminCommand {
         List<Node> nodes = cluster.brokers().stream().map(Broker::node).toList();
         FeatureLevels levels = FeatureLevels.of(admin, nodes);
         Set<Integer> cordoned = cordoned(admin, nodes);
+        List<RepairRow> repairs = repairs(admin);
         if (json) {
-            printJson(toJson(cluster, levels, cordoned));
+            printJson(toJson(cluster, levels, cordoned, repairs));
         } else {
-            print(text(cluster, levels, cordoned) + access(admin));
+            print(text(cluster, levels, cordoned)
+                    + repairs.stream().map(row -> row.finding() + ".\n").collect(Collectors.joining())
+                    + access(admin));
         }
+    }
+
+    /** Brokers in maintenance, and repairs. Apache Kafka and older brokers have neither. */
+    private static List<RepairRow> repairs(Admin admin) {
+        return ActivityClient.find(admin, Subject.REPAIR, "", RepairRow.class).stream()
+                .flatMap(report -> report.rows().stream())
+                .filter(row -> !row.kind().equals(RepairRow.HINT))
+                .toList();
     }
 
     /** Says so if ACLs restrict nobody yet. A user who may not see the ACLs is restricted. */
@@ -124,7 +138,7 @@ final class ClusterStatusCommand extends AdminCommand {
     }
 
     private static Map<String, @Nullable Object> toJson(
-            ClusterDescription cluster, FeatureLevels levels, Set<Integer> cordoned) {
+            ClusterDescription cluster, FeatureLevels levels, Set<Integer> cordoned, List<RepairRow> repairs) {
         return JsonText.object(
                 "clusterId",
                 cluster.clusterId(),
@@ -139,7 +153,17 @@ final class ClusterStatusCommand extends AdminCommand {
                 "withoutLeader",
                 cluster.offline().stream().map(TopicPartition::toString).toList(),
                 "notInSync",
-                cluster.underReplicated().stream().map(TopicPartition::toString).toList());
+                cluster.underReplicated().stream().map(TopicPartition::toString).toList(),
+                "maintenance",
+                repairs.stream()
+                        .filter(row -> row.kind().equals(RepairRow.MAINTENANCE))
+                        .map(RepairRow::broker)
+                        .toList(),
+                "repairs",
+                repairs.stream()
+                        .filter(row -> row.kind().equals(RepairRow.OUTAGE))
+                        .map(row -> JsonText.object("broker", row.broker(), "state", row.state()))
+                        .toList());
     }
 
     private static Map<String, @Nullable Object> toJson(Broker broker, FeatureLevels levels, Set<Integer> cordoned) {

@@ -19,6 +19,7 @@ final class Diagnosis {
 
     enum Level {
         OK,
+        HINT,
         SKIPPED,
         WARNING,
         ERROR

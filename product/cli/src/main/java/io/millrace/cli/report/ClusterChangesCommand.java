@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "changes",
         header = "Show what has changed, and who changed it.",
-        description = "Lists changes of topics, configuration, users, ACLs, quotas and brokers, the newest first.",
+        description =
+                "Lists changes of topics, configuration, users, ACLs, quotas and brokers, and automatic moves of replicas, the newest first.",
         footer = """
         Examples:
           millrace cluster changes

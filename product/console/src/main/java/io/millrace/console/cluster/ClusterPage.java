@@ -9,6 +9,7 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.monitoring.activity.ActivityQuery.Subject;
 import io.millrace.monitoring.activity.ActivityRows.DiskRow;
 import io.millrace.monitoring.activity.ActivityRows.TrafficRow;
+import io.millrace.monitoring.activity.RepairRow;
 import io.millrace.monitoring.metrics.PartitionStates;
 import java.io.IOException;
 import java.util.HashMap;
@@ -48,7 +49,11 @@ public record ClusterPage(ConsoleView view) {
                                 .mapToInt(topic -> topic.partitions().size())
                                 .sum())
                 .put("traffic", seesCluster ? traffic() : null)
-                .put("problems", Problems.find(view.brokers(), topics, disks));
+                .put("problems", Problems.find(view.brokers(), topics, disks, seesCluster ? repairs() : List.of()));
+    }
+
+    private List<RepairRow> repairs() throws IOException {
+        return view.report(Subject.REPAIR, "", RepairRow.class).rows();
     }
 
     private List<DiskRow> disks() throws IOException {
@@ -97,6 +102,7 @@ public record ClusterPage(ConsoleView view) {
                 .put("running", !broker.fenced())
                 .put("controller", isController)
                 .put("cordoned", view.isCordoned(broker))
+                .put("maintenance", view.isInMaintenance(broker))
                 .put("rack", broker.rack())
                 .put(
                         "addresses",

@@ -6,6 +6,7 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.monitoring.activity.ActivityRows.DiskRow;
+import io.millrace.monitoring.activity.RepairRow;
 import io.millrace.monitoring.metrics.PartitionStates;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,11 +26,18 @@ final class Problems {
 
     private Problems() {}
 
-    static List<JsonObject> find(List<BrokerRegistration> brokers, List<TopicImage> topics, List<DiskRow> directories) {
+    static List<JsonObject> find(
+            List<BrokerRegistration> brokers,
+            List<TopicImage> topics,
+            List<DiskRow> directories,
+            List<RepairRow> repairs) {
         Problems problems = new Problems();
         problems.checkBrokers(brokers);
         problems.checkPartitions(topics);
         directories.forEach(problems::check);
+        repairs.stream()
+                .filter(row -> !row.kind().equals(RepairRow.HINT))
+                .forEach(row -> problems.add("warning", row.finding(), row.action()));
         return problems.found;
     }
 

@@ -242,6 +242,12 @@ public final class UserGateway implements ConsoleView {
     }
 
     @Override
+    public boolean isInMaintenance(BrokerRegistration broker) {
+        requireOnCluster(AclOperation.DESCRIBE);
+        return image().repair().isInMaintenance(broker.id());
+    }
+
+    @Override
     public boolean seesTopic(String name) {
         return access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name);
     }

@@ -95,6 +95,8 @@ public interface ConsoleView {
 
     boolean isCordoned(BrokerRegistration broker);
 
+    boolean isInMaintenance(BrokerRegistration broker);
+
     boolean seesTopic(String name);
 
     /** Ordered by name. */

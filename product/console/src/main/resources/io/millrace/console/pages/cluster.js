@@ -22,7 +22,8 @@ export function cluster(page) {
 const brokers = all => table(all, {
   Broker: broker => broker.id,
   State: broker => [broker.running ? tag('running') : tag('down', 'error'), ' ',
-    broker.controller && tag('controller'), ' ', broker.cordoned && tag('cordoned', 'warning')],
+    broker.controller && tag('controller'), ' ', broker.cordoned && tag('cordoned', 'warning'), ' ',
+    broker.maintenance && tag('maintenance', 'warning')],
   Address: broker => [broker.addresses.map(address => h('div', {}, address)), broker.rack && note(`Rack ${broker.rack}`)],
   '#Leaders': broker => number(broker.leaders),
   '#Replicas': broker => number(broker.replicas),

@@ -1,5 +1,7 @@
 package io.millrace.metadata.repair;
 
+import java.util.Locale;
+
 /**
  * Replicas of one broker that are unavailable, and the state of their repair.
  *
@@ -34,6 +36,11 @@ public record Outage(int brokerId, Cause cause, long elapsedMs, State state) {
         /** The partitions are in a reassignment that a user has started. */
         USER_REASSIGNMENT,
         /** Not all brokers have reported their free space to this controller. */
-        NO_LOAD_REPORTS
+        NO_LOAD_REPORTS;
+
+        /** The name in reports and metrics. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 }

@@ -26,7 +26,7 @@ final class ActivityAccess {
                             access.principal() + " needs the operation DESCRIBE on the group.");
                 }
             }
-            case CLIENTS, DISKS, BROKERS, TRAFFIC, MEMORY -> access.requireOnCluster(AclOperation.DESCRIBE);
+            case CLIENTS, DISKS, BROKERS, TRAFFIC, REPAIR, MEMORY -> access.requireOnCluster(AclOperation.DESCRIBE);
             case CHANGES -> {
                 access.requireOnCluster(AclOperation.DESCRIBE);
                 access.requireOnCluster(AclOperation.DESCRIBE_CONFIGS);

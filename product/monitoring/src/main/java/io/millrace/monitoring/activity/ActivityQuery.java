@@ -25,6 +25,7 @@ public record ActivityQuery(boolean local, Subject subject, String argument) {
         LAG,
         BROKERS,
         TRAFFIC,
+        REPAIR,
         MEMORY
     }
 

@@ -102,7 +102,7 @@ public final class ActivityRows {
     /**
      * A change of the cluster.
      *
-     * @param kind topic, group, broker, user, acl, quota or client_metrics
+     * @param kind topic, group, broker, user, acl, quota or client_metrics; for automatic moves repair, growth or balance
      * @param principal empty, like client id and address, if no administrative request made the change
      */
     public record ChangeRow(

@@ -4,6 +4,7 @@ import io.millrace.broker.usage.UsageTable;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.controller.AutomationSettings;
 import io.millrace.monitoring.activity.ActivityRows.BrokerRow;
 import io.millrace.monitoring.activity.ActivityRows.ClientRow;
 import io.millrace.monitoring.activity.ActivityRows.DiskRow;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -41,8 +43,11 @@ public final class BrokerActivity implements AutoCloseable {
 
     private record Traffic(long bytesIn, long recordsIn, long bytesOut) {}
 
-    /** Supplies the rows about the broker's process. */
-    public record ProcessRows(Supplier<BrokerRow> state, Supplier<List<MemoryRow>> memory) {}
+    /** Supplies the rows about the broker's process, and its configuration. */
+    public record ProcessRows(
+            Supplier<BrokerRow> state,
+            Function<ClusterImage, AutomationSettings> automation,
+            Supplier<List<MemoryRow>> memory) {}
 
     private record Mark(double seconds, Map<Uuid, Traffic> topics) {}
 
@@ -178,6 +183,7 @@ public final class BrokerActivity implements AutoCloseable {
             case CHANGES -> history.since(query.sinceMs()).stream();
             case LAG -> LagRows.positions(groups, selected, image());
             case BROKERS -> Stream.of(process.state().get());
+            case REPAIR -> RepairRow.of(image(), process.automation().apply(image())).stream();
             case MEMORY -> memory().stream();
             case TRAFFIC -> Stream.of(BrokerTraffic.row(brokerId(), network));
         };

@@ -123,6 +123,7 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
                         query.argument(),
                         LagRow.class,
                         rows -> LagRows.withLag(rows, consumerLag));
+            case REPAIR -> answer(access, new ActivityQuery(true, Subject.REPAIR, ""));
             case TRAFFIC -> traffic(access);
             case MEMORY -> collect(access, Subject.MEMORY, "", MemoryRow.class, List::stream);
             case BROKERS -> collect(access, Subject.BROKERS, "", BrokerRow.class, List::stream);

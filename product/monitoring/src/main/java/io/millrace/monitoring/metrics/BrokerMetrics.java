@@ -57,6 +57,7 @@ public final class BrokerMetrics {
                 new RequestMetrics(network.requestStats()),
                 new ReplicationMetrics(metadata, replicas),
                 leadership,
+                new RepairMetrics(metadata),
                 new QuorumMetrics(health, quorum),
                 new ListenerMetrics(network),
                 new LagMetrics(clients.groups(), clients.lag()),

@@ -1,0 +1,58 @@
+package io.millrace.broker.cluster;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ratis.RatisSettings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Transfers the controller role to another voter while this broker is in maintenance, also after it has been elected again. A timer calls
+ * {@link #tick}.
+ */
+final class MaintenanceHandover {
+    private static final Logger LOG = LoggerFactory.getLogger(MaintenanceHandover.class);
+
+    /** The cluster accepts no changes during an attempt. */
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final int brokerId;
+    private final ControllerTransfer controller;
+    private int attempts;
+    private long lastAttemptNanos;
+    private volatile boolean transferring;
+
+    MaintenanceHandover(int brokerId, ControllerTransfer controller) {
+        this.brokerId = brokerId;
+        this.controller = controller;
+    }
+
+    void tick(ClusterImage image, long nowNanos) throws IOException {
+        boolean isDue = !transferring && (attempts == 0 || nowNanos - lastAttemptNanos >= RETRY_NANOS);
+        if (!image.repair().isInMaintenance(brokerId) || !isDue || !controller.isController()) {
+            return;
+        }
+        List<String> successors = new ArrayList<>(controller.successors(image));
+        image.members().values().stream()
+                .filter(member -> image.repair().isInMaintenance(member.id()))
+                .forEach(member -> successors.remove(RatisSettings.peerId(member.id(), member.directory())));
+        if (!successors.isEmpty()) {
+            lastAttemptNanos = nowNanos;
+            transferTo(successors.get(attempts++ % successors.size()));
+        }
+    }
+
+    private void transferTo(String successor) {
+        LOG.info("This broker is in maintenance. Transferring the controller role to {}", successor);
+        transferring = true;
+        var _ = controller.transferTo(successor).whenComplete((done, failure) -> {
+            transferring = false;
+            if (failure != null) {
+                LOG.info("Cannot transfer the controller role to {} yet: {}", successor, failure.toString());
+            }
+        });
+    }
+}

@@ -1,0 +1,124 @@
+package io.millrace.cli.cluster;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.monitoring.api.MaintenanceHandler;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.utils.Time;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace cluster maintenance}. */
+@Command(
+        name = "maintenance",
+        header = "Move leaders away from a broker, and hold its repair.",
+        description = """
+    Other brokers take over its partitions and the controller role. It keeps its replicas
+    and follows them. They are not rebuilt elsewhere while it is down, and automatic
+    balancing rests. The maintenance lasts until --end, also across restarts.
+    'millrace cluster status' lists the brokers in maintenance.\
+    """,
+        footer = """
+        Examples:
+          millrace cluster maintenance 3
+          millrace cluster safe-to-stop 3 --wait
+          millrace cluster maintenance 3 --end\
+        """)
+final class ClusterMaintenanceCommand extends AdminCommand {
+    private static final long POLL_MS = 200;
+
+    @Parameters(paramLabel = "BROKER", description = "The broker's id, see 'millrace cluster status'.")
+    int broker;
+
+    @Option(names = "--end", description = "End the maintenance: the broker leads its partitions again.")
+    boolean end;
+
+    /** What the broker still does for the cluster. */
+    private record Roles(List<TopicPartition> leads, boolean isController, boolean canHandOver) {}
+
+    @Override
+    protected void run(Admin admin) {
+        request(admin);
+        if (end) {
+            printResult("Broker " + broker + " is not in maintenance.", "broker", broker, "maintenance", false);
+            return;
+        }
+        Roles roles = awaitHandover(admin);
+        printResult(
+                "Broker " + broker + " is in maintenance. "
+                        + (roles.leads.isEmpty()
+                                ? "It leads no partition."
+                                : "It leads " + PartitionNames.summary(roles.leads) + " until another replica can.")
+                        + (roles.isController ? " It is the controller until another voter can take over." : "")
+                        + "\nBefore you stop it, run: millrace cluster safe-to-stop " + broker
+                        + "\nWhen you have finished, run: millrace cluster maintenance " + broker + " --end",
+                "broker",
+                broker,
+                "maintenance",
+                true,
+                "leads",
+                roles.leads.size(),
+                "controller",
+                roles.isController);
+    }
+
+    private void request(Admin admin) {
+        if (broker < 0) {
+            throw ClusterLayout.brokerNotFound(broker);
+        }
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, MaintenanceHandler.resourceName(broker, !end));
+        try {
+            await(
+                    admin.incrementalAlterConfigs(Map.of(resource, List.of())).all(),
+                    BrokerIdNotRegisteredException.class,
+                    ClusterLayout.brokerNotFound(broker));
+        } catch (InvalidTopicException | UnknownTopicOrPartitionException e) {
+            throw new CliException(
+                    ExitCode.FAILED,
+                    "The broker that answered does not support maintenance: it is Apache Kafka, or an older Millrace. Upgrade all brokers, and run 'millrace cluster upgrade'.",
+                    e);
+        }
+    }
+
+    /** The controller role moves after the leaders, and the broker that answers may not know of either yet. */
+    private Roles awaitHandover(Admin admin) {
+        long startNanos = System.nanoTime();
+        Roles roles = roles(admin);
+        while (roles.canHandOver
+                && System.nanoTime() - startNanos < TimeUnit.MILLISECONDS.toNanos(client.timeoutMs())) {
+            Time.SYSTEM.sleep(POLL_MS);
+            roles = roles(admin);
+        }
+        return roles;
+    }
+
+    private Roles roles(Admin admin) {
+        QuorumInfo quorum = await(admin.describeMetadataQuorum().quorumInfo());
+        boolean isController = quorum.leaderId() == broker;
+        boolean canHandOver = isController && quorum.voters().size() > 1;
+        List<TopicPartition> leads = new ArrayList<>();
+        for (TopicDescription topic : ClusterDescription.topics(admin)) {
+            for (TopicPartitionInfo partition : topic.partitions()) {
+                if (partition.leader() != null && partition.leader().id() == broker) {
+                    leads.add(new TopicPartition(topic.name(), partition.partition()));
+                    canHandOver |= partition.isr().size() > 1;
+                }
+            }
+        }
+        return new Roles(leads, isController, canHandOver);
+    }
+}

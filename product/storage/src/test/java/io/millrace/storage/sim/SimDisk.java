@@ -126,6 +126,11 @@ public final class SimDisk implements Disk {
         file(file).flipBit(at, bit);
     }
 
+    /** Lets reads of the sector with a position fail with EIO, also after a crash, until the sector is written or removed. */
+    public void makeUnreadable(Path file, int at) throws IOException {
+        file(file).makeUnreadable(at);
+    }
+
     boolean operate(SimOp operation, Path path) throws IOException {
         requireCurrent();
         return faults.operate(operation, path);

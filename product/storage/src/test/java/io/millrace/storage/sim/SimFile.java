@@ -1,8 +1,10 @@
 package io.millrace.storage.sim;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 
@@ -14,6 +16,7 @@ final class SimFile implements SimNode {
     private int size;
     private byte[] durable = new byte[0];
     private final List<Change> changes = new ArrayList<>();
+    private final BitSet unreadable = new BitSet();
     private boolean forceHasFailed;
     long modifiedMs;
 
@@ -37,11 +40,20 @@ final class SimFile implements SimNode {
         return size;
     }
 
-    int read(ByteBuffer into, long from) {
+    /** As on Linux, a read returns the bytes before an unreadable sector, and fails if there are none. */
+    int read(ByteBuffer into, long from) throws IOException {
         if (from >= size) {
             return -1;
         }
         int n = Math.min(into.remaining(), size - (int) from);
+        int sector = unreadable.nextSetBit((int) from / SECTOR);
+        if (sector >= 0 && n > 0) {
+            int start = sector * SECTOR;
+            if (start <= from) {
+                throw new IOException("Input/output error: simulated, sector " + sector);
+            }
+            n = Math.min(n, start - (int) from);
+        }
         into.put(seen, (int) from, n);
         return n;
     }
@@ -59,6 +71,9 @@ final class SimFile implements SimNode {
     }
 
     private void change(Change change) {
+        int end = change.isTruncation() ? size + SECTOR : change.at + change.bytes.length;
+        int firstSector = Math.ceilDiv(change.at, SECTOR);
+        unreadable.clear(firstSector, Math.max(firstSector, end / SECTOR));
         apply(change);
         changes.add(change);
     }
@@ -166,5 +181,9 @@ final class SimFile implements SimNode {
         if (at < durable.length) {
             durable[at] ^= (byte) (1 << bit);
         }
+    }
+
+    void makeUnreadable(int at) {
+        unreadable.set(at / SECTOR);
     }
 }

@@ -1,8 +1,10 @@
 package io.millrace.simulation;
 
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.DataLoss;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
+import io.millrace.metadata.MetadataCommand.SetMaintenance;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.simulation.check.OneTimeActions;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +54,8 @@ final class FaultInjector {
                 this::cutOneDirection,
                 this::isolateBroker,
                 this::slowDownNetwork,
+                this::loseBrokerForGood,
+                this::maintainBroker,
                 this::changeController,
                 this::reassignReplicas);
     }
@@ -63,7 +68,7 @@ final class FaultInjector {
         }
     }
 
-    /** Repairs everything, and injects no more faults. */
+    /** Repairs everything but a broker that is lost for good, and injects no more faults. */
     void repairAll() {
         ended = true;
         cluster.trace().add("all faults are repaired");
@@ -215,8 +220,10 @@ final class FaultInjector {
     }
 
     private void reassignReplicas() {
-        List<Integer> brokers =
-                new ArrayList<>(cluster.hosts().stream().map(SimulatedHost::id).toList());
+        List<Integer> brokers = new ArrayList<>(cluster.hosts().stream()
+                .filter(host -> !host.isLostForGood())
+                .map(SimulatedHost::id)
+                .toList());
         Collections.shuffle(brokers, random);
         TopicImage topic = cluster.quorum().latest().topics().get(WorkloadTopics.PLAIN);
         if (topic != null) {
@@ -224,6 +231,37 @@ final class FaultInjector {
             ReplicaTarget target = new ReplicaTarget(WorkloadTopics.PLAIN, partition, brokers.subList(0, 3));
             cluster.quorum().append(new AlterReassignments(List.of(target), true));
         }
+    }
+
+    /**
+     * Only the controller's repair restores the replicas. The cluster needs a spare broker for that, and it does not repair a
+     * reassignment of a user.
+     */
+    private void loseBrokerForGood() {
+        SimulatedHost host = randomHost();
+        if (cluster.hosts().size() > SimulationPlan.REPLICATION_FACTOR
+                && cluster.hosts().stream().noneMatch(SimulatedHost::isLostForGood)
+                && othersHaveAllRecords(host)
+                && !isTargetOfUser(host.id())) {
+            host.loseForGood();
+        }
+    }
+
+    private boolean isTargetOfUser(int brokerId) {
+        ClusterImage image = cluster.quorum().latest();
+        TopicImage topic = image.topic(WorkloadTopics.PLAIN).orElseThrow();
+        return IntStream.range(0, topic.partitions().size())
+                .filter(index -> image.repair().move(topic.id(), index).isEmpty())
+                .mapToObj(topic.partitions()::get)
+                .anyMatch(partition ->
+                        partition.isReassigning() && partition.targetReplicas().contains(brokerId));
+    }
+
+    private void maintainBroker() {
+        int id = randomHost().id();
+        cluster.quorum().append(new SetMaintenance(id, true, 0));
+        timeline.after(
+                timeline.between(0, MAX_OUTAGE_NANOS), () -> cluster.quorum().append(new SetMaintenance(id, false, 0)));
     }
 
     private void changeController() {

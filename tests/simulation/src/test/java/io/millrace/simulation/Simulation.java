@@ -1,9 +1,12 @@
 package io.millrace.simulation;
 
-import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ElectionSettings;
+import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.config.keys.BrokerRepairKeys;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.replication.partition.Partition;
 import io.millrace.simulation.check.Invariant;
@@ -99,6 +102,7 @@ final class Simulation {
     void run() {
         cluster.start();
         await("all brokers are active", this::allBrokersAreActive);
+        configureRepair();
         createTopics();
         startClients();
         FaultInjector faults = new FaultInjector(cluster, records, plan.isDurableOnDisk());
@@ -190,7 +194,20 @@ final class Simulation {
     private boolean allBrokersAreActive() {
         ClusterImage image = cluster.quorum().latest();
         return image.brokers().size() == plan.brokers()
-                && image.brokers().values().stream().allMatch(BrokerRegistration::active);
+                && image.brokers().values().stream()
+                        .allMatch(broker -> broker.active()
+                                != cluster.hosts().get(broker.id()).isLostForGood());
+    }
+
+    /** The delay is often shorter than an outage, so that brokers return during and after the repair of their replicas. */
+    private void configureRepair() {
+        Map<String, String> values = Map.of(
+                BrokerRepairKeys.REPAIR_DELAY_MS,
+                Integer.toString(timeline.random().nextInt(4) * 1_000),
+                BrokerRepairKeys.BALANCE_ENABLE,
+                "false");
+        cluster.quorum()
+                .append(new ChangeConfigs(List.of(new ConfigChange(ElectionSettings.ALL_BROKERS, values, List.of()))));
     }
 
     private void createTopics() {
@@ -259,6 +276,7 @@ final class Simulation {
     private static boolean isInSync(PartitionImage partition) {
         return partition.hasLeader()
                 && !partition.isReassigning()
+                && partition.replicas().size() == SimulationPlan.REPLICATION_FACTOR
                 && partition.inSync().containsAll(partition.replicas());
     }
 }

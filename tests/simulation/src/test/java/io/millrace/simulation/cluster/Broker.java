@@ -8,9 +8,15 @@ import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.StaticConfig;
+import io.millrace.metadata.controller.AutomationSettings;
 import io.millrace.metadata.controller.BrokerLiveness.Heartbeat;
 import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
 import io.millrace.metadata.controller.ControllerTasks;
+import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
+import io.millrace.metadata.controller.ReplicaRepair;
+import io.millrace.metadata.load.LoadReport;
 import io.millrace.protocol.ApiRequest;
 import io.millrace.protocol.RequestDecoder;
 import io.millrace.replication.Replicas;
@@ -18,6 +24,7 @@ import io.millrace.simulation.runtime.SimulatedProcess;
 import io.millrace.simulation.runtime.Timeline;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
@@ -36,6 +43,12 @@ public final class Broker {
     private static final long HEARTBEAT_NANOS = 500 * Timeline.MILLIS;
     private static final long SESSION_TIMEOUT_NANOS = 3 * Timeline.SECONDS;
     private static final long SHUTDOWN_TIMEOUT_NANOS = 8 * Timeline.SECONDS;
+
+    private static final ReplicaRepair.Settings REPAIR = new ReplicaRepair.Settings(
+            false,
+            new Factors(3, 3),
+            -1,
+            image -> AutomationSettings.of(EffectiveConfig.clusterValues(StaticConfig.EMPTY, image)));
 
     private final Cluster cluster;
     private final SimulatedHost host;
@@ -66,7 +79,7 @@ public final class Broker {
                 this::onControllerTerm);
         controllerTasks = new ControllerTasks(
                 metadata,
-                new ControllerTasks.Settings(SESSION_TIMEOUT_NANOS, true, 2 * SESSION_TIMEOUT_NANOS),
+                new ControllerTasks.Settings(SESSION_TIMEOUT_NANOS, true, 2 * SESSION_TIMEOUT_NANOS, REPAIR),
                 host.clock()::nanoTime);
         components = new BrokerComponents(cluster, host, process, metadata);
         dispatcher = new RequestDispatcher(components.handlers());
@@ -125,6 +138,7 @@ public final class Broker {
         cluster.network().send(host.id(), controllerId, () -> {
             Broker controller = cluster.broker(controllerId);
             if (controller != null) {
+                controller.receiveReport(new LoadReport(host.id(), epoch, 0, List.of(), Map.of()));
                 controller.receiveHeartbeat(
                         heartbeat,
                         answer -> cluster.network()
@@ -132,6 +146,11 @@ public final class Broker {
             }
         });
         process.after(process.clock().toSimulatedNanos(HEARTBEAT_NANOS), this::sendHeartbeat);
+    }
+
+    /** The reports name no sizes, so each broker has space. */
+    private void receiveReport(LoadReport report) {
+        process.run(() -> controllerTasks.report(report));
     }
 
     private void receiveHeartbeat(Heartbeat heartbeat, Consumer<HeartbeatResponse> reply) {

@@ -17,6 +17,7 @@ public final class SimulatedHost {
     private SimDisk disk;
     private DataLoss loss = DataLoss.NONE;
     private int persistedEntries;
+    private boolean lostForGood;
     private @Nullable Broker broker;
 
     SimulatedHost(Cluster cluster, int id) {
@@ -59,13 +60,25 @@ public final class SimulatedHost {
         return broker;
     }
 
-    /** Starts the broker unless it is running. */
+    /** Starts the broker unless it is running, or the host is lost. */
     public void start() {
-        if (broker == null) {
+        if (broker == null && !lostForGood) {
             cluster.trace().add("broker %d starts, possible loss: %s", id, loss);
             broker = new Broker(cluster, this);
             broker.start();
         }
+    }
+
+    /** Ends the broker, which never starts again. Its records are gone. */
+    public void loseForGood() {
+        cluster.trace().add("broker %d is lost for good", id);
+        terminate(Termination.KILL);
+        lostForGood = true;
+        loss = DataLoss.ALL;
+    }
+
+    public boolean isLostForGood() {
+        return lostForGood;
     }
 
     /** The ways in which a run of the broker ends. */

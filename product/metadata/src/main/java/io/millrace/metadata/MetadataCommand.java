@@ -102,9 +102,15 @@ public sealed interface MetadataCommand {
      * Starts, changes and cancels reassignments. The result is {@link CommandResult.PartitionResults}.
      *
      * @param allowReplicationFactorChange whether a partition can get more or fewer replicas than it has (KIP-860)
+     * @param pins whether a user has chosen the replicas, so that automatic balancing must not move them. Needs {@link
+     *     FeatureLevel#SELF_REPAIR}
      */
-    record AlterReassignments(List<ReplicaTarget> targets, boolean allowReplicationFactorChange)
-            implements MetadataCommand {}
+    record AlterReassignments(List<ReplicaTarget> targets, boolean allowReplicationFactorChange, boolean pins)
+            implements MetadataCommand {
+        public AlterReassignments(List<ReplicaTarget> targets, boolean allowReplicationFactorChange) {
+            this(targets, allowReplicationFactorChange, false);
+        }
+    }
 
     /** @param replicas the new replicas, preferred leader first; null to cancel a reassignment */
     record ReplicaTarget(
@@ -148,8 +154,14 @@ public sealed interface MetadataCommand {
     /**
      * @param firstNew expected index of the first new partition: the command is refused if the topic has changed in the meantime
      * @param assignment broker ids for each new partition, preferred leader first
+     * @param pins as in {@link AlterReassignments}
      */
-    record CreatePartitions(Uuid topicId, int firstNew, List<List<Integer>> assignment) implements MetadataCommand {}
+    record CreatePartitions(Uuid topicId, int firstNew, List<List<Integer>> assignment, boolean pins)
+            implements MetadataCommand {
+        public CreatePartitions(Uuid topicId, int firstNew, List<List<Integer>> assignment) {
+            this(topicId, firstNew, assignment, false);
+        }
+    }
 
     /** Changes the dynamic configuration of several resources. If one change is refused, none is applied. */
     record ChangeConfigs(List<ConfigChange> changes) implements MetadataCommand {}

@@ -12,6 +12,7 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.command.ExplicitReplicationFactor;
 import io.millrace.metadata.config.CordonedLogDirs;
+import io.millrace.metadata.config.PinnedReplicas;
 import io.millrace.metadata.controller.ReplicaPlacement;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -80,8 +81,11 @@ public final class TopicPlanner {
         int partitionCount = topic.partitions().size();
         return increaseError(request, topic)
                 .<TopicPlan>map(refused -> refused)
-                .orElseGet(() -> simulate(
-                        new CreatePartitions(topic.id(), partitionCount, newAssignment(request, topic, random))));
+                .orElseGet(() -> simulate(new CreatePartitions(
+                        topic.id(),
+                        partitionCount,
+                        newAssignment(request, topic, random),
+                        request.assignments() != null && canPin())));
     }
 
     /** The cluster image including the changes planned so far. */
@@ -245,7 +249,18 @@ public final class TopicPlanner {
         if (isExplicit && placement.brokers() > 1 && !Topic.isInternal(topic.name())) {
             ExplicitReplicationFactor.markExplicit(configs);
         }
+        if (!topic.assignments().isEmpty() && canPin()) {
+            configs.put(
+                    PinnedReplicas.KEY,
+                    PinnedReplicas.format(
+                            PinnedReplicas.range(0, topic.assignments().size())));
+        }
         return configs;
+    }
+
+    /** An assignment to the only broker is no choice either. */
+    private boolean canPin() {
+        return PinnedReplicas.areKept(image) && image.brokers().size() > 1;
     }
 
     private Optional<Refused> increaseError(CreatePartitionsTopic request, TopicImage topic) {

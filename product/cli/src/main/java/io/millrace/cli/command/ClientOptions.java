@@ -74,6 +74,8 @@ public final class ClientOptions {
     @Option(names = "--verbose", description = "Show warnings of Kafka's client, and stack traces.")
     boolean verbose;
 
+    private Optional<String> requiredClientId = Optional.empty();
+
     public BootstrapServers bootstrapServers() {
         return new BootstrapServers(bootstrap());
     }
@@ -114,6 +116,11 @@ public final class ClientOptions {
         clientId = id;
     }
 
+    /** Sets a client id on which the broker's behaviour depends. It replaces one that the user has set. */
+    public void requireClientId(String id) {
+        requiredClientId = Optional.of(id);
+    }
+
     public int timeoutMs() {
         return Math.multiplyExact(timeoutSeconds, 1000);
     }
@@ -149,6 +156,7 @@ public final class ClientOptions {
             }
         });
         config.putAll(properties);
+        requiredClientId.ifPresent(id -> config.put(CommonClientConfigs.CLIENT_ID_CONFIG, id));
         OAuthLocations.allow(config);
         return config;
     }

@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
             TopicTopCommand.class,
             TopicWritersCommand.class,
             TopicAlterCommand.class,
+            TopicPinCommand.class,
             TopicDeleteCommand.class,
             TopicPurgeCommand.class
         },

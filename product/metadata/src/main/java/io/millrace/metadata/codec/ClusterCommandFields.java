@@ -179,10 +179,10 @@ final class ClusterCommandFields {
         });
     }
 
-    static AlterReassignments alterReassignments(MetadataReader in) {
+    static AlterReassignments alterReassignments(MetadataReader in, boolean pins) {
         boolean allowReplicationFactorChange = in.bool();
         return new AlterReassignments(
-                in.list(MIN_REPLICA_TARGET_BYTES, () -> replicaTarget(in)), allowReplicationFactorChange);
+                in.list(MIN_REPLICA_TARGET_BYTES, () -> replicaTarget(in)), allowReplicationFactorChange, pins);
     }
 
     private static ReplicaTarget replicaTarget(MetadataReader in) {

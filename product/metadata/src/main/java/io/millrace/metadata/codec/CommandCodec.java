@@ -98,7 +98,8 @@ public final class CommandCodec {
             case AssignDirectories assign -> ClusterCommandFields.write(header(out, ASSIGN_DIRECTORIES), assign);
             case AlterPartitions alter -> ClusterCommandFields.write(header(out, ALTER_PARTITIONS), alter);
             case ElectLeaders elect -> ClusterCommandFields.write(header(out, ELECT_LEADERS), elect);
-            case AlterReassignments alter -> ClusterCommandFields.write(header(out, ALTER_REASSIGNMENTS), alter);
+            case AlterReassignments alter ->
+                ClusterCommandFields.write(header(out, ALTER_REASSIGNMENTS, alter.pins()), alter);
             case RaiseFeatureLevel raise -> header(out, RAISE_FEATURE_LEVEL).int32(raise.level());
             case AdmitBroker admit -> ClusterCommandFields.write(header(out, ADMIT_BROKER), admit);
             case ChangeVoterEligibility change ->
@@ -109,7 +110,7 @@ public final class CommandCodec {
             case CreateTopic create -> write(header(out, CREATE_TOPIC), create);
             case DeleteTopic delete -> header(out, DELETE_TOPIC).uuid(delete.id());
             case CreatePartitions create ->
-                header(out, CREATE_PARTITIONS)
+                header(out, CREATE_PARTITIONS, create.pins())
                         .uuid(create.topicId())
                         .int32(create.firstNew())
                         .list(create.assignment(), out::ints);
@@ -152,22 +153,24 @@ public final class CommandCodec {
         }
         MetadataCommand command = tag == REGISTER_BROKER && version == VERSION
                 ? new RegisterBroker(BrokerFields.readV1(in))
-                : body(tag, in);
+                : body(tag, version, in);
         in.requireEnd();
         return command;
     }
 
     private static int latestVersion(int tag) {
-        return tag == REGISTER_BROKER ? CommandFormatV2.VERSION : VERSION;
+        return tag == REGISTER_BROKER || tag == CREATE_PARTITIONS || tag == ALTER_REASSIGNMENTS
+                ? CommandFormatV2.VERSION
+                : VERSION;
     }
 
-    private static MetadataCommand body(int tag, MetadataReader in) {
+    private static MetadataCommand body(int tag, int version, MetadataReader in) {
         return switch (tag) {
             case CREATE_CLUSTER -> createCluster(in);
             case REGISTER_BROKER -> ClusterCommandFields.registerBroker(in);
             case CREATE_TOPIC -> createTopic(in);
             case DELETE_TOPIC -> new DeleteTopic(in.uuid());
-            case CREATE_PARTITIONS -> createPartitions(in);
+            case CREATE_PARTITIONS -> createPartitions(in, version == CommandFormatV2.VERSION);
             case CHANGE_CONFIGS -> new ChangeConfigs(in.list(MIN_CONFIG_CHANGE_BYTES, () -> configChange(in)));
             case ALLOCATE_PRODUCER_IDS -> allocateProducerIds(in);
             case UNREGISTER_BROKER -> new UnregisterBroker(in.int32());
@@ -176,7 +179,7 @@ public final class CommandCodec {
             case ASSIGN_DIRECTORIES -> ClusterCommandFields.assignDirectories(in);
             case ALTER_PARTITIONS -> ClusterCommandFields.alterPartitions(in);
             case ELECT_LEADERS -> ClusterCommandFields.electLeaders(in);
-            case ALTER_REASSIGNMENTS -> ClusterCommandFields.alterReassignments(in);
+            case ALTER_REASSIGNMENTS -> ClusterCommandFields.alterReassignments(in, version == CommandFormatV2.VERSION);
             case RAISE_FEATURE_LEVEL -> new RaiseFeatureLevel(in.int32());
             case ADMIT_BROKER -> ClusterCommandFields.admitBroker(in);
             case CHANGE_VOTER_ELIGIBILITY -> changeVoterEligibility(in);
@@ -205,6 +208,10 @@ public final class CommandCodec {
         return out.int8(tag).int8(VERSION);
     }
 
+    private static MetadataWriter header(MetadataWriter out, int tag, boolean pins) {
+        return out.int8(tag).int8(pins ? CommandFormatV2.VERSION : VERSION);
+    }
+
     private static void write(MetadataWriter out, CreateTopic create) {
         out.string(create.name())
                 .uuid(create.id())
@@ -228,10 +235,10 @@ public final class CommandCodec {
         return new CreateTopic(name, id, assignment, in.strings());
     }
 
-    private static MetadataCommand createPartitions(MetadataReader in) {
+    private static MetadataCommand createPartitions(MetadataReader in, boolean pins) {
         Uuid id = in.uuid();
         int firstNew = in.int32();
-        return new CreatePartitions(id, firstNew, in.list(MIN_LIST_BYTES, in::ints));
+        return new CreatePartitions(id, firstNew, in.list(MIN_LIST_BYTES, in::ints), pins);
     }
 
     private static MetadataCommand changeVoterEligibility(MetadataReader in) {

@@ -1,7 +1,8 @@
 package io.millrace.metadata.codec;
 
 /**
- * Version 2 of the binary format of commands, in the notation of {@link CommandFormatV1}. Only RegisterBroker has this version.
+ * Version 2 of the binary format of commands, in the notation of {@link CommandFormatV1}. Only three commands have this version.
+ * CreatePartitions and AlterReassignments have it if they pin their partitions, from feature level 7 on, with the body of version 1.
  *
  * <pre>
  * RegisterBroker = broker, loss int8: 0 none, 1 memory topics, 2 all but disk topics, 3 all (from feature level 5 on)

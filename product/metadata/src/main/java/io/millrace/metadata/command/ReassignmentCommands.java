@@ -15,10 +15,15 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.PartitionImage.Reassignment;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.config.PinnedReplicas;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -32,10 +37,28 @@ final class ReassignmentCommands {
         FeatureLevel.require(image, FeatureLevel.CLUSTER);
         ImageBuilder next = ImageBuilder.of(image);
         List<PartitionResult> results = new ArrayList<>();
+        Map<String, BitSet> assigned = new TreeMap<>();
         for (ReplicaTarget target : command.targets()) {
             results.add(alter(next, target, command.allowReplicationFactorChange()));
+            if (command.pins() && target.replicas() != null && results.getLast().error() == Errors.NONE) {
+                assigned.computeIfAbsent(target.topic(), _ -> new BitSet()).set(target.partition());
+            }
         }
+        assigned.forEach((topic, partitions) -> pin(next, topic, partitions));
         return next.doneIfChanged(new PartitionResults(results));
+    }
+
+    /** Adds partitions to the pinned ones of a topic. */
+    static void pin(ImageBuilder next, String topic, BitSet partitions) {
+        ClusterImage image = next.image();
+        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
+        BitSet pinned = PinnedReplicas.of(image, topic);
+        int before = pinned.cardinality();
+        pinned.or(partitions);
+        if (pinned.cardinality() > before) {
+            ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+            next.configs(resource, image.configs(resource).plus(PinnedReplicas.KEY, PinnedReplicas.format(pinned)));
+        }
     }
 
     /** An invalid target does not affect the others. */

@@ -8,6 +8,7 @@ import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.config.PinnedReplicas;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -77,9 +78,11 @@ final class TopicCommands {
         }
         int replicas = topic.partitions().getFirst().targetReplicas().size();
         PVector<PartitionImage> partitions = ReplicaAssignments.append(image, topic.partitions(), added, replicas);
-        return ImageBuilder.of(image)
-                .topic(new TopicImage(topic.name(), topic.id(), partitions))
-                .done();
+        ImageBuilder next = ImageBuilder.of(image).topic(new TopicImage(topic.name(), topic.id(), partitions));
+        if (command.pins()) {
+            ReassignmentCommands.pin(next, topic.name(), PinnedReplicas.range(existing, partitions.size()));
+        }
+        return next.done();
     }
 
     static TopicImage require(ClusterImage image, Uuid id) {

@@ -8,6 +8,7 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.balance.LoadDistribution;
 import io.millrace.metadata.balance.PlacedPartition;
 import io.millrace.metadata.command.ExplicitReplicationFactor;
+import io.millrace.metadata.config.PinnedReplicas;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -76,7 +77,7 @@ public final class MissingReplicaPlacement {
         for (TopicImage topic : incomplete) {
             for (int index = 0; index < topic.partitions().size() && targets.size() < maxPartitions; index++) {
                 placement
-                        .target(topic, index, factor(image, factors, usableBrokers, topic))
+                        .target(image, topic, index, factor(image, factors, usableBrokers, topic))
                         .ifPresent(targets::add);
             }
         }
@@ -102,7 +103,7 @@ public final class MissingReplicaPlacement {
         return !partition.isReassigning() && partition.replicas().size() < factor;
     }
 
-    private Optional<ReplicaTarget> target(TopicImage topic, int index, int factor) {
+    private Optional<ReplicaTarget> target(ClusterImage image, TopicImage topic, int index, int factor) {
         PartitionImage partition = topic.partitions().get(index);
         if (!isIncomplete(partition, factor)) {
             return Optional.empty();
@@ -117,9 +118,11 @@ public final class MissingReplicaPlacement {
             distribution.add(added.getAsInt(), placed);
             replicas.add(added.getAsInt());
         }
+        boolean isPinned = PinnedReplicas.of(image, topic.name()).get(index);
         return replicas.size() == partition.replicas().size()
                 ? Optional.empty()
-                : Optional.of(new ReplicaTarget(topic.name(), index, withPreferredLeader(replicas)));
+                : Optional.of(new ReplicaTarget(
+                        topic.name(), index, isPinned ? List.copyOf(replicas) : withPreferredLeader(replicas)));
     }
 
     /** Makes the broker with the fewest preferred partitions the preferred leader. Keeps the present one if the difference is only one. */

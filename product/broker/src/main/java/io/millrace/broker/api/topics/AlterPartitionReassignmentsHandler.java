@@ -14,6 +14,7 @@ import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.command.ExplicitReplicationFactor;
 import io.millrace.metadata.config.CordonedLogDirs;
+import io.millrace.metadata.config.PinnedReplicas;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -63,9 +64,12 @@ public final class AlterPartitionReassignmentsHandler implements ApiHandler<Alte
             }
         }
         boolean allowFactorChange = request.allowReplicationFactorChange();
+        String clientId = context.clientId();
         return CommandResults.latestImage(metadata)
-                .thenCompose(image ->
-                        reassign(image, new AlterReassignments(targets, allowFactorChange), request.timeoutMs()))
+                .thenCompose(image -> reassign(
+                        image,
+                        new AlterReassignments(targets, allowFactorChange, PinnedReplicas.arePinnedBy(image, clientId)),
+                        request.timeoutMs()))
                 .thenApply(result -> response(request, result).setAllowReplicationFactorChange(allowFactorChange));
     }
 
@@ -75,7 +79,9 @@ public final class AlterPartitionReassignmentsHandler implements ApiHandler<Alte
                 .filter(target -> cordonedBrokerOfNewReplica(image, target).isEmpty())
                 .toList();
         return CommandResults.submitForResult(
-                        metadata, new AlterReassignments(accepted, command.allowReplicationFactorChange()), timeoutMs)
+                        metadata,
+                        new AlterReassignments(accepted, command.allowReplicationFactorChange(), command.pins()),
+                        timeoutMs)
                 .thenCompose(result -> result instanceof PartitionResults results
                         ? updateReplicationFactors(image, accepted, results.results(), timeoutMs)
                                 .thenApply(_ -> withCordonErrors(image, command.targets(), results.results()))

@@ -1,0 +1,100 @@
+package io.millrace.metadata.config;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.config.ConfigChangePlanner.Op;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/**
+ * Marks partitions whose replicas a user has assigned, so that automatic balancing leaves them and their preferred leader alone (decision 0036).
+ * The mark is a list of ranges, such as {@code 0-3,7}. It is stored with the topic's configuration, under a key that DescribeConfigs does not
+ * return and AlterConfigs does not replace.
+ */
+public final class PinnedReplicas {
+    /** IncrementalAlterConfigs pins all partitions by setting this key to {@link #ALL}, and releases them by deleting it. */
+    public static final String KEY = "millrace.replicas.pinned";
+
+    public static final String ALL = "*";
+
+    /** The client id of {@code millrace cluster rebalance} and {@code drain}, whose reassignments pin nothing. */
+    public static final String PLANNER_CLIENT_ID = "millrace-cluster-moves";
+
+    /** The client id of all requests of the web console, which reassigns only by such plans. */
+    public static final String CONSOLE_CLIENT_ID = "console";
+
+    private PinnedReplicas() {}
+
+    /** Whether the cluster can keep marks. */
+    public static boolean areKept(ClusterImage image) {
+        return image.featureLevel() >= FeatureLevel.SELF_REPAIR;
+    }
+
+    /** Whether the reassignments of a client pin their partitions. */
+    public static boolean arePinnedBy(ClusterImage image, String clientId) {
+        return areKept(image) && !clientId.equals(PLANNER_CLIENT_ID) && !clientId.equals(CONSOLE_CLIENT_ID);
+    }
+
+    /** The mark of a topic; empty if no partition is pinned. */
+    public static String text(ClusterImage image, String topic) {
+        return image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                .getOrDefault(KEY, "");
+    }
+
+    /** The indexes of a topic's pinned partitions. */
+    public static BitSet of(ClusterImage image, String topic) {
+        return parse(text(image, topic));
+    }
+
+    public static BitSet parse(String text) {
+        BitSet partitions = new BitSet();
+        for (String range : text.isEmpty() ? new String[0] : text.split(",", -1)) {
+            String[] ends = range.split("-", -1);
+            partitions.set(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]) + 1);
+        }
+        return partitions;
+    }
+
+    public static String format(BitSet partitions) {
+        StringJoiner text = new StringJoiner(",");
+        int first = partitions.nextSetBit(0);
+        while (first >= 0) {
+            int end = partitions.nextClearBit(first);
+            text.add(end == first + 1 ? Integer.toString(first) : first + "-" + (end - 1));
+            first = partitions.nextSetBit(end);
+        }
+        return text.toString();
+    }
+
+    /** The partitions from one index up to, but without, another. */
+    public static BitSet range(int from, int to) {
+        BitSet partitions = new BitSet();
+        partitions.set(from, to);
+        return partitions;
+    }
+
+    /** Plans an operation on {@link #KEY} for a topic that exists. */
+    static ConfigChange change(ClusterImage image, ConfigResource topic, Op op) {
+        if (!areKept(image)) {
+            throw new UnsupportedVersionException("Pinned replicas need feature level " + FeatureLevel.SELF_REPAIR
+                    + ", but the cluster is at level " + image.featureLevel()
+                    + ". 'millrace cluster upgrade' shows how to raise it");
+        }
+        if (op.type() == OpType.DELETE) {
+            return new ConfigChange(topic, Map.of(), List.of(KEY));
+        }
+        if (op.type() != OpType.SET || !ALL.equals(op.value())) {
+            throw new InvalidConfigurationException(
+                    "Cannot " + op.type() + ' ' + KEY + '=' + op.value() + ". Set it to " + ALL + ", or delete it");
+        }
+        int count = image.topic(topic.name()).orElseThrow().partitions().size();
+        return new ConfigChange(topic, Map.of(KEY, format(range(0, count))), List.of());
+    }
+}

@@ -54,7 +54,7 @@ interface StoredRecord {
 }
 interface Acl { principal: string; host: string; operation: string; permission: string; type: string; name: string; pattern: string }
 interface Quota { entity: Record<string, string | null>; key: string; value: number }
-interface Plan extends Rows<{ partition: string; before: number[]; after: number[]; bytes: number }> { bytes: number; elections?: number; staying?: number }
+interface Plan extends Rows<{ partition: string; before: number[]; after: number[]; reason: string; bytes: number }> { bytes: number; elections?: number; remaining?: string[]; staying?: number }
 
 /** The answers to GET /api/NAME. */
 interface Reads {

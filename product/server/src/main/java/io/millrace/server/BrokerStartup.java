@@ -160,7 +160,7 @@ final class BrokerStartup {
         MonitoringSetup monitoring = new MonitoringSetup(
                 config,
                 services.components(),
-                metadata.memory(),
+                new MonitoringSetup.Usage(metadata.memory(), storage.logDirs()),
                 network.server(),
                 brokers.requests(),
                 failure,

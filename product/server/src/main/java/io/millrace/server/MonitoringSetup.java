@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.broker.cluster.ClusterNode;
+import io.millrace.broker.cluster.LogDirStatus;
 import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.broker.verification.HangingTransactionAborter;
 import io.millrace.metadata.config.KeysWithoutEffect;
@@ -38,11 +39,14 @@ final class MonitoringSetup {
     private final LeaderLogs leaders;
     private final ClusterActivity activity;
 
+    /** The sources of the reports on memory and load. */
+    record Usage(BrokerMemory memory, LogDirStatus logDirs) {}
+
     /** @param failure completes when the broker cannot go on */
     MonitoringSetup(
             BrokerConfig config,
             AdminApis.Components broker,
-            BrokerMemory memory,
+            Usage usage,
             NetworkServer network,
             BrokerRequests requests,
             CompletableFuture<String> failure,
@@ -62,7 +66,10 @@ final class MonitoringSetup {
                 groups,
                 config.directories(),
                 new BrokerActivity.ProcessRows(
-                        this::state, config.node().controller().replicas()::automation, () -> memory(memory))));
+                        this::state,
+                        config.node().controller().replicas()::automation,
+                        () -> memory(usage.memory()),
+                        usage.logDirs()::load)));
         local.start();
         this.activity = new ClusterActivity(local, requests, new ConsumerLag(leaders));
     }

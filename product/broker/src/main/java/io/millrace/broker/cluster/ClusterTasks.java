@@ -5,6 +5,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.codec.ControllerRequestCodec;
+import io.millrace.metadata.controller.BalanceTask;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.ratis.RatisMetadataLog;
 import io.millrace.metadata.ratis.RatisSettings;
@@ -28,11 +29,12 @@ final class ClusterTasks implements AutoCloseable {
     private final MetadataLog metadata;
     private final RatisMetadataLog quorum;
     private final ActiveController controller;
+    private final BalanceTask balancing;
     private final BrokerHeartbeats heartbeats;
     private final ControllerTransfer transfer;
     private final MaintenanceHandover handover;
     private final ScheduledThreadPoolExecutor timer;
-    /** Measures the load, which would delay heartbeats. */
+    /** Measures the load and plans the balancing, which would delay heartbeats. */
     private final BlockingPool background = new BlockingPool("cluster-load", 2);
     /** Null until this broker serves. */
     private volatile @Nullable LogDirWatch logDirs;
@@ -49,6 +51,7 @@ final class ClusterTasks implements AutoCloseable {
         controller = new ActiveController(quorum.membership(), tasks);
         quorum.setControllerRequestHandler(
                 request -> ControllerRequestCodec.handle(tasks, controller::quorum, request));
+        balancing = new BalanceTask(metadata, tasks, background, BalanceTask.PERIOD_NANOS);
         transfer = ControllerTransfer.of(brokerId, quorum.membership());
         handover = new MaintenanceHandover(brokerId, transfer);
         heartbeats = new BrokerHeartbeats(
@@ -98,6 +101,7 @@ final class ClusterTasks implements AutoCloseable {
             controller.tick(image, now);
             handover.tick(image, now);
             heartbeats.tick(now, quorum.membership().leader());
+            balancing.tick(now);
             if (watch != null) {
                 watch.failed.tick(metadata.image());
                 watch.load.tick(image, now, quorum.membership().leader());

@@ -34,12 +34,14 @@ import org.jspecify.annotations.Nullable;
  * @param partitions those that are not being reassigned
  * @param reassignments partitions that are being reassigned
  * @param leaderless partitions without a leader, which cannot be copied
+ * @param leadersInSync the leaders of the partitions whose replicas are all in sync
  */
 record ClusterLayout(
         List<UsableBroker> brokers,
         List<PlacedPartition> partitions,
         Map<TopicPartition, PartitionReassignment> reassignments,
-        Set<TopicPartition> leaderless) {
+        Set<TopicPartition> leaderless,
+        Map<TopicPartition, Integer> leadersInSync) {
     static ClusterLayout of(Admin admin) {
         List<Node> nodes =
                 await(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
@@ -58,6 +60,7 @@ record ClusterLayout(
                 await(admin.listPartitionReassignments().reassignments());
         Map<TopicPartition, Long> sizes = sizes(directories.values());
         Set<TopicPartition> leaderless = new HashSet<>();
+        Map<TopicPartition, Integer> leadersInSync = new HashMap<>();
         List<TopicDescription> topics = new ArrayList<>(ClusterDescription.topics(admin));
         topics.sort(Comparator.comparing(TopicDescription::name));
         List<PlacedPartition> partitions = new ArrayList<>();
@@ -66,6 +69,8 @@ record ClusterLayout(
                 var partition = new TopicPartition(topic.name(), info.partition());
                 if (StalledReassignments.isLeaderless(info)) {
                     leaderless.add(partition);
+                } else if (info.isr().size() == info.replicas().size()) {
+                    leadersInSync.put(partition, info.leader().id());
                 }
                 if (!reassignments.containsKey(partition)) {
                     partitions.add(new PlacedPartition(
@@ -76,7 +81,7 @@ record ClusterLayout(
                 }
             }
         }
-        return new ClusterLayout(brokers, partitions, reassignments, leaderless);
+        return new ClusterLayout(brokers, partitions, reassignments, leaderless, leadersInSync);
     }
 
     /** The log directories by broker id. Brokers that are fenced or do not respond are missing. */

@@ -2,9 +2,12 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.metadata.balance.ReplicaBalancer;
+import io.millrace.cli.output.Table;
 import io.millrace.metadata.balance.ReplicaMove;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -12,10 +15,10 @@ import picocli.CommandLine.Option;
 /** {@code millrace cluster rebalance}. */
 @Command(
         name = "rebalance",
-        header = "Distribute replicas, leaders and data evenly over the brokers.",
+        header = "Distribute replicas, leaders, data and traffic evenly over the brokers.",
         description = """
-            Without --execute the command only shows what would move. It copies as little as
-            possible, and never reduces the number of racks of a partition.\
+            Without --execute the command only shows what would move, and why. It copies as
+            little as possible, and never reduces the number of racks of a partition.\
             """,
         footer = """
             Examples:
@@ -23,8 +26,15 @@ import picocli.CommandLine.Option;
               millrace cluster rebalance --execute --throttle 50\
             """)
 final class ClusterRebalanceCommand extends ReassignmentCommand {
+    private static final int MAX_REASONS = 10;
+    private static final String LIMITS =
+            "Racks, free space, pinned partitions and single large partitions limit what can be moved.\n";
+
     @Option(names = "--execute", description = "Move the replicas, and wait until it is done.")
     boolean execute;
+
+    @Option(names = "--keep-pinned", description = "Leave pinned partitions as they are, like automatic balancing.")
+    boolean keepPinned;
 
     @Override
     protected void run(Admin admin) {
@@ -37,16 +47,12 @@ final class ClusterRebalanceCommand extends ReassignmentCommand {
         if (execute) {
             removeStaleThrottles(admin, layout);
         }
-        List<ReplicaMove> moves = ReplicaBalancer.moves(layout.brokers(), layout.partitions());
+        RebalancePlan plan = RebalancePlan.of(admin, layout, keepPinned);
+        List<ReplicaMove> moves = plan.moves();
         if (json) {
-            printMoves(moves);
-        } else if (moves.isEmpty()) {
-            print("The cluster is balanced.\n");
+            printAsJson(plan);
         } else {
-            print(table(layout, moves)
-                    + '\n'
-                    + summary(moves)
-                    + (execute ? ".\n" : ". Run this again with --execute to move them.\n"));
+            print(text(layout, plan, execute));
         }
         if (execute && !moves.isEmpty()) {
             if (!executeMoves(admin, moves).isEmpty()) {
@@ -59,5 +65,49 @@ final class ClusterRebalanceCommand extends ReassignmentCommand {
                 print("Done.\n");
             }
         }
+    }
+
+    private void printAsJson(RebalancePlan plan) {
+        plan.reasons().forEach((move, reason) -> {
+            var object = toJson(move);
+            object.put("reason", reason);
+            printJson(object);
+        });
+        plan.remaining().forEach(each -> printProgress("Not balanced: " + each + '.'));
+    }
+
+    static String text(ClusterLayout layout, RebalancePlan plan, boolean execute) {
+        List<ReplicaMove> moves = plan.moves();
+        String remaining =
+                plan.remaining().stream().map(each -> "  " + each + '\n').collect(Collectors.joining());
+        if (moves.isEmpty()) {
+            return remaining.isEmpty()
+                    ? "The cluster is balanced.\n"
+                    : "Nothing can be moved now, but this is uneven or in the way:\n" + remaining + LIMITS;
+        }
+        return table(layout, moves)
+                + '\n'
+                + reasons(plan)
+                + '\n'
+                + (remaining.isEmpty() ? "" : "This remains uneven or in the way:\n" + remaining + LIMITS)
+                + (plan.pinned() == 0
+                        ? ""
+                        : "The plan includes " + plan.pinned()
+                                + " pinned partition(s). --keep-pinned leaves them out.\n")
+                + summary(moves)
+                + (execute ? ".\n" : ". Run this again with --execute to move them.\n");
+    }
+
+    private static String reasons(RebalancePlan plan) {
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        for (String reason : plan.reasons().values()) {
+            counts.merge(
+                    counts.size() < MAX_REASONS || counts.containsKey(reason) ? reason : "others; see --json",
+                    1,
+                    Integer::sum);
+        }
+        var table = new Table("PARTITIONS", "REASON");
+        counts.forEach((reason, count) -> table.row(count, reason));
+        return table.text();
     }
 }

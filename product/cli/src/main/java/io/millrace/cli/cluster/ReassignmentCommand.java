@@ -7,6 +7,7 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.metadata.balance.ReplicaMove;
 import io.millrace.metadata.balance.UsableBroker;
+import io.millrace.metadata.config.PinnedReplicas;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,10 @@ abstract class ReassignmentCommand extends AdminCommand {
     Integer throttleMib;
 
     private long lastProgressMs;
+
+    ReassignmentCommand() {
+        client.requireClientId(PinnedReplicas.PLANNER_CLIENT_ID);
+    }
 
     void requireValidOptions() {
         if (atOnce < 1) {
@@ -101,14 +106,16 @@ abstract class ReassignmentCommand extends AdminCommand {
     }
 
     void printMoves(List<ReplicaMove> moves) {
-        for (ReplicaMove move : moves) {
-            printJson(JsonText.object(
-                    "topic", move.partition().topic(),
-                    "partition", move.partition().partition(),
-                    "replicas", move.partition().replicas(),
-                    "newReplicas", move.replicas(),
-                    "bytes", move.bytes()));
-        }
+        moves.forEach(move -> printJson(toJson(move)));
+    }
+
+    static Map<String, @Nullable Object> toJson(ReplicaMove move) {
+        return JsonText.object(
+                "topic", move.partition().topic(),
+                "partition", move.partition().partition(),
+                "replicas", move.partition().replicas(),
+                "newReplicas", move.replicas(),
+                "bytes", move.bytes());
     }
 
     /** The load of each broker before and after the moves. */

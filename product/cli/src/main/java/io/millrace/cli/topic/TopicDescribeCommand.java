@@ -6,7 +6,9 @@ import io.millrace.cli.output.Amounts;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
+import io.millrace.metadata.config.PinnedReplicas;
 import io.millrace.monitoring.activity.ActivityQuery.Subject;
+import io.millrace.monitoring.activity.ActivityRows.PinRow;
 import io.millrace.monitoring.activity.ActivityRows.TopicRow;
 import io.millrace.monitoring.activity.RowJson;
 import java.util.HashMap;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
@@ -53,7 +56,10 @@ final class TopicDescribeCommand extends AdminCommand {
                     topicConfigs(admin, name),
                     offsets(admin, topic, OffsetSpec.earliest()),
                     offsets(admin, topic, OffsetSpec.latest()),
-                    usage(admin, name));
+                    report(admin, Subject.TOPICS, name, TopicRow.class).findFirst(),
+                    report(admin, Subject.PINS, name, PinRow.class)
+                            .map(PinRow::partitions)
+                            .collect(Collectors.joining()));
             if (json) {
                 printJson(details.toJson());
             } else {
@@ -63,12 +69,11 @@ final class TopicDescribeCommand extends AdminCommand {
     }
 
     /** Returns nothing for Apache Kafka, whose ACLs can also refuse the report's name. */
-    private static Optional<TopicRow> usage(Admin admin, String name) {
+    private static <R extends Record> Stream<R> report(Admin admin, Subject subject, String name, Class<R> row) {
         try {
-            return ActivityClient.find(admin, Subject.TOPICS, name, TopicRow.class)
-                    .flatMap(report -> report.rows().stream().findFirst());
+            return ActivityClient.find(admin, subject, name, row).stream().flatMap(report -> report.rows().stream());
         } catch (TopicAuthorizationException unsupported) {
-            return Optional.empty();
+            return Stream.empty();
         }
     }
 
@@ -106,7 +111,8 @@ final class TopicDescribeCommand extends AdminCommand {
             SortedMap<String, String> configs,
             Map<Integer, Long> startOffsets,
             Map<Integer, Long> endOffsets,
-            Optional<TopicRow> usage) {
+            Optional<TopicRow> usage,
+            String pinned) {
 
         private static String usageText(TopicRow row) {
             return "\nSize: " + Amounts.bytes((double) row.sizeBytes()) + " in all running replicas\nRate: "
@@ -130,7 +136,8 @@ final class TopicDescribeCommand extends AdminCommand {
             }
             return "Topic " + topic.name() + "  id " + topic.topicId() + "\nConfiguration: "
                     + (configs.isEmpty() ? "defaults of the broker" : configs)
-                    + usage.map(Details::usageText).orElse("") + "\n\n" + table.text();
+                    + usage.map(Details::usageText).orElse("")
+                    + (pinned.isEmpty() ? "" : "\nPinned partitions: " + pinned) + "\n\n" + table.text();
         }
 
         Map<String, @Nullable Object> toJson() {
@@ -140,6 +147,11 @@ final class TopicDescribeCommand extends AdminCommand {
                     "internal", topic.isInternal(),
                     "configs", configs,
                     "partitions", topic.partitions().stream().map(this::toJson).toList());
+            if (!pinned.isEmpty()) {
+                object.put(
+                        "pinnedPartitions",
+                        PinnedReplicas.parse(pinned).stream().boxed().toList());
+            }
             usage.map(RowJson::fields).ifPresent(object::putAll);
             return object;
         }

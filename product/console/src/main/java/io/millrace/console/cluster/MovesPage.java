@@ -10,21 +10,25 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.balance.BrokerDrain;
 import io.millrace.metadata.balance.PlacedPartition;
-import io.millrace.metadata.balance.ReplicaBalancer;
 import io.millrace.metadata.balance.ReplicaMove;
 import io.millrace.metadata.balance.UsableBroker;
 import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
+import io.millrace.monitoring.activity.ActivityRows.BalanceRow;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
 
 /** Plans, starts and cancels moves of replicas, and lists the replicas that are not in sync. */
 public record MovesPage(ConsoleView view, MoveQueue queue) {
@@ -51,10 +55,24 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
                 .put("replicas", JsonObject.of(rows));
     }
 
-    public JsonObject rebalance(ConsoleRequest request) throws ConsoleException {
+    public JsonObject rebalance(ConsoleRequest request) throws ConsoleException, IOException {
         view.requireOnCluster(AclOperation.ALTER);
         int elections = partitions(MovesPage::canElectPreferredLeader).size();
-        return run(request, ReplicaBalancer.moves(brokers(), movable()), true).put("elections", elections);
+        Map<ReplicaMove, String> reasons = new LinkedHashMap<>();
+        List<String> remaining = new ArrayList<>();
+        for (BalanceRow row : view.report(Subject.BALANCE, "", BalanceRow.class).rows()) {
+            if (row.topic().isEmpty()) {
+                remaining.add(row.reason());
+            } else if (!row.replicas().equals(row.newReplicas())) {
+                PlacedPartition partition =
+                        new PlacedPartition(row.topic(), row.partition(), row.before(), row.bytes());
+                reasons.put(
+                        new ReplicaMove(partition, row.after()), row.reason() + (row.pinned() ? "; it is pinned" : ""));
+            }
+        }
+        return run(request, List.copyOf(reasons.keySet()), reasons::get, true)
+                .put("elections", elections)
+                .put("remaining", remaining);
     }
 
     private static boolean canElectPreferredLeader(PartitionImage partition) {
@@ -82,7 +100,7 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
         int staying = partitions(partition -> partition.targetReplicas().contains(broker.id()))
                         .size()
                 - moves.size();
-        return run(request, moves, false).put("staying", staying);
+        return run(request, moves, _ -> "drain", false).put("staying", staying);
     }
 
     public JsonObject uncordon(ConsoleRequest request) throws ConsoleException, IOException {
@@ -99,7 +117,12 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
         return new JsonObject();
     }
 
-    private JsonObject run(ConsoleRequest request, List<ReplicaMove> moves, boolean thenElect) throws ConsoleException {
+    private JsonObject run(
+            ConsoleRequest request,
+            List<ReplicaMove> moves,
+            Function<ReplicaMove, @Nullable String> reason,
+            boolean thenElect)
+            throws ConsoleException {
         if (request.flag("apply")) {
             queue.start(view, moves, thenElect);
         }
@@ -111,6 +134,7 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
                                         + move.partition().partition())
                         .put("before", move.partition().replicas())
                         .put("after", move.replicas())
+                        .put("reason", reason.apply(move))
                         .put("bytes", move.bytes()))
                 .toList();
         return JsonObject.of(rows)

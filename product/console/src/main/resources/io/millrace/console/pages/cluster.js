@@ -68,8 +68,11 @@ const preview = (plan, ifEmpty) => [
     Partition: move => h('span', { class: 'name' }, move.partition),
     Before: move => move.before.join(', '),
     After: move => move.after.join(', '),
+    Reason: move => h('div', { class: 'wrap' }, move.reason),
     '#Copy': move => bytes(move.bytes),
-  }, plan.elections ? `No replica has to move. Preferred leaders take over ${plural(plan.elections, 'partition')}.` : ifEmpty),
+  }, plan.elections ? `No replica has to move. Preferred leaders take over ${plural(plan.elections, 'partition')}.`
+    : plan.remaining?.length ? 'Nothing can be moved now.' : ifEmpty),
+  plan.remaining?.length ? problem({ level: 'warning', title: 'This remains uneven or in the way', action: plan.remaining.join('; ') }) : null,
   plan.staying ? problem({
     level: 'warning',
     title: `${plural(plan.staying, 'replica')} cannot move`,
@@ -78,7 +81,7 @@ const preview = (plan, ifEmpty) => [
 ];
 
 function rebalance() {
-  askWithPreview('Rebalance', h('p', {}, 'Distributes replicas, leaders and data evenly, ten partitions at a time.'), STARTED,
+  askWithPreview('Rebalance', h('p', {}, 'Distributes replicas, leaders, data and traffic evenly, ten partitions at a time.'), STARTED,
     async (_, apply) => preview(await post('rebalance', { apply }), 'The cluster is balanced.'));
 }
 

@@ -46,7 +46,10 @@ public record BrokerDrain(List<ReplicaMove> moves, List<PlacedPartition> unmovab
             if (target.isPresent()) {
                 distribution.add(target.getAsInt(), partition);
                 moves.add(new ReplicaMove(
-                        partition, ReplicaBalancer.replace(partition.replicas(), brokerId, target.getAsInt())));
+                        partition,
+                        partition.replicas().stream()
+                                .map(id -> id == brokerId ? target.getAsInt() : id)
+                                .toList()));
             } else {
                 unmovable.add(partition);
             }

@@ -44,21 +44,13 @@ public final class LoadDistribution {
 
     /** Adds one replica of a partition. */
     public void add(int brokerId, PlacedPartition partition) {
-        change(brokerId, partition, 1);
-    }
-
-    void remove(int brokerId, PlacedPartition partition) {
-        change(brokerId, partition, -1);
-    }
-
-    private void change(int brokerId, PlacedPartition partition, int count) {
         Load load = loads.get(brokerId);
         if (load != null) {
-            load.replicasByTopic.merge(partition.topic(), count, Integer::sum);
-            load.replicas += count;
-            load.bytes += count * partition.bytes();
-            totalReplicas += count;
-            totalBytes += count * partition.bytes();
+            load.replicasByTopic.merge(partition.topic(), 1, Integer::sum);
+            load.replicas++;
+            load.bytes += partition.bytes();
+            totalReplicas++;
+            totalBytes += partition.bytes();
         }
     }
 
@@ -90,58 +82,19 @@ public final class LoadDistribution {
         return racks.getOrDefault(brokerId, Optional.empty());
     }
 
-    /** By how many racks a partition is spread further if a replica moves from one broker to another: -1, 0 or 1. */
-    int rackGain(PlacedPartition partition, int from, int to) {
-        if (rack(from).equals(rack(to))) {
-            return 0;
-        }
-        return (isInRack(partition, from, rack(to)) ? 0 : 1) - (isInRack(partition, from, rack(from)) ? 0 : 1);
-    }
-
-    private boolean isInRack(PlacedPartition partition, int exceptId, Optional<String> rack) {
-        for (int id : partition.replicas()) {
-            if (id != exceptId && rack(id).equals(rack)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** The brokers that accept replicas. */
-    Collection<Integer> brokers() {
-        return loads.keySet();
-    }
-
     /** The broker's replicas, plus its bytes in replicas of average size. */
-    double load(int brokerId) {
+    private double load(int brokerId) {
         Load load = loadOf(brokerId);
         return load.replicas + inReplicas(load.bytes);
     }
 
-    double averageReplicas() {
-        return loads.isEmpty() ? 0 : (double) totalReplicas / loads.size();
-    }
-
     /** Converts bytes to replicas of average size. */
-    double inReplicas(long bytes) {
+    private double inReplicas(long bytes) {
         return totalBytes == 0 ? 0 : (double) bytes * totalReplicas / totalBytes;
     }
 
     private int replicasOfTopic(int brokerId, PlacedPartition partition) {
         return loadOf(brokerId).replicasByTopic.getOrDefault(partition.topic(), 0);
-    }
-
-    /**
-     * How much better the brokers are balanced if a replica moves from one to another: half the decrease of the sum of squares of replicas, of
-     * bytes, and of replicas of the topic.
-     */
-    double balanceGain(PlacedPartition partition, int from, int to) {
-        Load source = loadOf(from);
-        Load target = loadOf(to);
-        double size = inReplicas(partition.bytes());
-        return (source.replicas - target.replicas - 1)
-                + size * (inReplicas(source.bytes - target.bytes) - size)
-                + (replicasOfTopic(from, partition) - replicasOfTopic(to, partition) - 1);
     }
 
     private Load loadOf(int brokerId) {

@@ -12,8 +12,4 @@ public record PlacedPartition(String topic, int partition, List<Integer> replica
     public PlacedPartition {
         replicas = List.copyOf(replicas);
     }
-
-    PlacedPartition withReplicas(List<Integer> newReplicas) {
-        return new PlacedPartition(topic, partition, newReplicas, bytes);
-    }
 }

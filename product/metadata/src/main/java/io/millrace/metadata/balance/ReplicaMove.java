@@ -1,7 +1,6 @@
 package io.millrace.metadata.balance;
 
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * A planned change of a partition's replicas.
@@ -12,14 +11,6 @@ import java.util.stream.IntStream;
 public record ReplicaMove(PlacedPartition partition, List<Integer> replicas) {
     public ReplicaMove {
         replicas = List.copyOf(replicas);
-    }
-
-    /** The partitions whose replicas differ between two equally ordered lists. */
-    static List<ReplicaMove> between(List<PlacedPartition> before, List<PlacedPartition> after) {
-        return IntStream.range(0, before.size())
-                .filter(i -> !after.get(i).replicas().equals(before.get(i).replicas()))
-                .mapToObj(i -> new ReplicaMove(before.get(i), after.get(i).replicas()))
-                .toList();
     }
 
     /** Number of replicas to copy. 0 if replicas are only removed or reordered. */

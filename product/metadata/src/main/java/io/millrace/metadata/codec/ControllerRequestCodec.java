@@ -76,6 +76,11 @@ public final class ControllerRequestCodec {
                 .toBytes();
     }
 
+    /** Decodes the result of {@link #loadReport}. */
+    public static LoadReport readLoadReport(byte[] request) {
+        return LoadReportFields.read(new MetadataReader(ByteBuffer.wrap(request, 1, request.length - 1)));
+    }
+
     public static Errors loadReportResponse(byte[] bytes) {
         return mayRegisterResponse(bytes);
     }

@@ -14,6 +14,7 @@ import io.millrace.metadata.load.LoadReports;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -99,6 +100,24 @@ public final class ControllerTasks {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** The term in which this broker is the controller; empty if it is not. */
+    OptionalLong activeTerm() {
+        lock.lock();
+        try {
+            return active ? OptionalLong.of(term) : OptionalLong.empty();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    Settings settings() {
+        return settings;
+    }
+
+    LoadReports loads() {
+        return loads;
     }
 
     /** See {@link BrokerLiveness#setRefusedSince}. */

@@ -9,6 +9,7 @@ import io.millrace.metadata.load.LoadReport.Replica;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -16,6 +17,9 @@ import org.apache.kafka.common.Uuid;
 
 /** The load reports of several brokers, combined. Immutable. */
 public final class ClusterLoad {
+    /** The moving averages have reached 95 % of a steady rate by then. */
+    private static final long SETTLED_TRAFFIC_MS = 15 * 60_000;
+
     private final Map<Integer, LoadReport> reports = new TreeMap<>();
 
     public ClusterLoad(Collection<LoadReport> reports) {
@@ -59,16 +63,31 @@ public final class ClusterLoad {
                 : Optional.of(report.directories().get(replica.directory()).fileSystem());
     }
 
-    /** The shortest time for which a broker has measured its traffic. */
-    public long measuredMs() {
-        return reports.values().stream().mapToLong(LoadReport::measuredMs).min().orElse(0);
+    public boolean hasReport(int brokerId) {
+        return reports.containsKey(brokerId);
+    }
+
+    /** Whether all brokers have measured their traffic for long, or for about the same time. After a restart, a broker's rates are too low. */
+    public boolean hasComparableTraffic() {
+        LongSummaryStatistics measuredMs =
+                reports.values().stream().mapToLong(LoadReport::measuredMs).summaryStatistics();
+        return measuredMs.getMin() >= Math.min(SETTLED_TRAFFIC_MS, measuredMs.getMax() * 3 / 4);
+    }
+
+    public boolean hasFillingDisk() {
+        DiskSpace space = reportedSpace();
+        return reports.keySet().stream().flatMap(id -> space.of(id).stream()).anyMatch(DiskSpace.FileSystem::isFilling);
+    }
+
+    private DiskSpace reportedSpace() {
+        Map<Integer, List<Directory>> directories = new HashMap<>();
+        reports.forEach((id, report) -> directories.put(id, report.directories()));
+        return new DiskSpace(directories);
     }
 
     /** The space that is left when all replicas of the image have caught up, including those that reassignments add. */
     public DiskSpace space(ClusterImage image) {
-        Map<Integer, List<Directory>> directories = new HashMap<>();
-        reports.forEach((id, report) -> directories.put(id, report.directories()));
-        DiskSpace space = new DiskSpace(directories);
+        DiskSpace space = reportedSpace();
         for (TopicImage topic : image.topics().values()) {
             int index = 0;
             for (PartitionImage partition : topic.partitions()) {

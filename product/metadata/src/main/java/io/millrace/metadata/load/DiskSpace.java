@@ -16,6 +16,7 @@ public final class DiskSpace {
     private static final long MAX_RESERVE_BYTES = 5L << 30;
 
     private static final int RESERVE_DIVISOR = 20;
+    private static final double FILLING = 0.85;
 
     private final Map<Uuid, FileSystem> fileSystems = new HashMap<>();
     private final Map<Integer, List<FileSystem>> all = new HashMap<>();
@@ -40,6 +41,11 @@ public final class DiskSpace {
         /** The part that would be used with this many more bytes, from 0 to 1. */
         public double usedWith(long bytes) {
             return 1 - (double) (usableBytes - bytes) / totalBytes;
+        }
+
+        /** Whether so much is used that replicas should move away. */
+        public boolean isFilling() {
+            return usedWith(0) > FILLING;
         }
 
         /** @param bytes negative if space is freed */

@@ -2,6 +2,7 @@ package io.millrace.monitoring.activity;
 
 import io.millrace.monitoring.activity.ActivityRows.ChangeRow;
 import io.millrace.monitoring.activity.ActivityRows.LagRow;
+import io.millrace.monitoring.activity.ActivityRows.PinRow;
 import io.millrace.monitoring.activity.ActivityRows.TopicRow;
 import io.millrace.monitoring.activity.ActivityRows.WriterRow;
 import io.millrace.security.acl.ClientAccess;
@@ -18,7 +19,7 @@ final class ActivityAccess {
     static void require(ClientAccess access, ActivityQuery query) {
         String name = query.argument();
         switch (query.subject()) {
-            case TOPICS -> requireOnTopic(access, AclOperation.DESCRIBE, name);
+            case TOPICS, PINS -> requireOnTopic(access, AclOperation.DESCRIBE, name);
             case WRITERS -> requireOnTopic(access, AclOperation.READ, name);
             case LAG -> {
                 if (!name.isEmpty() && !access.permits(AclOperation.DESCRIBE, ResourceType.GROUP, name)) {
@@ -26,7 +27,8 @@ final class ActivityAccess {
                             access.principal() + " needs the operation DESCRIBE on the group.");
                 }
             }
-            case CLIENTS, DISKS, BROKERS, TRAFFIC, REPAIR, MEMORY -> access.requireOnCluster(AclOperation.DESCRIBE);
+            case CLIENTS, BALANCE, DISKS, BROKERS, TRAFFIC, REPAIR, MEMORY ->
+                access.requireOnCluster(AclOperation.DESCRIBE);
             case CHANGES -> {
                 access.requireOnCluster(AclOperation.DESCRIBE);
                 access.requireOnCluster(AclOperation.DESCRIBE_CONFIGS);
@@ -44,6 +46,7 @@ final class ActivityAccess {
     static boolean isVisible(ClientAccess access, Record row) {
         return switch (row) {
             case TopicRow topic -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topic());
+            case PinRow pin -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, pin.topic());
             case WriterRow writer -> access.allows(AclOperation.READ, ResourceType.TOPIC, writer.topic());
             case LagRow lag ->
                 access.allows(AclOperation.DESCRIBE, ResourceType.GROUP, lag.group())

@@ -26,6 +26,8 @@ public record ActivityQuery(boolean local, Subject subject, String argument) {
         BROKERS,
         TRAFFIC,
         REPAIR,
+        BALANCE,
+        PINS,
         MEMORY
     }
 

@@ -2,6 +2,8 @@ package io.millrace.monitoring.activity;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** The rows of the reports. Their component names are JSON fields. Rates are averages of the last 30 to 60 seconds. */
 public final class ActivityRows {
@@ -133,6 +135,39 @@ public final class ActivityRows {
             return uncommitted && lag != 0;
         }
     }
+
+    /** A piece of a broker's load report, in Base64. */
+    public record LoadRow(int broker, String part) {}
+
+    /**
+     * A move that balances the cluster or, with an empty topic, something that remains uneven.
+     *
+     * @param replicas broker ids separated by commas, like {@code newReplicas}
+     * @param bytes size of one replica
+     */
+    public record BalanceRow(
+            String topic,
+            int partition,
+            String replicas,
+            String newReplicas,
+            long bytes,
+            String reason,
+            boolean pinned) {
+        public List<Integer> before() {
+            return ids(replicas);
+        }
+
+        public List<Integer> after() {
+            return ids(newReplicas);
+        }
+
+        private static List<Integer> ids(String text) {
+            return Stream.of(text.split(",", -1)).map(Integer::valueOf).toList();
+        }
+    }
+
+    /** @param partitions ranges of the pinned partitions, such as {@code 0-3,7}. A very long list continues in the next row */
+    public record PinRow(String topic, String partitions) {}
 
     /**
      * The state of a broker's process.

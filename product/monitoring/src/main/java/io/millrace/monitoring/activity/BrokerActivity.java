@@ -5,6 +5,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.controller.AutomationSettings;
+import io.millrace.metadata.load.LoadReport;
 import io.millrace.monitoring.activity.ActivityRows.BrokerRow;
 import io.millrace.monitoring.activity.ActivityRows.ClientRow;
 import io.millrace.monitoring.activity.ActivityRows.DiskRow;
@@ -47,7 +48,8 @@ public final class BrokerActivity implements AutoCloseable {
     public record ProcessRows(
             Supplier<BrokerRow> state,
             Function<ClusterImage, AutomationSettings> automation,
-            Supplier<List<MemoryRow>> memory) {}
+            Supplier<List<MemoryRow>> memory,
+            Function<ClusterImage, LoadReport> load) {}
 
     private record Mark(double seconds, Map<Uuid, Traffic> topics) {}
 
@@ -184,6 +186,8 @@ public final class BrokerActivity implements AutoCloseable {
             case LAG -> LagRows.positions(groups, selected, image());
             case BROKERS -> Stream.of(process.state().get());
             case REPAIR -> RepairRow.of(image(), process.automation().apply(image())).stream();
+            case BALANCE -> BalanceRows.load(process.load().apply(image()));
+            case PINS -> BalanceRows.pins(image(), selected);
             case MEMORY -> memory().stream();
             case TRAFFIC -> Stream.of(BrokerTraffic.row(brokerId(), network));
         };

@@ -7,6 +7,7 @@ import io.millrace.monitoring.activity.ActivityRows.ChangeRow;
 import io.millrace.monitoring.activity.ActivityRows.ClientRow;
 import io.millrace.monitoring.activity.ActivityRows.DiskRow;
 import io.millrace.monitoring.activity.ActivityRows.LagRow;
+import io.millrace.monitoring.activity.ActivityRows.LoadRow;
 import io.millrace.monitoring.activity.ActivityRows.TopicRow;
 import io.millrace.monitoring.activity.ActivityRows.TrafficRow;
 import io.millrace.monitoring.activity.ActivityRows.WriterRow;
@@ -125,6 +126,13 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
                         rows -> LagRows.withLag(rows, consumerLag));
             case REPAIR -> answer(access, new ActivityQuery(true, Subject.REPAIR, ""));
             case TRAFFIC -> traffic(access);
+            case BALANCE -> {
+                ActivityReport<LoadRow> load = collect(access, Subject.BALANCE, "", LoadRow.class, List::stream);
+                boolean keepPinned = query.argument().equals(BalanceRows.KEEP_PINNED);
+                yield ActivityReport.of(
+                        BalanceRows.plan(local.image(), load.rows(), keepPinned), load.missingBrokers(), false);
+            }
+            case PINS -> answer(access, new ActivityQuery(true, Subject.PINS, query.argument()));
             case MEMORY -> collect(access, Subject.MEMORY, "", MemoryRow.class, List::stream);
             case BROKERS -> collect(access, Subject.BROKERS, "", BrokerRow.class, List::stream);
         };

@@ -1,5 +1,9 @@
 package io.millrace.replication;
 
+import java.util.ArrayList;
+import io.millrace.protocol.KeptTopicName;
+import java.util.List;
+
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
@@ -36,13 +40,16 @@ public final class Replicas implements MetadataLog.ImageListener {
     private final int brokerId;
     private final LogStore logs;
     private final TopicSettingsSource settingsSource;
+    private final DeletedTopicLogs deletedTopicLogs;
     private final Map<String, TopicReplicas> byName = new ConcurrentHashMap<>();
     private final Map<Uuid, TopicReplicas> byId = new ConcurrentHashMap<>();
+    private volatile ClusterImage latest = ClusterImage.EMPTY;
 
     public Replicas(int brokerId, LogStore logs, TopicSettingsSource settingsSource) {
         this.brokerId = brokerId;
         this.logs = logs;
         this.settingsSource = settingsSource;
+        this.deletedTopicLogs = new DeletedTopicLogs(brokerId, logs);
     }
 
     public int brokerId() {
@@ -65,8 +72,11 @@ public final class Replicas implements MetadataLog.ImageListener {
         return replicas == null ? null : replicas.partition(index);
     }
 
-    /** Whether this broker hosts the partition, and its log directory is offline. */
+    /** Whether this broker hosts the partition, and its log directory is offline. Takes a {@link KeptTopicName} too. */
     public boolean isOffline(String topic, int index) {
+        if (KeptTopicName.matches(topic)) {
+            return logs.isOffline(KeptTopicName.of(KeptTopicName.topicId(topic), index));
+        }
         Partition partition = partition(topic, index);
         return partition != null && partition.isOffline();
     }
@@ -74,12 +84,15 @@ public final class Replicas implements MetadataLog.ImageListener {
     /** Creates, updates and deletes partitions to match the new image. */
     @Override
     public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
+        latest = after;
+        List<TopicIdPartition> stopped = new ArrayList<>();
         for (String name : delta.topics()) {
             TopicImage previous = before.topics().get(name);
             if (previous != null && !exists(previous, after)) {
-                delete(previous);
+                stop(previous, stopped);
             }
         }
+        deletedTopicLogs.changed(before, after, stopped);
         for (String name : topicsToUpdate(after, delta)) {
             TopicImage topic = after.topics().get(name);
             if (topic != null) {
@@ -136,11 +149,14 @@ public final class Replicas implements MetadataLog.ImageListener {
         PartitionImage image = topic.partitions().get(index);
         if (!image.replicas().contains(brokerId)) {
             replicas.set(index, null);
-            remove(partition, Errors.NOT_LEADER_OR_FOLLOWER);
+            if (partition != null) {
+partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
+deletedTopicLogs.delete(partition.id());
+}
         } else if (partition == null) {
             replicas.set(index, createIfAssigned(topic, index, settings));
         } else {
-            partition.update(image, settings);
+            partition.endInterruptedTransactions(image, latest.deleted().deletionsOf(topic.id()), () -> partition.update(image, settings));
         }
     }
 
@@ -161,34 +177,25 @@ public final class Replicas implements MetadataLog.ImageListener {
             return null;
         }
         TopicIdPartition id = new TopicIdPartition(topic.id(), index, topic.name());
-        return new Partition(id, logs, new LeaderAndEpoch(brokerId, image), settings);
+        Partition partition = new Partition(id, logs, new LeaderAndEpoch(brokerId, image), settings);
+        partition.endInterruptedTransactions(image, latest.deleted().deletionsOf(topic.id()), () -> {});
+        return partition;
     }
 
-    private void delete(TopicImage topic) {
+    /** @param stopped gets the topic's partitions on this broker */
+    private void stop(TopicImage topic, List<TopicIdPartition> stopped) {
         TopicReplicas deleted = byId.remove(topic.id());
         if (deleted == null) {
             return;
         }
         byName.remove(topic.name(), deleted);
         for (int index = 0; index < deleted.partitionCount(); index++) {
-            remove(deleted.partition(index), Errors.UNKNOWN_TOPIC_OR_PARTITION);
-        }
-    }
-
-    /** @param error for the partition's waiting requests */
-    private void remove(@Nullable Partition partition, Errors error) {
-        if (partition != null) {
-            partition.stop(error);
-            deleteFiles(partition.id());
-        }
-    }
-
-    private void deleteFiles(TopicIdPartition id) {
-        var _ = logs.delete(id).whenComplete((_, failure) -> {
-            if (failure != null) {
-                LOG.warn("{}: cannot delete the log's files; the broker tries again at its next start", id, failure);
+            Partition partition = deleted.partition(index);
+            if (partition != null) {
+                partition.stop(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                stopped.add(partition.id());
             }
-        });
+        }
     }
 
     /**
@@ -202,18 +209,11 @@ public final class Replicas implements MetadataLog.ImageListener {
         return CompletableFuture.allOf(strays.stream().map(logs::delete).toArray(CompletableFuture[]::new));
     }
 
-    /** Partitions that have files on this broker but are not assigned to it. */
+    /** Partitions that have files on this broker but are not assigned to it, and are not kept for a deleted topic. */
     public Set<TopicIdPartition> strays(ClusterImage image) {
         return logs.stored().stream()
-                .filter(partition -> !isAssigned(partition, image))
+                .filter(partition -> deletedTopicLogs.place(partition, image).isEmpty()
+ && deletedTopicLogs.place(partition, latest).isEmpty())
                 .collect(Collectors.toSet());
-    }
-
-    private boolean isAssigned(TopicIdPartition partition, ClusterImage image) {
-        return image.topic(partition.topicId())
-                .filter(topic -> partition.partition() < topic.partitions().size())
-                .filter(topic ->
-                        topic.partitions().get(partition.partition()).replicas().contains(brokerId))
-                .isPresent();
     }
 }

@@ -137,7 +137,7 @@ final class CoordinatorSetup {
                 CoordinatorSettings.transactions(values, partitions, maxMessageBytes(log.topic())),
                 environment,
                 producerIds::next,
-                new TransactionMarkerSender(metadata::image, requests, environment.timer()));
+                new TransactionMarkerSender(metadata::image, metadata::submit, requests, environment.timer()));
     }
 
     /** Applies the dynamic settings of consumer groups. */

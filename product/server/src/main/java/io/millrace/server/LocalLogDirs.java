@@ -1,5 +1,8 @@
 package io.millrace.server;
 
+import io.millrace.metadata.Deletion;
+import java.util.stream.Stream;
+
 import io.millrace.broker.cluster.LogDirStatus;
 import io.millrace.broker.cluster.MissingLogDirs;
 import io.millrace.broker.load.LoadMeter;
@@ -79,8 +82,16 @@ final class LocalLogDirs implements LogDirStatus {
                                 log -> settings.log(metadata.image(), log.topicId()),
                                 openFiles)
                         .withProducerBudget(producers),
-                new PreviousLogDirs(image::has, ids.missing(), ids.returning()));
+                new PreviousLogDirs(log -> existed(log, image, metadata.image()), ids.missing(), ids.returning()));
         return new LocalLogDirs(config, metadata, ids, logs, new Replicas(identity.brokerId(), logs, settings));
+    }
+
+    /** Whether a partition existed at the start, possibly as one of a deleted topic, or under a former topic id. */
+    private static boolean existed(TopicIdPartition log, ClusterImage atStart, ClusterImage now) {
+        Stream<Uuid> formerIds = now.deleted().deletionsOf(log.topicId()).stream().map(Deletion::topicId);
+        return Stream.concat(Stream.of(log.topicId()), formerIds)
+                .anyMatch(id -> atStart.deleted().kept().containsKey(id)
+                        || atStart.has(new TopicIdPartition(id, log.topicPartition())));
     }
 
     LogStore logs() {

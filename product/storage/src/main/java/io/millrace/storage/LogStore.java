@@ -35,6 +35,9 @@ public interface LogStore extends AutoCloseable {
     /** Describes the log directories. Opens no logs. */
     List<Directory> directories();
 
+    /** Keeps the logs of deleted topics. {@link #stored} has them, and {@link #directories} does not. */
+    KeptLogs kept();
+
     /** Moves logs between the directories. */
     AlterLogDirs moves();
 

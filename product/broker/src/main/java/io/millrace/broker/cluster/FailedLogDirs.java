@@ -1,5 +1,8 @@
 package io.millrace.broker.cluster;
 
+import io.millrace.metadata.DeletedTopics;
+import io.millrace.protocol.KeptTopicName;
+
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand.AssignDirectories;
@@ -78,6 +81,14 @@ final class FailedLogDirs {
             }
             if (topic != null && !partitions.isEmpty()) {
                 assignments.add(new DirectoryAssignment(directory, topic.id(), partitions));
+            }
+        }
+        for (DeletedTopics.Kept kept : image.deleted().kept().values()) {
+            List<Integer> partitions = kept.partitionsOn(brokerId).stream()
+                    .filter(index -> logDirs.isOffline(KeptTopicName.of(kept.id()), index))
+                    .toList();
+            if (!partitions.isEmpty()) {
+                assignments.add(new DirectoryAssignment(directory, kept.id(), partitions));
             }
         }
         return assignments;

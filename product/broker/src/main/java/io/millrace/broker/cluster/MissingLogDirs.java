@@ -1,5 +1,8 @@
 package io.millrace.broker.cluster;
 
+import java.util.stream.Collectors;
+import io.millrace.protocol.KeptTopicName;
+
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
@@ -104,13 +107,19 @@ public final class MissingLogDirs {
 
     private static List<DirectoryAssignment> lost(
             ClusterImage image, Set<TopicIdPartition> stored, Predicate<PartitionImage> affected, int brokerId) {
+        // A log has another name, or a former id, if this broker has missed a deletion or a restoration.
+        Set<TopicIdPartition> present = stored.stream()
+                .map(log -> KeptTopicName.of(image.deleted().currentId(log.topicId()), log.partition()))
+                .collect(Collectors.toSet());
+        List<TopicImage> topics = new ArrayList<>();
+        image.replicas().topicsOn(brokerId).forEach(name -> topics.add(image.topic(name).orElseThrow()));
+        image.deleted().kept().values().forEach(kept -> topics.add(kept.topic()));
         List<DirectoryAssignment> lost = new ArrayList<>();
-        for (String name : image.replicas().topicsOn(brokerId)) {
-            TopicImage topic = image.topic(name).orElseThrow();
+        for (TopicImage topic : topics) {
             List<Integer> partitions = new ArrayList<>();
             for (int index = 0; index < topic.partitions().size(); index++) {
                 if (affected.test(topic.partitions().get(index))
-                        && !stored.contains(new TopicIdPartition(topic.id(), index, name))) {
+                        && !present.contains(KeptTopicName.of(topic.id(), index))) {
                     partitions.add(index);
                 }
             }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Notifies the group coordinator when this broker becomes or stops being the leader of a partition of
- * __consumer_offsets, and when topics change or are deleted.
+ * __consumer_offsets, and when topics change, are deleted or are restored.
  *
  * <p>It must subscribe to the metadata log after the replicas, since a partition must exist before its shard is loaded.
  * Runs on the metadata log's thread.
@@ -38,7 +38,7 @@ public final class GroupCoordinatorElections implements MetadataLog.ImageListene
             groups.onTopicsChanged(changed);
         }
         List<String> deleted = deletedTopics(before, after, delta);
-        if (!deleted.isEmpty()) {
+        if (!deleted.isEmpty() || !before.deleted().kept().equals(after.deleted().kept())) {
             groups.onTopicsDeleted(deleted);
         }
     }

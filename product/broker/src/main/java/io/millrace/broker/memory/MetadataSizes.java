@@ -1,5 +1,8 @@
 package io.millrace.broker.memory;
 
+import io.millrace.metadata.DeletedTopics;
+import io.millrace.metadata.PartitionImage;
+
 import static io.millrace.protocol.state.HeapSizes.MAP_ENTRY;
 import static io.millrace.protocol.state.HeapSizes.sum;
 
@@ -97,6 +100,9 @@ final class MetadataSizes {
                             + ofConfigs(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), topic.configs())
                             + ofNewPartitions(image, topic.assignment());
         }
+        if (command instanceof MetadataCommand.RestoreTopic restore) {
+            return image.deleted().topic(restore.id()).map(kept -> ofRestored(image, kept, restore.name())).orElse(0L);
+        }
         if (command instanceof CreatePartitions partitions) {
             return ofNewPartitions(image, partitions.assignment());
         }
@@ -104,6 +110,12 @@ final class MetadataSizes {
             return sum(change.changes(), each -> ofChange(image, each));
         }
         return growthOfAccess(image, command);
+    }
+
+    private static long ofRestored(ClusterImage image, DeletedTopics.Kept kept, String name) {
+        return ofTopic(name, 0)
+                + ofConfigs(new ConfigResource(ConfigResource.Type.TOPIC, name), kept.configs())
+                + ofNewPartitions(image, kept.topic().partitions().stream().map(PartitionImage::replicas).toList());
     }
 
     private static long growthOfAccess(ClusterImage image, MetadataCommand command) {

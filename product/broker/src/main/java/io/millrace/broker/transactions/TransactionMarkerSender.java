@@ -1,5 +1,10 @@
 package io.millrace.broker.transactions;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import io.millrace.metadata.MetadataCommand;
+
 import io.millrace.coordinator.WakeTimer;
 import io.millrace.coordinator.transaction.TransactionMarkerWriter;
 import io.millrace.coordinator.transaction.record.TransactionValue.Producer;
@@ -45,6 +50,7 @@ public final class TransactionMarkerSender implements TransactionMarkerWriter {
     private static final int DELETED = -2;
 
     private final Supplier<ClusterImage> image;
+    private final Function<MetadataCommand, CompletableFuture<?>> submit;
     private final BrokerRequests brokers;
     private final WakeTimer timer;
 
@@ -57,8 +63,12 @@ public final class TransactionMarkerSender implements TransactionMarkerWriter {
     /** Brokers with a request in flight. Guarded by this. */
     private final Set<Integer> inFlight = new HashSet<>();
 
-    /** @param timer schedules retries */
-    public TransactionMarkerSender(Supplier<ClusterImage> image, BrokerRequests brokers, WakeTimer timer) {
+    /**
+     * @param submit submits a command to the metadata log
+     * @param timer schedules retries
+     */
+    public TransactionMarkerSender(Supplier<ClusterImage> image, Function<MetadataCommand, CompletableFuture<?>> submit, BrokerRequests brokers, WakeTimer timer) {
+        this.submit = submit;
         this.image = image;
         this.brokers = brokers;
         this.timer = timer;
@@ -68,6 +78,9 @@ public final class TransactionMarkerSender implements TransactionMarkerWriter {
     static final class PendingTransaction {
         private final Markers markers;
         private final Written written;
+
+        /** Outcomes for deleted topics that the metadata log has applied, whether they have changed the image or not. */
+        private final List<MetadataCommand> recorded = new CopyOnWriteArrayList<>();
         /** Partitions whose marker is not written yet. Guarded by the sender. */
         private int remaining;
 
@@ -122,7 +135,13 @@ public final class TransactionMarkerSender implements TransactionMarkerWriter {
         if (!isCurrent(part.transaction)) {
             return;
         }
-        Map<Integer, SortedMap<String, List<Integer>>> byLeader = byLeader(part.partitions);
+        ClusterImage currentImage = image.get();
+        List<? extends MetadataCommand> outcomes = MissedMarkers.of(currentImage, part.transaction.markers);
+        if (!part.transaction.recorded.containsAll(outcomes)) {
+            recordThenDispatch(part, outcomes);
+            return;
+        }
+        Map<Integer, SortedMap<String, List<Integer>>> byLeader = byLeader(currentImage, part.partitions);
         SortedMap<String, List<Integer>> deleted = byLeader.remove(DELETED);
         if (deleted != null) {
             written(part.transaction, deleted);
@@ -137,8 +156,20 @@ public final class TransactionMarkerSender implements TransactionMarkerWriter {
         });
     }
 
-    private Map<Integer, SortedMap<String, List<Integer>>> byLeader(SortedMap<String, List<Integer>> partitions) {
-        ClusterImage currentImage = image.get();
+    private void recordThenDispatch(MarkerPart part, List<? extends MetadataCommand> outcomes) {
+        var _ = CompletableFuture.allOf(outcomes.stream().map(submit).toArray(CompletableFuture[]::new))
+                .whenComplete((_, failure) -> {
+                    if (failure == null) {
+                        part.transaction.recorded.addAll(outcomes);
+                        dispatch(part);
+                    } else {
+                        LOG.debug("Cannot record the outcome of a transaction for a deleted topic", failure);
+                        retry(part, Errors.NOT_CONTROLLER);
+                    }
+                });
+    }
+
+    private static Map<Integer, SortedMap<String, List<Integer>>> byLeader(ClusterImage currentImage, SortedMap<String, List<Integer>> partitions) {
         Map<Integer, SortedMap<String, List<Integer>>> byLeader = new HashMap<>();
         partitions.forEach((topic, indexes) -> {
             TopicImage topicImage = currentImage.topic(topic).orElse(null);

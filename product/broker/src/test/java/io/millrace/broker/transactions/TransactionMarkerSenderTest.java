@@ -1,5 +1,8 @@
 package io.millrace.broker.transactions;
 
+import io.millrace.metadata.Deletion;
+import io.millrace.metadata.FeatureLevel;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.transaction.TransactionMarkerWriter.Markers;
@@ -45,7 +48,7 @@ class TransactionMarkerSenderTest {
     private final List<String> written = new ArrayList<>();
     private ClusterImage image = ClusterImage.EMPTY;
     private final TransactionMarkerSender sender =
-            new TransactionMarkerSender(() -> image, new Brokers(), (delayMs, task) -> {
+            new TransactionMarkerSender(() -> image, this::submit, new Brokers(), (delayMs, task) -> {
                 retries.add(task);
                 return () -> retries.remove(task);
             });
@@ -57,6 +60,11 @@ class TransactionMarkerSenderTest {
         }
         apply(new CreateTopic("t", TOPIC, List.of(List.of(0, 1), List.of(1, 0)), Map.of()));
     }
+
+    private CompletableFuture<?> submit(MetadataCommand command) {
+ apply(command);
+return CompletableFuture.completedFuture(image);
+}
 
     private void apply(MetadataCommand command) {
         image = CommandProcessor.apply(image, command).image();
@@ -111,6 +119,7 @@ class TransactionMarkerSenderTest {
                 new Producer(producerId, (short) 1),
                 true,
                 (short) 2,
+0,
                 new TreeMap<>(Map.of("t", List.of(partitions))));
         sender.write(markers, topics -> written.add(producerId + ":" + topics.get("t")));
     }
@@ -171,6 +180,19 @@ class TransactionMarkerSenderTest {
     }
 
     @Test
+    void recordsTheOutcomeForADeletedTopicWhoseNameIsTaken() {
+        apply(new MetadataCommand.RaiseFeatureLevel(FeatureLevel.SELF_REPAIR));
+        apply(new MetadataCommand.KeepDeletedTopic(TOPIC, 0, Long.MAX_VALUE));
+        apply(new CreateTopic("t", new Uuid(6, 6), List.of(List.of(0)), Map.of()));
+
+        write(1, 0);
+
+        assertThat(image.deleted().deletionsOf(TOPIC).getFirst().transactions().values())
+                .containsExactly(new Deletion.TransactionOutcome(1, (short) 1, true, 7, (short) 2));
+        assertThat(nextRequest().markers()).containsExactly("1:[0]");
+    }
+
+    @Test
     void treatsMarkersOfDeletedPartitionsAsWritten() {
         write(1, 0);
         apply(new DeleteTopic(TOPIC));
@@ -219,7 +241,7 @@ class TransactionMarkerSenderTest {
         write(1, 0);
         nextRequest().response().complete(Errors.NOT_LEADER_OR_FOLLOWER);
         sender.write(
-                new Markers(0, 7, new Producer(1, (short) 1), true, (short) 2, new TreeMap<>()),
+                new Markers(0, 7, new Producer(1, (short) 1), true, (short) 2, 0, new TreeMap<>()),
                 partitions -> written.add("nothing"));
 
         runRetry();

@@ -51,7 +51,7 @@ public interface GroupCoordinator extends ShardElectionListener, AutoCloseable {
     /** Returns the partition of {@code __consumer_offsets} that stores the group. */
     int partitionFor(String groupId);
 
-    /** Removes the committed offsets of deleted topics from all groups. */
+    /** Removes the committed offsets of deleted topics from all groups, and returns them to topics that were restored. */
     void onTopicsDeleted(List<String> topics);
 
     /**

@@ -24,6 +24,7 @@ public interface TransactionMarkerWriter {
      * @param coordinatorEpoch leader epoch of that partition
      * @param transactionVersion transactions version of the client; from 2 on, a marker's epoch is above that of all records before it
      *     (KIP-890)
+     * @param startMs start of the transaction on the wall clock
      * @param partitions partitions without a marker, by topic
      */
     record Markers(
@@ -32,6 +33,7 @@ public interface TransactionMarkerWriter {
             Producer producer,
             boolean commit,
             short transactionVersion,
+            long startMs,
             SortedMap<String, List<Integer>> partitions) {}
 
     /** Receives the partitions that are done. */

@@ -1,5 +1,9 @@
 package io.millrace.coordinator.group;
 
+import java.util.stream.Collectors;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.SimulatedWorld;
@@ -24,7 +28,7 @@ class DeletedTopicOffsetsTest {
     private static final GroupClient CLIENT = new GroupClient((short) 9, "client", "/127.0.0.1");
 
     private final SimulatedWorld world = new SimulatedWorld();
-    private final SimulatedTopics topics = new SimulatedTopics();
+    private final SimulatedTopics topics = new SimulatedTopics("rack");
     private final GroupCoordinator groups = GroupCoordinatorFactory.coordinator(
             new GroupConfig(
                     1,
@@ -106,6 +110,89 @@ class DeletedTopicOffsetsTest {
         world.settle();
 
         assertThat(fetch().committedOffset()).isEqualTo(-1);
+    }
+
+    private Map<String, Long> fetchAll() {
+        var response = groups.fetchOffsets(
+                CLIENT, new OffsetFetchRequestGroup().setGroupId("g").setTopics(null), false);
+        world.settle();
+        return response.join().topics().stream()
+                .collect(Collectors.toMap(topic -> topic.name(), topic -> topic.partitions().getFirst().committedOffset()));
+    }
+
+    private void notifyCoordinator(String... deleted) {
+        groups.onTopicsDeleted(List.of(deleted));
+        world.settle();
+    }
+
+    private void failOver(int epoch) {
+        groups.onResignation(0);
+        groups.onElection(0, epoch);
+        world.settle();
+    }
+
+    @Test
+    void hidesAndReturnsOffsetsAsSoonAsTheImageChanges() {
+        commit(5);
+        Uuid id = topics.keep("t", 0);
+        assertThat(fetchAll()).isEmpty();
+        notifyCoordinator("t");
+        assertThat(fetchAll()).isEmpty();
+        assertThat(fetch().committedOffset()).isEqualTo(-1);
+
+        topics.restore(id, "t");
+        assertThat(fetch().committedOffset()).isEqualTo(5);
+        notifyCoordinator();
+        assertThat(fetchAll()).isEqualTo(Map.of("t", 5L));
+    }
+
+    @Test
+    void keepsOffsetsApartFromThoseOfANewTopicAcrossFailovers() {
+        commit(5);
+        groups.onResignation(0);
+        Uuid id = topics.keep("t", 0);
+        topics.create("t", 1);
+        failOver(2);
+        commit(1);
+        failOver(3);
+        assertThat(fetchAll()).isEqualTo(Map.of("t", 1L));
+
+        topics.restore(id, "old");
+        failOver(4);
+
+        assertThat(fetchAll()).isEqualTo(Map.of("t", 1L, "old", 5L));
+    }
+
+    @Test
+    void doesNotReplaceAnOffsetThatWasCommittedAfterTheRestoration() {
+        commit(5);
+        Uuid id = topics.keep("t", 0);
+        notifyCoordinator("t");
+        topics.restore(id, "t");
+        commit(6);
+        notifyCoordinator();
+
+        assertThat(fetchAll()).isEqualTo(Map.of("t", 6L));
+    }
+
+    @Test
+    void restoresOffsetsOfATransactionThatCommitsAfterTheDeletion() {
+        commit(5);
+        world.advance(10);
+        var _ = groups.commitInTransaction(CLIENT, new TransactionalProducer(7, (short) 0, null), offset(8));
+        world.settle();
+        Uuid id = topics.keep("t", 0);
+        notifyCoordinator("t");
+        var _ = groups.completeTransaction(
+                0, 7, (short) 0, new TransactionMarker(true, 0), TransactionVerificationState.NONE);
+        world.advance(2_000);
+        topics.create("t", 1);
+        commit(1);
+
+        topics.restore(id, "old");
+        notifyCoordinator();
+
+        assertThat(fetchAll()).isEqualTo(Map.of("t", 1L, "old", 8L));
     }
 
     @Test

@@ -1,5 +1,9 @@
 package io.millrace.coordinator.group;
 
+import io.millrace.metadata.command.CommandProcessor;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand;
+
 import io.millrace.coordinator.group.consumer.ConsumerGroupConfig;
 import io.millrace.coordinator.group.consumer.GroupContextSource;
 import io.millrace.metadata.BrokerRegistration;
@@ -57,6 +61,24 @@ public final class SimulatedTopics {
         updateImage();
     }
 
+    /** Deletes a topic so that it can be restored, and returns its id. */
+    Uuid keep(String name, long timeMs) {
+        Uuid id = id(name);
+        apply(new MetadataCommand.KeepDeletedTopic(id, timeMs, Long.MAX_VALUE));
+        return id;
+    }
+
+    void restore(Uuid id, String name) {
+        apply(new MetadataCommand.RestoreTopic(id, name, new Uuid(++lastTopicId, 0)));
+    }
+
+    void apply(MetadataCommand command) {
+        ClusterImage latest = ClusterImage.of(image.version(), Uuid.ONE_UUID, FeatureLevel.LATEST, brokers, topics.values(), configs, 0);
+        image = CommandProcessor.apply(latest.withDeleted(image.deleted()), command).image();
+        topics.clear();
+        topics.putAll(image.topics());
+    }
+
     /** Sets a configuration value of a group. */
     void configure(String group, String key, String value) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);
@@ -66,7 +88,7 @@ public final class SimulatedTopics {
     }
 
     private void updateImage() {
-        image = ClusterImage.of(image.version() + 1, Uuid.ONE_UUID, 0, brokers, topics.values(), configs, 0);
+        image = ClusterImage.of(image.version() + 1, Uuid.ONE_UUID, 0, brokers, topics.values(), configs, 0).withDeleted(image.deleted());
     }
 
     public Set<String> names() {

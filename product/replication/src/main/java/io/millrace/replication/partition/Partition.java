@@ -1,5 +1,8 @@
 package io.millrace.replication.partition;
 
+import io.millrace.metadata.Deletion;
+import java.util.List;
+
 import io.millrace.metadata.PartitionImage;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.storage.LogAppend;
@@ -28,6 +31,7 @@ public final class Partition implements LogListener {
 
     private final TopicIdPartition id;
     private final LogStore logs;
+    private final ReentrantLock lock = new ReentrantLock();
     private final PartitionRole role;
     private final HighWatermarkTracker offsets;
     private final DelayedRequests requests;
@@ -44,7 +48,6 @@ public final class Partition implements LogListener {
         this.id = id;
         this.logs = logs;
         this.settings = settings;
-        ReentrantLock lock = new ReentrantLock();
         PartitionWatches watches = new PartitionWatches();
         this.role = new PartitionRole(leaderAndEpoch, settings.minInSyncReplicas());
         this.offsets = new HighWatermarkTracker(id, lock, role, watches);
@@ -128,12 +131,23 @@ public final class Partition implements LogListener {
     }
 
     private CompletableFuture<PartitionLog> openLog() {
-        return logs.open(id, settings.log()).thenApply(opened -> {
+        return openUnlessStopped().thenApply(opened -> {
             offsets.opened(opened);
             opened.listen(this);
             configure(opened);
             return opened;
         });
+    }
+
+    /** After {@link #stop} the log may have another name, and the store would create an empty one under the old name. */
+    private CompletableFuture<PartitionLog> openUnlessStopped() {
+        lock.lock();
+        try {
+            Errors stopped = role.stopped();
+            return stopped == Errors.NONE ? logs.open(id, settings.log()) : CompletableFuture.failedFuture(stopped.exception());
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Applies the leader epoch and configuration, which may have changed while the log was being opened. */
@@ -243,6 +257,31 @@ public final class Partition implements LogListener {
                 new TransactionMarkerAppend(marker.batch(System.currentTimeMillis(), producerId, epoch), terms);
         append(append);
         return append.outcome();
+    }
+
+    /**
+     * Runs a change of the partition. If this broker leads after it, it then writes the markers that the log has missed while its
+     * topic was deleted. Other appends wait for that: the marker of a producer's next transaction would also end the old one.
+     *
+     * @param image the partition after the change
+     */
+    public void endInterruptedTransactions(PartitionImage image, List<Deletion> deletions, Runnable change) {
+        if (image.leader() != role.leaderAndEpoch().brokerId()
+                || deletions.stream().allMatch(deletion -> deletion.transactions().isEmpty())) {
+            change.run();
+            return;
+        }
+        pendingAppends.pause();
+        change.run();
+        var _ = log().thenCompose(open -> open.producers()
+                        .thenAccept(producers -> InterruptedTransactions.markers(open, producers, deletions, System.currentTimeMillis())
+                                .forEach(marker -> write(open, role.leaderAndEpoch(), marker))))
+                .whenComplete((_, failure) -> {
+                    if (failure != null && role.stopped() == Errors.NONE) {
+                        LOG.warn("{}: cannot end the transactions that were open when the topic was deleted: {}", id, failure.toString());
+                    }
+                    pendingAppends.resume();
+                });
     }
 
     /**

@@ -2,6 +2,7 @@ package io.millrace.replication.follower;
 
 import io.millrace.storage.AlterLogDirs;
 import io.millrace.storage.CleanerConfig;
+import io.millrace.storage.KeptLogs;
 import io.millrace.storage.LogChecks;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStore;
@@ -44,6 +45,11 @@ public record SingleLogStore(PartitionLog log) implements LogStore {
     @Override
     public List<Directory> directories() {
         return List.of();
+    }
+
+    @Override
+    public KeptLogs kept() {
+        throw new UnsupportedOperationException();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.millrace.replication.partition;
 
 import io.millrace.storage.AlterLogDirs;
 import io.millrace.storage.CleanerConfig;
+import io.millrace.storage.KeptLogs;
 import io.millrace.storage.LogChecks;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStore;
@@ -65,6 +66,11 @@ public final class FakeLogStore implements LogStore {
     @Override
     public List<Directory> directories() {
         return List.of();
+    }
+
+    @Override
+    public KeptLogs kept() {
+        throw new UnsupportedOperationException();
     }
 
     @Override

@@ -44,11 +44,27 @@ public final class FoundLogs {
     FoundLogs(Volume volume) throws IOException {
         this.volume = volume;
         this.disk = volume.disk();
-        this.points = readCheckpoint();
+        this.points = new ConcurrentHashMap<>(readCheckpoint());
         LogTruncationFiles.recover(volume, points);
-        this.outdated = points.keySet().removeAll(deletedLogs());
+        this.outdated = points.keySet().removeAll(deletedLogs()) && !saveCheckpoint();
         assignLogs();
         forgetCompactionOfDeletedLogs();
+    }
+
+    /**
+     * Removes the entry of a renamed log's other name from the disk, before a new log can take that name. Returns false
+     * if the volume is full.
+     */
+    private boolean saveCheckpoint() throws IOException {
+        try {
+            Checkpoint.write(disk, volume.checkpointFile(), points);
+            return true;
+        } catch (IOException e) {
+            if (!DiskFault.isDiskFull(e)) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /** The last run may have ended between the deletion of a log and that of its entry. */
@@ -108,6 +124,16 @@ public final class FoundLogs {
     /** Returns the checkpoint's entry of a log. */
     public Checkpoint.Point point(TopicIdPartition log) {
         return points.getOrDefault(log, Checkpoint.NOTHING_KNOWN);
+    }
+
+    /** Records the checkpoint's entry of a log that was renamed to this name. */
+    void renamed(TopicIdPartition log, Checkpoint.Point point) {
+        points.put(log, point);
+    }
+
+    /** Forgets a log that was renamed or deleted. */
+    void forget(TopicIdPartition log) {
+        points.remove(log);
     }
 
     /** Returns the offset up to which a log was on disk when the directory was opened. The journal must not write before it. */

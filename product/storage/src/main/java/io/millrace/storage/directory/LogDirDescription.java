@@ -1,5 +1,6 @@
 package io.millrace.storage.directory;
 
+import io.millrace.protocol.KeptTopicName;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStore.LogSize;
 import io.millrace.storage.disk.Disk;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Describes a log directory and the sizes of its logs, without opening any. */
+/** Describes a log directory and the sizes of its logs, without opening any. Leaves out those of deleted topics. */
 public final class LogDirDescription {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirDescription.class);
 
@@ -35,6 +36,9 @@ public final class LogDirDescription {
             Map<TopicIdPartition, LogSize> futureLogs) {
         Map<TopicIdPartition, LogSize> sizes = new HashMap<>();
         for (TopicIdPartition partition : volume.assigned().values()) {
+            if (KeptTopicName.matches(partition.topic())) {
+                continue;
+            }
             RelocatableLog log = opened.apply(partition);
             sizes.put(
                     partition,
@@ -46,7 +50,7 @@ public final class LogDirDescription {
     }
 
     /** Returns the size of a log that is not open, 0 if it has no files, was just deleted or cannot be read. */
-    private static long sizeOnDisk(Volume volume, TopicIdPartition partition) {
+    public static long sizeOnDisk(Volume volume, TopicIdPartition partition) {
         Path path = volume.pathOf(partition);
         Disk disk = volume.disk();
         long size = 0;

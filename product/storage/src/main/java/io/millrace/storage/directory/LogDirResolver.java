@@ -1,5 +1,6 @@
 package io.millrace.storage.directory;
 
+import io.millrace.protocol.KeptTopicName;
 import io.millrace.storage.log.LogNames;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.maintenance.MaintenanceTask;
@@ -36,16 +37,19 @@ public final class LogDirResolver {
      *     next run does not know which directories were away
      */
     static void resolve(List<LogDirectory> directories, Set<Path> returning) throws IOException {
-        Map<TopicIdPartition, LogDirectory> owners = new HashMap<>();
+        Map<TopicIdPartition, Copy> owners = new HashMap<>();
         List<CompletableFuture<Void>> putAside = new ArrayList<>();
         for (LogDirectory directory : directories) {
             for (TopicIdPartition log : directory.volume().assigned().values()) {
-                LogDirectory other = owners.putIfAbsent(log, directory);
+                Copy copy = new Copy(log, directory);
+                TopicIdPartition key = KeptTopicName.of(log.topicId(), log.partition());
+                Copy other = owners.putIfAbsent(key, copy);
                 if (other != null) {
-                    LogDirectory owner = isNewer(log, directory, other, returning) ? directory : other;
-                    LogDirectory outdated = owner.equals(other) ? directory : other;
-                    owners.put(log, owner);
-                    putAside.add(remove(log, outdated, owner, returning.contains(outdated.path())));
+                    Copy owner = isNewer(copy, other, returning) ? copy : other;
+                    Copy outdated = owner.equals(other) ? copy : other;
+                    owners.put(key, owner);
+                    boolean wasAway = returning.contains(outdated.directory.path());
+                    putAside.add(remove(outdated.log, outdated.directory, owner.directory, wasAway));
                 }
             }
         }
@@ -56,17 +60,17 @@ public final class LogDirResolver {
         }
     }
 
-    private static boolean isNewer(TopicIdPartition log, LogDirectory directory, LogDirectory than, Set<Path> returning)
-            throws IOException {
-        boolean wasAway = returning.contains(directory.path());
-        return wasAway == returning.contains(than.path())
-                ? generation(directory, log).number() > generation(than, log).number()
-                : !wasAway;
+    /** A log in one directory. Two copies have different names if the topic was deleted while one was offline. */
+    private record Copy(TopicIdPartition log, LogDirectory directory) {
+        long generation() throws IOException {
+            Volume volume = directory.volume();
+            return LogDirGeneration.read(volume.disk(), volume.pathOf(log)).number();
+        }
     }
 
-    private static LogDirGeneration generation(LogDirectory directory, TopicIdPartition log) throws IOException {
-        return LogDirGeneration.read(
-                directory.volume().disk(), directory.volume().pathOf(log));
+    private static boolean isNewer(Copy copy, Copy than, Set<Path> returning) throws IOException {
+        boolean wasAway = returning.contains(copy.directory.path());
+        return wasAway == returning.contains(than.directory.path()) ? copy.generation() > than.generation() : !wasAway;
     }
 
     private static CompletableFuture<Void> remove(

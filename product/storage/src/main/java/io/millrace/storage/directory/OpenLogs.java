@@ -1,5 +1,6 @@
 package io.millrace.storage.directory;
 
+import io.millrace.protocol.KeptTopicName;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.append.LogDirWorkers;
 import io.millrace.storage.log.Checkpoint;
@@ -20,12 +21,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
 
-/** The open logs of a store. Opens logs when they are first used, and deletes them. Safe for any thread. */
+/** The open logs of a store. Opens logs when they are first used, and renames and deletes them. Safe for any thread. */
 public final class OpenLogs {
     private final OpenLogDirs directories;
     private final LogPlacement placement;
@@ -34,8 +37,17 @@ public final class OpenLogs {
     private final Executor blocking;
     private final Map<TopicIdPartition, CompletableFuture<RelocatableLog>> logs = new ConcurrentHashMap<>();
 
-    /** Deletions in progress, by the name of the log's directory. Guarded by this. */
+    /** Deletions and renames in progress, by the name that they free. Guarded by this. */
     private final Map<String, CompletableFuture<Void>> deletions = new HashMap<>();
+
+    /** Renames in progress, by the log's new name. Guarded by this. */
+    private final Map<TopicIdPartition, Rename> renames = new HashMap<>();
+
+    /** @param isDeleted set if the log is deleted meanwhile; shared by the renames of one log */
+    private record Rename(TopicIdPartition from, CompletableFuture<ClosedFiles> done, AtomicBoolean isDeleted) {}
+
+    /** The place of a log that is not open. A log that was never written to has no files. */
+    private record ClosedFiles(LogDirectory directory, boolean exist) {}
 
     /**
      * Makes a store's set of open logs.
@@ -81,7 +93,14 @@ public final class OpenLogs {
         CompletableFuture<Void> nameIsFree = freeName(partition);
         CompletableFuture<SegmentedLog> opening;
         if (stored.isPresent()) {
-            opening = nameIsFree.thenApplyAsync(nothing -> load(stored.get(), partition, config), blocking);
+            CompletableFuture<ClosedFiles> files = closedFiles(renames.get(partition), stored.get());
+            opening = nameIsFree
+                    .thenCompose(nothing -> files)
+                    .thenApplyAsync(
+                            found -> found.exist
+                                    ? load(found.directory, partition, config)
+                                    : SegmentedLog.create(found.directory.workers(), partition, config, 0),
+                            blocking);
         } else {
             LogDirectory chosen = placement.choose(partition.topicPartition());
             directories.assign(partition, chosen);
@@ -148,35 +167,135 @@ public final class OpenLogs {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<RelocatableLog> log = logs.remove(partition);
-        CompletableFuture<Void> deletion =
-                log == null ? deleteClosed(directory.get().workers(), partition) : log.thenCompose(this::deleteOpen);
+        Rename rename = renames.remove(partition);
+        if (rename != null && log == null) {
+            rename.isDeleted.set(true);
+            directory.get().workers().maintenance().deleteDue();
+        }
+        return freesName(
+                partition,
+                log == null
+                        ? closedFiles(rename, directory.get())
+                                .thenCompose(files -> deleteClosed(files.directory, partition))
+                        : log.thenCompose(this::deleteOpen));
+    }
+
+    private static CompletableFuture<ClosedFiles> closedFiles(@Nullable Rename rename, LogDirectory directory) {
+        return rename == null ? CompletableFuture.completedFuture(new ClosedFiles(directory, true)) : rename.done;
+    }
+
+    private synchronized CompletableFuture<Void> freesName(
+            TopicIdPartition partition, CompletableFuture<Void> deletion) {
         String name = LogNames.of(partition);
         deletions.put(name, deletion);
         return deletion.whenComplete((nothing, failure) -> ended(name, deletion));
     }
 
-    private CompletableFuture<Void> deleteClosed(LogDirWorkers directory, TopicIdPartition partition) {
+    private CompletableFuture<Void> deleteClosed(LogDirectory directory, TopicIdPartition partition) {
+        directory.found().forget(partition);
         LogConfig config = configs.apply(partition).orElse(LogConfig.DEFAULTS);
-        return deleteFiles(directory, partition, config);
+        return deleteFiles(directory.workers(), partition, config);
     }
 
     private CompletableFuture<Void> deleteOpen(RelocatableLog log) {
+        return close(log).thenCompose(closed -> deleteFiles(closed.directory(), closed.partition(), closed.config()));
+    }
+
+    /** Leaves the files as a killed process does, except that the journal has nothing of them. */
+    private CompletableFuture<SegmentedLog> close(RelocatableLog log) {
         log.deleted();
         return operations.cancel(log).thenCompose(nothing -> {
             SegmentedLog open = log.current();
-            return open.retire().thenCompose(closed -> deleteFiles(open.directory(), open.partition(), open.config()));
+            return open.retire().thenApply(closed -> open);
         });
     }
 
     private static CompletableFuture<Void> deleteFiles(
             LogDirWorkers directory, TopicIdPartition partition, LogConfig config) {
-        MaintenanceTask.DeleteLog task = MaintenanceTask.DeleteLog.of(
-                partition, directory.volume().pathOf(partition), config.fileDeleteDelayMs());
+        long delayMs = KeptTopicName.matches(partition.topic()) ? 0 : config.fileDeleteDelayMs();
+        MaintenanceTask.DeleteLog task =
+                MaintenanceTask.DeleteLog.of(partition, directory.volume().pathOf(partition), delayMs);
         directory.maintenance().put(task);
         return task.done();
     }
 
     private synchronized void ended(String name, CompletableFuture<Void> deletion) {
         deletions.remove(name, deletion);
+    }
+
+    /** Returns the previous name of a log that is being renamed. */
+    public synchronized Optional<TopicIdPartition> renamedFrom(TopicIdPartition log) {
+        return Optional.ofNullable(renames.get(log)).map(Rename::from);
+    }
+
+    /** Implements {@link io.millrace.storage.KeptLogs#rename}. */
+    public synchronized CompletableFuture<Void> rename(TopicIdPartition from, TopicIdPartition to) {
+        Optional<LogDirectory> directory = directories.unassign(from);
+        if (directory.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> nameIsFree = directories.has(to) ? delete(to) : freeName(to);
+        directories.assign(to, directory.get());
+        Rename earlier = renames.remove(from);
+        AtomicBoolean isDeleted = earlier == null ? new AtomicBoolean() : earlier.isDeleted;
+        CompletableFuture<ClosedFiles> done = close(logs.remove(from), closedFiles(earlier, directory.get()))
+                .thenCombine(nameIsFree, (files, nothing) -> files)
+                .thenCompose(files -> renameFiles(files.directory, from, to, isDeleted::get));
+        Rename rename = new Rename(from, new CompletableFuture<>(), isDeleted);
+        renames.put(to, rename);
+        var _ = done.whenComplete((files, failure) -> {
+            if (failure == null) {
+                renamed(to, rename, directory.get(), files);
+                rename.done.complete(files);
+            } else {
+                rename.done.completeExceptionally(failure);
+            }
+        });
+        return freesName(from, rename.done.thenApply(files -> null));
+    }
+
+    /**
+     * @param log null if it is not in use
+     * @param unopened its files if it is not in use, or could not be opened
+     */
+    private CompletableFuture<ClosedFiles> close(
+            @Nullable CompletableFuture<RelocatableLog> log, CompletableFuture<ClosedFiles> unopened) {
+        if (log == null) {
+            return unopened;
+        }
+        return log.thenApply(Optional::of)
+                .exceptionally(failure -> Optional.empty())
+                .thenCompose(open -> open.isEmpty()
+                        ? unopened
+                        : close(open.get())
+                                .thenApply(closed -> new ClosedFiles(
+                                        directories.at(closed.volume().path()), true)));
+    }
+
+    /** Waits for the journal of the last run, which flushes the log's files by their path. */
+    private static CompletableFuture<ClosedFiles> renameFiles(
+            LogDirectory directory, TopicIdPartition from, TopicIdPartition to, BooleanSupplier isDeleted) {
+        MaintenanceTask.RenameLog task = new MaintenanceTask.RenameLog(from, to, isDeleted);
+        return directory
+                .whenReplayed()
+                .thenCompose(nothing -> {
+                    directory.workers().maintenance().put(task);
+                    return task.done();
+                })
+                .thenApply(point -> {
+                    directory.found().forget(from);
+                    point.ifPresent(entry -> directory.found().renamed(to, entry));
+                    return new ClosedFiles(directory, point.isPresent());
+                });
+    }
+
+    /** @param assigned the directory before the log was closed. A move may have ended since */
+    private synchronized void renamed(TopicIdPartition log, Rename rename, LogDirectory assigned, ClosedFiles files) {
+        if (!assigned.equals(files.directory)) {
+            directories.reassign(log, assigned.volume(), files.directory.volume());
+        }
+        if (renames.remove(log, rename) && !files.exist && !logs.containsKey(log)) {
+            directories.unassign(log);
+        }
     }
 }

@@ -143,6 +143,15 @@ public final class CleanedOffsets {
         save();
     }
 
+    /** Gives the progress of a log to its new topic id too. The file gets it with the next {@link #save}. */
+    public synchronized void copy(TopicIdPartition from, TopicIdPartition to) {
+        Progress progress = of(from);
+        if (!progress.equals(of(to))) {
+            logs.put(nameless(to.topicId(), to.partition()), progress);
+            unsaved = true;
+        }
+    }
+
     /** Forgets a deleted log. The file keeps it until the next {@link #save}. */
     public synchronized void remove(TopicIdPartition log) {
         TopicIdPartition key = nameless(log.topicId(), log.partition());

@@ -20,11 +20,20 @@ public final class PartitionMetadata {
     /** Writes the file. It is durable after {@link #flush}. */
     public static void write(Disk disk, Path directory, Uuid topicId) throws IOException {
         try (FileChannel channel = disk.openToWrite(directory.resolve(NAME))) {
-            ByteBuffer bytes = ByteBuffer.wrap((HEAD + topicId + "\n").getBytes(StandardCharsets.UTF_8));
+            ByteBuffer bytes = bytes(topicId);
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
         }
+    }
+
+    /** Changes the topic id, durably and atomically. */
+    public static void replace(Disk disk, Path directory, Uuid topicId) throws IOException {
+        CheckedFile.replace(disk, directory.resolve(NAME), bytes(topicId));
+    }
+
+    private static ByteBuffer bytes(Uuid topicId) {
+        return ByteBuffer.wrap((HEAD + topicId + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     public static void flush(Disk disk, Path directory) throws IOException {

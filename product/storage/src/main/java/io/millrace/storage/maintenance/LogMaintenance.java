@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Does the work of one log directory that no client waits for: checkpoints, producer snapshots, new log start offsets,
- * truncations and deletions. All tasks that are queued at one time share one write of the checkpoint. Runs on the maintenance
+ * truncations, renames and deletions. All tasks that are queued at one time share one write of the checkpoint. Runs on the maintenance
  * thread; {@link #put} is safe for any thread.
  */
 public final class LogMaintenance implements Worker.Step {
@@ -39,6 +39,7 @@ public final class LogMaintenance implements Worker.Step {
     private final PendingCheckpoint checkpoint;
     private final PendingDeletes deletes;
     private final DeletedLogs deletedLogs;
+    private final RenamedLogs renamedLogs;
     private final List<MaintenanceTask.AdvanceStart> newStarts = new ArrayList<>();
     private final List<MaintenanceTask.Truncate> truncations = new ArrayList<>();
 
@@ -46,6 +47,7 @@ public final class LogMaintenance implements Worker.Step {
     private final List<LogState> saved = new ArrayList<>();
 
     private final Worker worker;
+    private volatile boolean freeingSpace;
 
     /**
      * Starts the thread.
@@ -60,6 +62,7 @@ public final class LogMaintenance implements Worker.Step {
         this.checkpoint = new PendingCheckpoint(disk, volume, points, outdated);
         this.deletes = new PendingDeletes(disk);
         this.deletedLogs = new DeletedLogs(disk, volume, deletes);
+        this.renamedLogs = new RenamedLogs(disk, volume, checkpoint);
         this.worker = threads.start("log-maintenance " + volume.path(), this);
     }
 
@@ -71,6 +74,11 @@ public final class LogMaintenance implements Worker.Step {
     /** Deletes what is due. Safe for any thread. */
     public void deleteDue() {
         put(new MaintenanceTask.Run(() -> {})); // every round does
+    }
+
+    /** Whether the last round has left files that are due to the next one. Safe for any thread. */
+    public boolean isFreeingSpace() {
+        return freeingSpace;
     }
 
     /** Deletes the renamed directory of a log whose deletion the last run did not complete. Safe for any thread. */
@@ -135,6 +143,7 @@ public final class LogMaintenance implements Worker.Step {
                 }
                 deletedLogs.add(delete);
             }
+            case MaintenanceTask.RenameLog rename -> renamedLogs.add(rename);
             case MaintenanceTask.Run run -> run.task.run();
         }
     }
@@ -145,6 +154,7 @@ public final class LogMaintenance implements Worker.Step {
             case MaintenanceTask.DeleteLog delete -> delete.done.completeExceptionally(volume.offline());
             case MaintenanceTask.ReplaceSegments replace -> replace.done.completeExceptionally(volume.offline());
             case MaintenanceTask.Truncate truncate -> truncate.done.completeExceptionally(volume.offline());
+            case MaintenanceTask.RenameLog rename -> rename.done.completeExceptionally(volume.offline());
             case MaintenanceTask.SaveLog _, MaintenanceTask.SaveProducers _, MaintenanceTask.Run _ -> {}
         }
     }
@@ -152,6 +162,7 @@ public final class LogMaintenance implements Worker.Step {
     private void refuseRound() {
         newStarts.forEach(this::refuse);
         deletedLogs.takeAll().forEach(this::refuse);
+        renamedLogs.takeAll().forEach(this::refuse);
         truncations.forEach(this::refuse);
         newStarts.clear();
         truncations.clear();
@@ -171,6 +182,9 @@ public final class LogMaintenance implements Worker.Step {
 
     /** Writes the checkpoint, and then does what must not happen before it is durable. */
     private void finishRound() throws IOException {
+        for (MaintenanceTask.DeleteLog delete : renamedLogs.takeDeleted()) {
+            start(delete);
+        }
         for (MaintenanceTask.AdvanceStart newStart : newStarts) {
             if (!newStart.deleted.isEmpty()) {
                 makeIndependent(newStart);
@@ -190,7 +204,8 @@ public final class LogMaintenance implements Worker.Step {
         deletedLogs.forgetCompaction();
         deletedLogs.complete();
         truncateAll();
-        deletes.deleteDue(volume.isShortOfSpace() ? Long.MAX_VALUE : volume.nowMs());
+        freeingSpace = deletes.deleteDue(volume.isShortOfSpace() ? Long.MAX_VALUE : volume.nowMs());
+        renamedLogs.renameAll();
     }
 
     /**

@@ -11,7 +11,9 @@ import io.millrace.storage.work.Inbox;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -150,6 +152,29 @@ public abstract sealed class MaintenanceTask extends Inbox.Item {
         /** Removes a log from the log directory, but keeps its files in another directory of the same volume. */
         public static DeleteLog keptIn(Path directory, TopicIdPartition partition, Path path) {
             return new DeleteLog(partition, path, 0, false, directory);
+        }
+    }
+
+    /** Gives a closed log another name. Completes with its checkpoint entry, or empty if it has no files. */
+    public static final class RenameLog extends MaintenanceTask {
+        final TopicIdPartition from;
+        final TopicIdPartition to;
+        final BooleanSupplier isDeleted;
+        final CompletableFuture<Optional<Checkpoint.Point>> done = new CompletableFuture<>();
+
+        /** @param isDeleted whether the log has been deleted under its new name meanwhile */
+        public RenameLog(TopicIdPartition from, TopicIdPartition to, BooleanSupplier isDeleted) {
+            this.from = from;
+            this.to = to;
+            this.isDeleted = isDeleted;
+        }
+
+        boolean changesId() {
+            return !from.topicId().equals(to.topicId());
+        }
+
+        public CompletableFuture<Optional<Checkpoint.Point>> done() {
+            return done;
         }
     }
 

@@ -31,6 +31,13 @@ final class PendingCheckpoint {
         changed |= !point.equals(points.put(log, point));
     }
 
+    void copy(TopicIdPartition from, TopicIdPartition to) {
+        Checkpoint.Point point = points.get(from);
+        if (point != null) {
+            put(to, point);
+        }
+    }
+
     void remove(TopicIdPartition log) {
         changed |= points.remove(log) != null;
     }

@@ -48,13 +48,16 @@ final class PendingDeletes {
         segment.retire();
     }
 
-    /** Deletes what is due, up to the limit of one round. */
-    void deleteDue(long nowMs) throws IOException {
-        for (int i = 0;
-                i < MAX_PER_ROUND && !deletes.isEmpty() && deletes.element().atMs() <= nowMs;
-                i++) {
+    /** Deletes what is due, up to the limit of one round. Returns whether more is due. */
+    boolean deleteDue(long nowMs) throws IOException {
+        for (int i = 0; i < MAX_PER_ROUND && isAnyDue(nowMs); i++) {
             delete(deletes.remove().path());
         }
+        return isAnyDue(nowMs);
+    }
+
+    private boolean isAnyDue(long nowMs) {
+        return !deletes.isEmpty() && deletes.element().atMs() <= nowMs;
     }
 
     /**

@@ -3,6 +3,7 @@ package io.millrace.storage.store;
 import io.millrace.storage.AlterLogDirs;
 import io.millrace.storage.CleanerConfig;
 import io.millrace.storage.FlushTimes;
+import io.millrace.storage.KeptLogs;
 import io.millrace.storage.LogChecks;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStore;
@@ -157,6 +158,11 @@ public final class DiskLogStore implements LogStore {
                 .unopened()
                 .forEach(path -> described.add(new Directory(path, false, Map.of(), Map.of(), -1, -1, false)));
         return described;
+    }
+
+    @Override
+    public KeptLogs kept() {
+        return new DiskKeptLogs(directories, logs);
     }
 
     @Override

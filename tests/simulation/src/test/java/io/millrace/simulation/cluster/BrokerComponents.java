@@ -189,7 +189,7 @@ public final class BrokerComponents {
                 config,
                 environment,
                 ids::next,
-                new TransactionMarkerSender(metadata::image, brokers, environment.timer()));
+                new TransactionMarkerSender(metadata::image, metadata::submit, brokers, environment.timer()));
     }
 
     private ShardEnvironment environment(ShardLog log, SimulatedEventLoop timer) {

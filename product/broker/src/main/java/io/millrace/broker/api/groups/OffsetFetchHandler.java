@@ -1,5 +1,8 @@
 package io.millrace.broker.api.groups;
 
+import io.millrace.broker.api.CommandResults;
+import java.util.stream.Stream;
+
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.Futures;
 import io.millrace.broker.api.RequestContext;
@@ -51,6 +54,27 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
 
     @Override
     public CompletionStage<OffsetFetchResponseData> handle(RequestContext context, OffsetFetchRequestData request) {
+        return namesDeletedTopic(request)
+                ? CommandResults.latestImage(metadata).thenCompose(_ -> fetchAll(context, request))
+                : fetchAll(context, request);
+    }
+
+    /** Another broker may have told the client already that the topic is restored. Without offsets it would skip or repeat records. */
+    private boolean namesDeletedTopic(OffsetFetchRequestData request) {
+        ClusterImage image = metadata.image();
+        if (image.deleted().kept().isEmpty()) {
+            return false;
+        }
+        Stream<String> names = Stream.concat(
+                Stream.ofNullable(request.topics()).flatMap(List::stream).map(OffsetFetchRequestData.OffsetFetchRequestTopic::name),
+                request.groups().stream()
+                        .flatMap(group -> Stream.ofNullable(group.topics()))
+                        .flatMap(List::stream)
+                        .map(OffsetFetchRequestTopics::name));
+        return names.anyMatch(name -> !name.isEmpty() && !image.topics().containsKey(name));
+    }
+
+    private CompletableFuture<OffsetFetchResponseData> fetchAll(RequestContext context, OffsetFetchRequestData request) {
         if (context.apiVersion() < FIRST_VERSION_WITH_GROUPS) {
             LegacyOffsetFetch single = new LegacyOffsetFetch(context.apiVersion(), request);
             return fetch(context, single.group(), request).thenApply(single::response);

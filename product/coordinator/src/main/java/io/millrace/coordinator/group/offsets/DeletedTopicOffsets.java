@@ -1,69 +1,141 @@
 package io.millrace.coordinator.group.offsets;
 
+import java.util.Comparator;
+import io.millrace.metadata.DeletedTopics;
+import io.millrace.metadata.Deletion;
+import io.millrace.protocol.KeptTopicName;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.TopicPartition;
+
 import io.millrace.coordinator.group.record.GroupRecord;
 import io.millrace.coordinator.group.record.OffsetCommitKey;
 import io.millrace.coordinator.group.record.OffsetCommitValue;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupStore;
 import io.millrace.metadata.ClusterImage;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.BiPredicate;
 import org.apache.kafka.common.Uuid;
 
-/** Finds the offsets of deleted topics in all groups of a shard, including those of open transactions. */
+/**
+ * Brings the offsets of a shard in line with the topics of an image. Offsets of a deleted topic that can be restored
+ * move to its {@link KeptTopicName}, and from there to the restored topic. Those of other deleted topics get tombstones.
+ * The result depends only on the state, so it is the same after a failover, and if changes were missed. Single use.
+ */
 public final class DeletedTopicOffsets {
-    private DeletedTopicOffsets() {}
+    private final GroupStore store;
+    private final ClusterImage image;
+    private final Set<String> deletedNames;
+    private final Map<OffsetCommitKey, OffsetCommitValue> moved = new LinkedHashMap<>();
+    private final Set<OffsetCommitKey> removed = new LinkedHashSet<>();
+    private boolean waitsForTransactions;
 
-    /**
-     * Returns tombstones for the offsets of these topics.
-     *
-     * @param names names of deleted topics; topics that were created again under these names keep their offsets
-     */
-    public static List<GroupRecord> tombstones(GroupStore store, ClusterImage image, List<String> names) {
-        Set<String> deleted = new HashSet<>(names);
-        return tombstones(
-                store,
-                (key, value) -> deleted.contains(key.topic()) && (!hasTopicId(value) || isDeleted(value, image)));
+    /** @param deletedNames topics that have just been deleted, for offsets without a topic id */
+    public DeletedTopicOffsets(GroupStore store, ClusterImage image, List<String> deletedNames) {
+        this.store = store;
+        this.image = image;
+        this.deletedNames = Set.copyOf(deletedNames);
     }
 
-    /**
-     * Returns tombstones for the offsets of topics that were deleted while no broker led the shard. Returns none if the
-     * image has no cluster yet.
-     */
-    public static List<GroupRecord> tombstones(GroupStore store, ClusterImage image) {
+    /** Returns the moved offsets before the tombstones, so that a part of the records loses nothing. */
+    public List<GroupRecord> records() {
         if (image.clusterId().equals(Uuid.ZERO_UUID)) {
             return List.of();
         }
-        return tombstones(store, (key, value) -> hasTopicId(value) && isDeleted(value, image));
-    }
-
-    private static boolean hasTopicId(OffsetCommitValue value) {
-        return !value.topicId().equals(Uuid.ZERO_UUID);
-    }
-
-    private static boolean isDeleted(OffsetCommitValue value, ClusterImage image) {
-        return !image.topicNames().containsKey(value.topicId());
-    }
-
-    private static List<GroupRecord> tombstones(
-            GroupStore store, BiPredicate<OffsetCommitKey, OffsetCommitValue> condition) {
-        Set<OffsetCommitKey> deleted = new LinkedHashSet<>();
-        BiConsumer<OffsetCommitKey, OffsetCommitValue> check = (key, value) -> {
-            if (condition.test(key, value)) {
-                deleted.add(key);
-            }
-        };
         for (Group group : store.groups()) {
             store.forEachOffset(
                     group.groupId(),
-                    (partition, value) -> check.accept(
+                    (partition, value) -> check(
                             new OffsetCommitKey(group.groupId(), partition.topic(), partition.partition()), value));
         }
-        store.pendingOffsets().forEach(check);
-        return deleted.stream().map(OffsetTombstones::of).toList();
+        store.pendingOffsets().forEach(this::checkPending);
+        List<GroupRecord> records = new ArrayList<>();
+        moved.entrySet().stream()
+                .sorted(Comparator.comparing(offset -> !KeptTopicName.matches(offset.getKey().topic())))
+                .forEach(offset -> records.add(new GroupRecord.CommittedOffset(offset.getKey(), offset.getValue())));
+        removed.stream().filter(key -> !moved.containsKey(key)).forEach(key -> records.add(OffsetTombstones.of(key)));
+        return records;
+    }
+
+    /** Whether {@link #records} has left offsets in place that an open transaction can still change. */
+    public boolean waitsForTransactions() {
+        return waitsForTransactions;
+    }
+
+    private void check(OffsetCommitKey key, OffsetCommitValue value) {
+        Uuid id = topicId(image, key.topic(), value);
+        String name = nameOf(id, key.topic());
+        if (name == null) {
+            removed.add(key);
+        } else if (!name.equals(key.topic())) {
+            move(new OffsetCommitKey(key.group(), name, key.partition()), withTopicId(value, id));
+            if (store.hasPendingOffset(key.group(), new TopicPartition(key.topic(), key.partition()))) {
+                waitsForTransactions = true;
+            } else {
+                removed.add(key);
+            }
+        } else if (!value.topicId().equals(id) && !value.topicId().equals(Uuid.ZERO_UUID)) {
+            moved.put(key, withTopicId(value, id));
+        }
+    }
+
+    private void checkPending(OffsetCommitKey key, OffsetCommitValue value) {
+        String name = nameOf(topicId(image, key.topic(), value), key.topic());
+        if (name == null) {
+            removed.add(key);
+        } else if (!name.equals(key.topic())) {
+            waitsForTransactions = true;
+        }
+    }
+
+    /** The name under which the offsets of a topic belong. Null if the topic is gone for good. */
+    private @Nullable String nameOf(Uuid id, String present) {
+        if (id.equals(Uuid.ZERO_UUID)) {
+            return deletedNames.contains(present) ? null : present;
+        }
+        return image.deleted().kept().containsKey(id) ? KeptTopicName.of(id) : image.topicNames().get(id);
+    }
+
+    /** Never replaces a later commit for the same topic. */
+    private void move(OffsetCommitKey to, OffsetCommitValue value) {
+        OffsetCommitValue present = moved.containsKey(to)
+                ? moved.get(to)
+                : store.offset(to.group(), new TopicPartition(to.topic(), to.partition()));
+        if (present == null
+                || !topicId(image, to.topic(), present).equals(value.topicId())
+                || present.commitTimestampMs() < value.commitTimestampMs()) {
+            moved.put(to, value);
+        }
+    }
+
+    /** The current id of the topic for which an offset was committed. Zeros if it is unknown. */
+    static Uuid topicId(ClusterImage image, String name, OffsetCommitValue value) {
+        DeletedTopics deleted = image.deleted();
+        if (KeptTopicName.matches(name)) {
+            return deleted.currentId(KeptTopicName.topicId(name));
+        }
+        if (!value.topicId().equals(Uuid.ZERO_UUID)) {
+            return deleted.currentId(value.topicId());
+        }
+        return deleted.idsOnceNamed(name).stream()
+                .flatMap(id -> deleted.deletionsOf(id).stream())
+                .filter(deletion -> deletion.name().equals(name) && deletion.timeMs() >= value.commitTimestampMs())
+                .min(Comparator.comparingLong(Deletion::timeMs))
+                .map(deletion -> deleted.currentId(deletion.topicId()))
+                .orElse(Uuid.ZERO_UUID);
+    }
+
+    static OffsetCommitValue withTopicId(OffsetCommitValue value, Uuid id) {
+        return new OffsetCommitValue(
+                value.offset(),
+                value.leaderEpoch(),
+                value.metadata(),
+                value.commitTimestampMs(),
+                value.expireTimestampMs(),
+                id);
     }
 }

@@ -1,5 +1,8 @@
 package io.millrace.coordinator.group.offsets;
 
+import io.millrace.metadata.ClusterImage;
+import java.util.function.Supplier;
+
 import io.millrace.coordinator.group.record.OffsetCommitValue;
 import io.millrace.coordinator.group.state.GroupStore;
 import java.util.Comparator;
@@ -25,8 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class OffsetFetch {
     private final GroupStore store;
     private final OffsetRequestValidation validation;
+    private final Supplier<ClusterImage> image;
 
-    public OffsetFetch(GroupStore store, OffsetRequestValidation validation) {
+    public OffsetFetch(GroupStore store, OffsetRequestValidation validation, Supplier<ClusterImage> image) {
+this.image = image;
         this.store = store;
         this.validation = validation;
     }
@@ -49,7 +54,7 @@ public final class OffsetFetch {
 
     private List<OffsetFetchResponseTopics> allOffsets(String groupId, boolean requireStable) {
         Map<String, OffsetFetchResponseTopics> topics = new TreeMap<>();
-        store.forEachOffset(
+        new VisibleOffsets(store, image.get()).forEach(
                 groupId,
                 (partition, value) -> topics.computeIfAbsent(
                                 partition.topic(), name -> new OffsetFetchResponseTopics().setName(name))
@@ -74,7 +79,7 @@ public final class OffsetFetch {
 
     /** Null if there is no offset, or if it was committed for a deleted topic of the same name. */
     private @Nullable OffsetCommitValue offset(String groupId, TopicPartition partition, Uuid topicId) {
-        OffsetCommitValue value = store.offset(groupId, partition);
+        OffsetCommitValue value = new VisibleOffsets(store, image.get()).get(groupId, partition);
         boolean isOtherTopic = value != null
                 && !value.topicId().equals(Uuid.ZERO_UUID)
                 && !topicId.equals(Uuid.ZERO_UUID)

@@ -1,5 +1,7 @@
 package io.millrace.coordinator.group.shard;
 
+import io.millrace.coordinator.group.record.GroupRecord;
+
 import io.millrace.coordinator.Admission;
 import io.millrace.coordinator.CoordinatorResult;
 import io.millrace.coordinator.CoordinatorShard;
@@ -77,6 +79,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardCommand, GroupShardChange> {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCoordinatorShard.class);
+    private static final long DELETED_TOPICS_CHECK_MS = 1_000;
 
     private final GroupConfig config;
     private final GroupStore store;
@@ -107,7 +110,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
         OffsetRequestValidation validation = new OffsetRequestValidation(contextSource);
         this.offsetCommit = new OffsetCommit(config, validation);
         this.txnOffsetCommit = new TxnOffsetCommit(offsetCommit, validation);
-        this.offsetFetch = new OffsetFetch(store, validation);
+        this.offsetFetch = new OffsetFetch(store, validation, contextSource.image());
         this.offsetExpiration = new OffsetExpiration(config);
     }
 
@@ -166,9 +169,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
                 GroupResults.merge(handlers.stream()
                         .map(handler -> handler.onTopicsChanged(changed.topics(), now))
                         .toList());
-            case TopicsDeleted deleted ->
-                GroupResults.splittable(GroupResults.logged(DeletedTopicOffsets.tombstones(
-                        store, contextSource.image().get(), deleted.topics())));
+            case TopicsDeleted deleted -> onTopicsDeleted(deleted.topics(), now);
             case Loaded loaded -> onLoaded(now);
             case ExpireOffsets expire -> expireOffsets(now);
         };
@@ -228,6 +229,20 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
                 List.of(new GroupShardChange.TransactionEnded(command.end())), command.replyHandle(), Errors.NONE);
     }
 
+    private CoordinatorResult<GroupShardCommand, GroupShardChange> onTopicsDeleted(List<String> names, Timestamps now) {
+        DeletedTopicOffsets offsets = new DeletedTopicOffsets(store, contextSource.image().get(), names);
+        List<GroupRecord> records = offsets.records();
+        return new CoordinatorResult<>(
+                GroupResults.logged(records),
+                List.of(),
+                offsets.waitsForTransactions() ? List.of(nextDeletedTopicsCheck(now)) : List.of(),
+                false);
+    }
+
+    private static Timer<GroupShardCommand> nextDeletedTopicsCheck(Timestamps now) {
+        return new Timer<>(now.steadyMs() + DELETED_TOPICS_CHECK_MS, new TopicsDeleted(List.of()));
+    }
+
     private CoordinatorResult<GroupShardCommand, GroupShardChange> expireOffsets(Timestamps now) {
         return new CoordinatorResult<>(
                 GroupResults.logged(offsetExpiration.tombstones(store, now.wallMs())),
@@ -242,8 +257,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
 
     private CoordinatorResult<GroupShardCommand, GroupShardChange> onLoaded(Timestamps now) {
         List<CoordinatorResult<GroupShardCommand, GroupShardChange>> results = new ArrayList<>();
-        results.add(GroupResults.splittable(GroupResults.logged(
-                DeletedTopicOffsets.tombstones(store, contextSource.image().get()))));
+        results.add(onTopicsDeleted(List.of(), now));
         handlers.forEach(handler -> results.add(handler.onLoaded(now)));
         results.add(new CoordinatorResult<>(List.of(), List.of(), List.of(nextExpiration(now)), false));
         return GroupResults.merge(results);
@@ -291,6 +305,9 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
         List<Timer<GroupShardCommand>> timers = new ArrayList<>();
         handlers.forEach(handler -> timers.addAll(handler.timers()));
         timers.add(nextExpiration(now));
+        if (!contextSource.image().get().deleted().isEmpty()) {
+            timers.add(nextDeletedTopicsCheck(now)); // the append of moved offsets may have failed
+        }
         return timers;
     }
 }

@@ -1,20 +1,20 @@
 package io.millrace.replication;
 
-import java.util.ArrayList;
 import io.millrace.metadata.ClusterImage;
-import java.util.Collection;
-import java.util.Comparator;
 import io.millrace.metadata.Deletion;
 import io.millrace.protocol.KeptTopicName;
+import io.millrace.storage.LogStore;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import io.millrace.storage.LogStore;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives the logs of deleted and restored topics the names that an image asks for, and deletes those that it has no place
@@ -104,7 +104,11 @@ final class DeletedTopicLogs {
         if (!from.equals(to)) {
             var _ = logs.kept().rename(from, to).whenComplete((_, failure) -> {
                 if (failure != null) {
-                    LOG.warn("{}: cannot rename the log to {}; the broker tries again at its next start: {}", from, to, failure.toString());
+                    LOG.warn(
+                            "{}: cannot rename the log to {}; the broker tries again at its next start: {}",
+                            from,
+                            to,
+                            failure.toString());
                 }
             });
         }

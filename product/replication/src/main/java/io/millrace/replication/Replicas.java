@@ -1,20 +1,19 @@
 package io.millrace.replication;
 
-import java.util.ArrayList;
-import io.millrace.protocol.KeptTopicName;
-import java.util.List;
-
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.KeptTopicName;
 import io.millrace.replication.partition.LeaderAndEpoch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.storage.LogStore;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -150,13 +149,14 @@ public final class Replicas implements MetadataLog.ImageListener {
         if (!image.replicas().contains(brokerId)) {
             replicas.set(index, null);
             if (partition != null) {
-partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
-deletedTopicLogs.delete(partition.id());
-}
+                partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
+                deletedTopicLogs.delete(partition.id());
+            }
         } else if (partition == null) {
             replicas.set(index, createIfAssigned(topic, index, settings));
         } else {
-            partition.endInterruptedTransactions(image, latest.deleted().deletionsOf(topic.id()), () -> partition.update(image, settings));
+            partition.endInterruptedTransactions(
+                    image, latest.deleted().deletionsOf(topic.id()), () -> partition.update(image, settings));
         }
     }
 
@@ -213,7 +213,7 @@ deletedTopicLogs.delete(partition.id());
     public Set<TopicIdPartition> strays(ClusterImage image) {
         return logs.stored().stream()
                 .filter(partition -> deletedTopicLogs.place(partition, image).isEmpty()
- && deletedTopicLogs.place(partition, latest).isEmpty())
+                        && deletedTopicLogs.place(partition, latest).isEmpty())
                 .collect(Collectors.toSet());
     }
 }

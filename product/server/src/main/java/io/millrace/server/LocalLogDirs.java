@@ -1,12 +1,10 @@
 package io.millrace.server;
 
-import io.millrace.metadata.Deletion;
-import java.util.stream.Stream;
-
 import io.millrace.broker.cluster.LogDirStatus;
 import io.millrace.broker.cluster.MissingLogDirs;
 import io.millrace.broker.load.LoadMeter;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Deletion;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.load.LoadReport;
 import io.millrace.metadata.local.LogDirIds;
@@ -31,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -88,7 +87,8 @@ final class LocalLogDirs implements LogDirStatus {
 
     /** Whether a partition existed at the start, possibly as one of a deleted topic, or under a former topic id. */
     private static boolean existed(TopicIdPartition log, ClusterImage atStart, ClusterImage now) {
-        Stream<Uuid> formerIds = now.deleted().deletionsOf(log.topicId()).stream().map(Deletion::topicId);
+        Stream<Uuid> formerIds =
+                now.deleted().deletionsOf(log.topicId()).stream().map(Deletion::topicId);
         return Stream.concat(Stream.of(log.topicId()), formerIds)
                 .anyMatch(id -> atStart.deleted().kept().containsKey(id)
                         || atStart.has(new TopicIdPartition(id, log.topicPartition())));

@@ -1,15 +1,14 @@
 package io.millrace.broker.cluster;
 
-import io.millrace.metadata.DeletedTopics;
-import io.millrace.protocol.KeptTopicName;
-
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DeletedTopics;
 import io.millrace.metadata.MetadataCommand.AssignDirectories;
 import io.millrace.metadata.MetadataCommand.DirectoryAssignment;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.KeptTopicName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

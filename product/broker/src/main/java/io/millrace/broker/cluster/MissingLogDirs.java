@@ -1,8 +1,5 @@
 package io.millrace.broker.cluster;
 
-import java.util.stream.Collectors;
-import io.millrace.protocol.KeptTopicName;
-
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
@@ -12,6 +9,7 @@ import io.millrace.metadata.MetadataCommand.DirectoryAssignment;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.KeptTopicName;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +111,9 @@ public final class MissingLogDirs {
                 .map(log -> KeptTopicName.of(image.deleted().currentId(log.topicId()), log.partition()))
                 .collect(Collectors.toSet());
         List<TopicImage> topics = new ArrayList<>();
-        image.replicas().topicsOn(brokerId).forEach(name -> topics.add(image.topic(name).orElseThrow()));
+        image.replicas()
+                .topicsOn(brokerId)
+                .forEach(name -> topics.add(image.topic(name).orElseThrow()));
         image.deleted().kept().values().forEach(kept -> topics.add(kept.topic()));
         List<DirectoryAssignment> lost = new ArrayList<>();
         for (TopicImage topic : topics) {

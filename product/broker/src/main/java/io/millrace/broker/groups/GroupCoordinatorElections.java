@@ -38,7 +38,8 @@ public final class GroupCoordinatorElections implements MetadataLog.ImageListene
             groups.onTopicsChanged(changed);
         }
         List<String> deleted = deletedTopics(before, after, delta);
-        if (!deleted.isEmpty() || !before.deleted().kept().equals(after.deleted().kept())) {
+        if (!deleted.isEmpty()
+                || !before.deleted().kept().equals(after.deleted().kept())) {
             groups.onTopicsDeleted(deleted);
         }
     }

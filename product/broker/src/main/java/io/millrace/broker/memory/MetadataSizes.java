@@ -1,12 +1,10 @@
 package io.millrace.broker.memory;
 
-import io.millrace.metadata.DeletedTopics;
-import io.millrace.metadata.PartitionImage;
-
 import static io.millrace.protocol.state.HeapSizes.MAP_ENTRY;
 import static io.millrace.protocol.state.HeapSizes.sum;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DeletedTopics;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AlterClientQuotas;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
@@ -17,6 +15,7 @@ import io.millrace.metadata.MetadataCommand.CreatePartitions;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.SetDelegationToken;
 import io.millrace.metadata.MetadataCommand.SetScramCredential;
+import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.ReplicaIndex;
 import io.millrace.metadata.StoredScramCredential;
 import io.millrace.metadata.access.AccessImage;
@@ -101,7 +100,10 @@ final class MetadataSizes {
                             + ofNewPartitions(image, topic.assignment());
         }
         if (command instanceof MetadataCommand.RestoreTopic restore) {
-            return image.deleted().topic(restore.id()).map(kept -> ofRestored(image, kept, restore.name())).orElse(0L);
+            return image.deleted()
+                    .topic(restore.id())
+                    .map(kept -> ofRestored(image, kept, restore.name()))
+                    .orElse(0L);
         }
         if (command instanceof CreatePartitions partitions) {
             return ofNewPartitions(image, partitions.assignment());
@@ -115,7 +117,11 @@ final class MetadataSizes {
     private static long ofRestored(ClusterImage image, DeletedTopics.Kept kept, String name) {
         return ofTopic(name, 0)
                 + ofConfigs(new ConfigResource(ConfigResource.Type.TOPIC, name), kept.configs())
-                + ofNewPartitions(image, kept.topic().partitions().stream().map(PartitionImage::replicas).toList());
+                + ofNewPartitions(
+                        image,
+                        kept.topic().partitions().stream()
+                                .map(PartitionImage::replicas)
+                                .toList());
     }
 
     private static long growthOfAccess(ClusterImage image, MetadataCommand command) {

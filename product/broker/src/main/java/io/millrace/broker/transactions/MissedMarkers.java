@@ -1,13 +1,12 @@
 package io.millrace.broker.transactions;
 
-import java.util.ArrayList;
+import io.millrace.coordinator.transaction.TransactionMarkerWriter.Markers;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DeletedTopics;
-import java.util.List;
-import io.millrace.coordinator.transaction.TransactionMarkerWriter.Markers;
 import io.millrace.metadata.Deletion.TransactionOutcome;
-
 import io.millrace.metadata.MetadataCommand.RecordTransactionOutcome;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Finds the deleted topics that a transaction may have written to. They need its marker if they are restored. */
 final class MissedMarkers {

@@ -1,14 +1,10 @@
 package io.millrace.broker.transactions;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Function;
-import io.millrace.metadata.MetadataCommand;
-
 import io.millrace.coordinator.WakeTimer;
 import io.millrace.coordinator.transaction.TransactionMarkerWriter;
 import io.millrace.coordinator.transaction.record.TransactionValue.Producer;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.BrokerRequests;
 import java.util.ArrayDeque;
@@ -21,6 +17,9 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -67,7 +66,11 @@ public final class TransactionMarkerSender implements TransactionMarkerWriter {
      * @param submit submits a command to the metadata log
      * @param timer schedules retries
      */
-    public TransactionMarkerSender(Supplier<ClusterImage> image, Function<MetadataCommand, CompletableFuture<?>> submit, BrokerRequests brokers, WakeTimer timer) {
+    public TransactionMarkerSender(
+            Supplier<ClusterImage> image,
+            Function<MetadataCommand, CompletableFuture<?>> submit,
+            BrokerRequests brokers,
+            WakeTimer timer) {
         this.submit = submit;
         this.image = image;
         this.brokers = brokers;
@@ -169,7 +172,8 @@ public final class TransactionMarkerSender implements TransactionMarkerWriter {
                 });
     }
 
-    private static Map<Integer, SortedMap<String, List<Integer>>> byLeader(ClusterImage currentImage, SortedMap<String, List<Integer>> partitions) {
+    private static Map<Integer, SortedMap<String, List<Integer>>> byLeader(
+            ClusterImage currentImage, SortedMap<String, List<Integer>> partitions) {
         Map<Integer, SortedMap<String, List<Integer>>> byLeader = new HashMap<>();
         partitions.forEach((topic, indexes) -> {
             TopicImage topicImage = currentImage.topic(topic).orElse(null);

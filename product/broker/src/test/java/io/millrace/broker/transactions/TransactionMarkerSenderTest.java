@@ -1,8 +1,5 @@
 package io.millrace.broker.transactions;
 
-import io.millrace.metadata.Deletion;
-import io.millrace.metadata.FeatureLevel;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.transaction.TransactionMarkerWriter.Markers;
@@ -10,6 +7,8 @@ import io.millrace.coordinator.transaction.record.TransactionValue.Producer;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Deletion;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
@@ -62,9 +61,9 @@ class TransactionMarkerSenderTest {
     }
 
     private CompletableFuture<?> submit(MetadataCommand command) {
- apply(command);
-return CompletableFuture.completedFuture(image);
-}
+        apply(command);
+        return CompletableFuture.completedFuture(image);
+    }
 
     private void apply(MetadataCommand command) {
         image = CommandProcessor.apply(image, command).image();
@@ -119,7 +118,7 @@ return CompletableFuture.completedFuture(image);
                 new Producer(producerId, (short) 1),
                 true,
                 (short) 2,
-0,
+                0,
                 new TreeMap<>(Map.of("t", List.of(partitions))));
         sender.write(markers, topics -> written.add(producerId + ":" + topics.get("t")));
     }

@@ -92,7 +92,7 @@ final class TransactionCoordinatorService implements TransactionCoordinator {
                     transaction.producer(),
                     transaction.status() == TransactionStatus.PREPARE_COMMIT,
                     transaction.version(),
-transaction.startMs(),
+                    transaction.startMs(),
                     transaction.partitions());
             markers.write(
                     pending,

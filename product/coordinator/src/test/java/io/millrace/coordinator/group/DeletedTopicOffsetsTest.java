@@ -1,9 +1,5 @@
 package io.millrace.coordinator.group;
 
-import java.util.stream.Collectors;
-import java.util.Map;
-import org.apache.kafka.common.Uuid;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.SimulatedWorld;
@@ -16,6 +12,9 @@ import io.millrace.coordinator.group.streams.StreamsGroupConfig;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.storage.TransactionVerificationState;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
@@ -117,7 +116,9 @@ class DeletedTopicOffsetsTest {
                 CLIENT, new OffsetFetchRequestGroup().setGroupId("g").setTopics(null), false);
         world.settle();
         return response.join().topics().stream()
-                .collect(Collectors.toMap(topic -> topic.name(), topic -> topic.partitions().getFirst().committedOffset()));
+                .collect(Collectors.toMap(
+                        topic -> topic.name(),
+                        topic -> topic.partitions().getFirst().committedOffset()));
     }
 
     private void notifyCoordinator(String... deleted) {

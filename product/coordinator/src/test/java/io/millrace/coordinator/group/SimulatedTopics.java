@@ -1,15 +1,14 @@
 package io.millrace.coordinator.group;
 
-import io.millrace.metadata.command.CommandProcessor;
-import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.MetadataCommand;
-
 import io.millrace.coordinator.group.consumer.ConsumerGroupConfig;
 import io.millrace.coordinator.group.consumer.GroupContextSource;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.command.CommandProcessor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -73,8 +72,10 @@ public final class SimulatedTopics {
     }
 
     void apply(MetadataCommand command) {
-        ClusterImage latest = ClusterImage.of(image.version(), Uuid.ONE_UUID, FeatureLevel.LATEST, brokers, topics.values(), configs, 0);
-        image = CommandProcessor.apply(latest.withDeleted(image.deleted()), command).image();
+        ClusterImage latest = ClusterImage.of(
+                image.version(), Uuid.ONE_UUID, FeatureLevel.LATEST, brokers, topics.values(), configs, 0);
+        image = CommandProcessor.apply(latest.withDeleted(image.deleted()), command)
+                .image();
         topics.clear();
         topics.putAll(image.topics());
     }
@@ -88,7 +89,8 @@ public final class SimulatedTopics {
     }
 
     private void updateImage() {
-        image = ClusterImage.of(image.version() + 1, Uuid.ONE_UUID, 0, brokers, topics.values(), configs, 0).withDeleted(image.deleted());
+        image = ClusterImage.of(image.version() + 1, Uuid.ONE_UUID, 0, brokers, topics.values(), configs, 0)
+                .withDeleted(image.deleted());
     }
 
     public Set<String> names() {

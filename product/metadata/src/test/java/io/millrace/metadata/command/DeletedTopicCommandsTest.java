@@ -1,40 +1,39 @@
 package io.millrace.metadata.command;
 
+import static io.millrace.metadata.SinglePartitionCluster.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.BrokerState;
+import io.millrace.metadata.DeletedTopics;
+import io.millrace.metadata.Deletion.TransactionOutcome;
+import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.AssignDirectories;
-import io.millrace.metadata.BrokerState;
-import java.nio.ByteBuffer;
-import io.millrace.metadata.codec.CommandCodec;
-import org.apache.kafka.common.config.ConfigResource;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.DataLoss;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
-import io.millrace.metadata.DeletedTopics;
 import io.millrace.metadata.MetadataCommand.DirectoryAssignment;
-import org.apache.kafka.common.protocol.Errors;
-import io.millrace.metadata.codec.ImageCodec;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import io.millrace.metadata.MetadataCommand;
-import io.millrace.metadata.PartitionImage;
-import io.millrace.metadata.RandomCommands;
-import io.millrace.metadata.MetadataCommand.RegisterBroker;
-import io.millrace.metadata.MetadataCommand.ReplicaTarget;
-import io.millrace.metadata.SinglePartitionCluster;
-import org.junit.jupiter.api.Test;
-import io.millrace.metadata.MetadataCommand.UnregisterBroker;
-import org.apache.kafka.common.Uuid;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import static io.millrace.metadata.SinglePartitionCluster.TOPIC;
-
-import io.millrace.metadata.Deletion.TransactionOutcome;
 import io.millrace.metadata.MetadataCommand.ExpireDeletedTopics;
 import io.millrace.metadata.MetadataCommand.FreeDeletedReplicas;
 import io.millrace.metadata.MetadataCommand.KeepDeletedTopic;
 import io.millrace.metadata.MetadataCommand.RecordTransactionOutcome;
+import io.millrace.metadata.MetadataCommand.RegisterBroker;
+import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.MetadataCommand.RestoreTopic;
+import io.millrace.metadata.MetadataCommand.UnregisterBroker;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.RandomCommands;
+import io.millrace.metadata.SinglePartitionCluster;
+import io.millrace.metadata.codec.CommandCodec;
+import io.millrace.metadata.codec.ImageCodec;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
 
 class DeletedTopicCommandsTest {
     private static final Uuid NEW_ID = new Uuid(9, 9);
@@ -199,9 +198,15 @@ class DeletedTopicCommandsTest {
         TransactionOutcome abort = new TransactionOutcome(7, (short) 1, false, 0, (short) 2);
         cluster.topic(0).apply(DELETE);
         cluster.apply(new RecordTransactionOutcome(TOPIC, 1_000, abort));
-        cluster.apply(new RecordTransactionOutcome(TOPIC, 1_000, new TransactionOutcome(7, (short) 2, true, 0, (short) 2)));
+        cluster.apply(
+                new RecordTransactionOutcome(TOPIC, 1_000, new TransactionOutcome(7, (short) 2, true, 0, (short) 2)));
 
-        assertThat(cluster.image().deleted().deletionsOf(TOPIC).getFirst().transactions().values())
+        assertThat(cluster.image()
+                        .deleted()
+                        .deletionsOf(TOPIC)
+                        .getFirst()
+                        .transactions()
+                        .values())
                 .containsExactly(abort);
     }
 
@@ -215,9 +220,11 @@ class DeletedTopicCommandsTest {
                 new RestoreTopic(TOPIC, "other", NEW_ID),
                 new KeepDeletedTopic(NEW_ID, 2_000, 1),
                 new ExpireDeletedTopics(2_000))) {
-            assertThat(CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(command)))).isEqualTo(command);
+            assertThat(CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(command))))
+                    .isEqualTo(command);
             cluster.apply(command);
-            assertThat(ImageCodec.decode(ByteBuffer.wrap(ImageCodec.encode(cluster.image())))).isEqualTo(cluster.image());
+            assertThat(ImageCodec.decode(ByteBuffer.wrap(ImageCodec.encode(cluster.image()))))
+                    .isEqualTo(cluster.image());
         }
     }
 }

@@ -1,16 +1,15 @@
 package io.millrace.replication.partition;
 
-import java.util.ArrayList;
 import io.millrace.metadata.Deletion;
-import java.util.List;
-import io.millrace.storage.LogProducer;
-import java.util.Optional;
-import io.millrace.storage.PartitionLog;
-import java.util.stream.Stream;
-import io.millrace.protocol.TransactionMarker;
-import io.millrace.storage.TransactionVerificationState;
-
 import io.millrace.metadata.Deletion.TransactionOutcome;
+import io.millrace.protocol.TransactionMarker;
+import io.millrace.storage.LogProducer;
+import io.millrace.storage.PartitionLog;
+import io.millrace.storage.TransactionVerificationState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Finds the markers that the log of a restored topic has missed: its transactions ended while the topic was deleted.
@@ -36,7 +35,8 @@ final class InterruptedTransactions {
     }
 
     /** A transaction that has begun after a deletion has another outcome than the recorded one. */
-    private static Optional<TransactionOutcome> outcome(List<Deletion> deletions, LogProducer producer, int leaderEpoch) {
+    private static Optional<TransactionOutcome> outcome(
+            List<Deletion> deletions, LogProducer producer, int leaderEpoch) {
         return deletions.stream()
                 .filter(deletion -> leaderEpoch <= deletion.lastLeaderEpoch())
                 .flatMap(deletion -> Stream.ofNullable(deletion.transactions().get(producer.producerId())))

@@ -1,8 +1,6 @@
 package io.millrace.replication.partition;
 
 import io.millrace.metadata.Deletion;
-import java.util.List;
-
 import io.millrace.metadata.PartitionImage;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.storage.LogAppend;
@@ -12,6 +10,7 @@ import io.millrace.storage.LogSlice;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.TransactionVerificationState;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -144,7 +143,9 @@ public final class Partition implements LogListener {
         lock.lock();
         try {
             Errors stopped = role.stopped();
-            return stopped == Errors.NONE ? logs.open(id, settings.log()) : CompletableFuture.failedFuture(stopped.exception());
+            return stopped == Errors.NONE
+                    ? logs.open(id, settings.log())
+                    : CompletableFuture.failedFuture(stopped.exception());
         } finally {
             lock.unlock();
         }
@@ -267,18 +268,23 @@ public final class Partition implements LogListener {
      */
     public void endInterruptedTransactions(PartitionImage image, List<Deletion> deletions, Runnable change) {
         if (image.leader() != role.leaderAndEpoch().brokerId()
-                || deletions.stream().allMatch(deletion -> deletion.transactions().isEmpty())) {
+                || deletions.stream()
+                        .allMatch(deletion -> deletion.transactions().isEmpty())) {
             change.run();
             return;
         }
         pendingAppends.pause();
         change.run();
         var _ = log().thenCompose(open -> open.producers()
-                        .thenAccept(producers -> InterruptedTransactions.markers(open, producers, deletions, System.currentTimeMillis())
+                        .thenAccept(producers -> InterruptedTransactions.markers(
+                                        open, producers, deletions, System.currentTimeMillis())
                                 .forEach(marker -> write(open, role.leaderAndEpoch(), marker))))
                 .whenComplete((_, failure) -> {
                     if (failure != null && role.stopped() == Errors.NONE) {
-                        LOG.warn("{}: cannot end the transactions that were open when the topic was deleted: {}", id, failure.toString());
+                        LOG.warn(
+                                "{}: cannot end the transactions that were open when the topic was deleted: {}",
+                                id,
+                                failure.toString());
                     }
                     pendingAppends.resume();
                 });

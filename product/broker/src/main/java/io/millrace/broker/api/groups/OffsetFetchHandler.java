@@ -1,9 +1,7 @@
 package io.millrace.broker.api.groups;
 
-import io.millrace.broker.api.CommandResults;
-import java.util.stream.Stream;
-
 import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.Futures;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.coordinator.group.GroupCoordinator;
@@ -15,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -66,7 +65,9 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
             return false;
         }
         Stream<String> names = Stream.concat(
-                Stream.ofNullable(request.topics()).flatMap(List::stream).map(OffsetFetchRequestData.OffsetFetchRequestTopic::name),
+                Stream.ofNullable(request.topics())
+                        .flatMap(List::stream)
+                        .map(OffsetFetchRequestData.OffsetFetchRequestTopic::name),
                 request.groups().stream()
                         .flatMap(group -> Stream.ofNullable(group.topics()))
                         .flatMap(List::stream)
@@ -74,7 +75,8 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
         return names.anyMatch(name -> !name.isEmpty() && !image.topics().containsKey(name));
     }
 
-    private CompletableFuture<OffsetFetchResponseData> fetchAll(RequestContext context, OffsetFetchRequestData request) {
+    private CompletableFuture<OffsetFetchResponseData> fetchAll(
+            RequestContext context, OffsetFetchRequestData request) {
         if (context.apiVersion() < FIRST_VERSION_WITH_GROUPS) {
             LegacyOffsetFetch single = new LegacyOffsetFetch(context.apiVersion(), request);
             return fetch(context, single.group(), request).thenApply(single::response);

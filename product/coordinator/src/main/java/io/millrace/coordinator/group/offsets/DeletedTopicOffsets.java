@@ -1,25 +1,24 @@
 package io.millrace.coordinator.group.offsets;
 
-import java.util.Comparator;
-import io.millrace.metadata.DeletedTopics;
-import io.millrace.metadata.Deletion;
-import io.millrace.protocol.KeptTopicName;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import org.apache.kafka.common.TopicPartition;
-
 import io.millrace.coordinator.group.record.GroupRecord;
 import io.millrace.coordinator.group.record.OffsetCommitKey;
 import io.millrace.coordinator.group.record.OffsetCommitValue;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupStore;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DeletedTopics;
+import io.millrace.metadata.Deletion;
+import io.millrace.protocol.KeptTopicName;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Brings the offsets of a shard in line with the topics of an image. Offsets of a deleted topic that can be restored
@@ -43,8 +42,8 @@ public final class DeletedTopicOffsets {
 
     /** Returns the moved offsets before the tombstones, so that a part of the records loses nothing. */
     public List<GroupRecord> records() {
-        if (image.clusterId().equals(Uuid.ZERO_UUID)) {
-            return List.of();
+        if (deletedNames.isEmpty() && image.clusterId().equals(Uuid.ZERO_UUID)) {
+            return List.of(); // this broker knows no topics yet
         }
         for (Group group : store.groups()) {
             store.forEachOffset(
@@ -55,7 +54,8 @@ public final class DeletedTopicOffsets {
         store.pendingOffsets().forEach(this::checkPending);
         List<GroupRecord> records = new ArrayList<>();
         moved.entrySet().stream()
-                .sorted(Comparator.comparing(offset -> !KeptTopicName.matches(offset.getKey().topic())))
+                .sorted(Comparator.comparing(
+                        offset -> !KeptTopicName.matches(offset.getKey().topic())))
                 .forEach(offset -> records.add(new GroupRecord.CommittedOffset(offset.getKey(), offset.getValue())));
         removed.stream().filter(key -> !moved.containsKey(key)).forEach(key -> records.add(OffsetTombstones.of(key)));
         return records;
@@ -97,7 +97,9 @@ public final class DeletedTopicOffsets {
         if (id.equals(Uuid.ZERO_UUID)) {
             return deletedNames.contains(present) ? null : present;
         }
-        return image.deleted().kept().containsKey(id) ? KeptTopicName.of(id) : image.topicNames().get(id);
+        return image.deleted().kept().containsKey(id)
+                ? KeptTopicName.of(id)
+                : image.topicNames().get(id);
     }
 
     /** Never replaces a later commit for the same topic. */

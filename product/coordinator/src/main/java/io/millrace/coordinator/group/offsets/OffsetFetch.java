@@ -1,14 +1,13 @@
 package io.millrace.coordinator.group.offsets;
 
-import io.millrace.metadata.ClusterImage;
-import java.util.function.Supplier;
-
 import io.millrace.coordinator.group.record.OffsetCommitValue;
 import io.millrace.coordinator.group.state.GroupStore;
+import io.millrace.metadata.ClusterImage;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -31,7 +30,7 @@ public final class OffsetFetch {
     private final Supplier<ClusterImage> image;
 
     public OffsetFetch(GroupStore store, OffsetRequestValidation validation, Supplier<ClusterImage> image) {
-this.image = image;
+        this.image = image;
         this.store = store;
         this.validation = validation;
     }
@@ -54,12 +53,13 @@ this.image = image;
 
     private List<OffsetFetchResponseTopics> allOffsets(String groupId, boolean requireStable) {
         Map<String, OffsetFetchResponseTopics> topics = new TreeMap<>();
-        new VisibleOffsets(store, image.get()).forEach(
-                groupId,
-                (partition, value) -> topics.computeIfAbsent(
-                                partition.topic(), name -> new OffsetFetchResponseTopics().setName(name))
-                        .partitions()
-                        .add(response(groupId, partition, value, requireStable)));
+        new VisibleOffsets(store, image.get())
+                .forEach(
+                        groupId,
+                        (partition, value) -> topics.computeIfAbsent(
+                                        partition.topic(), name -> new OffsetFetchResponseTopics().setName(name))
+                                .partitions()
+                                .add(response(groupId, partition, value, requireStable)));
         topics.values()
                 .forEach(topic -> topic.partitions()
                         .sort(Comparator.comparingInt(OffsetFetchResponsePartitions::partitionIndex)));

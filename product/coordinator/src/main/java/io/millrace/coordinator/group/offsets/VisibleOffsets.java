@@ -1,19 +1,19 @@
 package io.millrace.coordinator.group.offsets;
 
-import java.util.ArrayList;
-import java.util.function.BiConsumer;
+import io.millrace.coordinator.group.record.OffsetCommitValue;
+import io.millrace.coordinator.group.state.GroupStore;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Deletion;
-import io.millrace.coordinator.group.state.GroupStore;
-import java.util.HashSet;
-import io.millrace.protocol.KeptTopicName;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.millrace.coordinator.group.record.OffsetCommitValue;
-import java.util.Set;
 import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.KeptTopicName;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The committed offsets as clients see them: without those of deleted topics, and with those of restored topics, even
@@ -32,7 +32,10 @@ record VisibleOffsets(GroupStore store, ClusterImage image) {
             return value;
         }
         Uuid id = image.topic(name).map(TopicImage::id).orElse(Uuid.ZERO_UUID);
-        if (value != null && image.deleted().deletionsOf(DeletedTopicOffsets.topicId(image, name, value)).isEmpty()) {
+        if (value != null
+                && image.deleted()
+                        .deletionsOf(DeletedTopicOffsets.topicId(image, name, value))
+                        .isEmpty()) {
             return value;
         }
         List<String> names = new ArrayList<>(List.of(name));

@@ -1,7 +1,5 @@
 package io.millrace.coordinator.group.shard;
 
-import io.millrace.coordinator.group.record.GroupRecord;
-
 import io.millrace.coordinator.Admission;
 import io.millrace.coordinator.CoordinatorResult;
 import io.millrace.coordinator.CoordinatorShard;
@@ -51,6 +49,7 @@ import io.millrace.coordinator.group.offsets.OffsetExpiration;
 import io.millrace.coordinator.group.offsets.OffsetFetch;
 import io.millrace.coordinator.group.offsets.OffsetRequestValidation;
 import io.millrace.coordinator.group.offsets.TxnOffsetCommit;
+import io.millrace.coordinator.group.record.GroupRecord;
 import io.millrace.coordinator.group.state.ClassicGroup;
 import io.millrace.coordinator.group.state.ConsumerGroup;
 import io.millrace.coordinator.group.state.Group;
@@ -230,7 +229,8 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
     }
 
     private CoordinatorResult<GroupShardCommand, GroupShardChange> onTopicsDeleted(List<String> names, Timestamps now) {
-        DeletedTopicOffsets offsets = new DeletedTopicOffsets(store, contextSource.image().get(), names);
+        DeletedTopicOffsets offsets =
+                new DeletedTopicOffsets(store, contextSource.image().get(), names);
         List<GroupRecord> records = offsets.records();
         return new CoordinatorResult<>(
                 GroupResults.logged(records),

@@ -125,7 +125,7 @@ class LayersTest {
                 "metadata\\.(TopicImage|PartitionImage|BrokerRegistration|balance\\.).*",
                 "broker\\.api\\.RequestStats",
                 "security\\.sasl\\.Passwords",
-                "monitoring\\.activity\\.(ActivityRows\\$.*|ActivityQuery\\$Subject|ActivityReport|RepairRow|RowJson)",
+                "monitoring\\.activity\\.(ActivityRows\\$.*|ActivityQuery\\$Subject|ActivityReport|DamageRow|RepairRow|RowJson)",
                 "monitoring\\.lag\\.(LeaderLogs\\$Range|ConsumerLag\\$PartitionLag|GroupPosition|CoordinatedGroups)",
                 "monitoring\\.metrics\\.PartitionStates");
         noClasses()

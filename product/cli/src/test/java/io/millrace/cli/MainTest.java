@@ -35,6 +35,7 @@ class MainTest {
                 "group lag",
                 "cluster clients",
                 "cluster disks",
+                "cluster verify",
                 "cluster changes",
                 "topic delete",
                 "group",

@@ -30,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Sets up the activity reports, and the metrics and health pages if they are configured. */
 final class MonitoringSetup {
+    private static final int DAMAGE_LINES_MAX = 100;
+
     private final BrokerConfig config;
     private final AdminApis.Components broker;
     private final NetworkServer network;
@@ -122,6 +124,15 @@ final class MonitoringSetup {
             return Optional.empty();
         }
         return Optional.of(opened.add(new MetricsServer(metrics::collect))
-                .listen(config.metrics().get().address(), health::notLive, health::notReady));
+                .listen(config.metrics().get().address(), health::notLive, health::notReady, this::damage));
+    }
+
+    private List<String> damage() {
+        return activity.local()
+                .damage()
+                .rows()
+                .limit(DAMAGE_LINES_MAX)
+                .map(row -> row.finding() + ' ' + row.action())
+                .toList();
     }
 }

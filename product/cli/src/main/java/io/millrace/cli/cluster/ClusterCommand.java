@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
             ClusterClientsCommand.class,
             ClusterDisksCommand.class,
             ClusterChangesCommand.class,
+            ClusterVerifyCommand.class,
             ClusterAddCommand.class,
             ClusterKeyCommand.class,
             ClusterRebalanceCommand.class,

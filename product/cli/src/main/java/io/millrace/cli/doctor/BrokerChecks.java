@@ -54,6 +54,7 @@ record BrokerChecks(Diagnosis diagnosis, Admin admin, IntPredicate selected) {
                             read(admin, Subject.DISKS, "", DiskRow.class).rows().stream()
                                     .filter(row -> selected.test(row.broker()))
                                     .toList()));
+            diagnosis.check("records", () -> DamageChecks.run(diagnosis, admin, selected, brokers));
         }
     }
 
@@ -66,11 +67,6 @@ record BrokerChecks(Diagnosis diagnosis, Admin admin, IntPredicate selected) {
         if (!row.notReady().isEmpty()) {
             diagnosis.warning(
                     "Broker " + row.broker() + " is not ready. " + row.notReady(), "Stop no other broker until it is.");
-        }
-        if (row.corruptBatches() > 0) {
-            diagnosis.error(
-                    "Broker " + row.broker() + " has read corrupt batches.",
-                    "Run 'millrace doctor --data DIR' on its machine.");
         }
     }
 

@@ -9,6 +9,7 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.monitoring.activity.ActivityQuery.Subject;
 import io.millrace.monitoring.activity.ActivityRows.DiskRow;
 import io.millrace.monitoring.activity.ActivityRows.TrafficRow;
+import io.millrace.monitoring.activity.DamageRow;
 import io.millrace.monitoring.activity.RepairRow;
 import io.millrace.monitoring.metrics.PartitionStates;
 import java.io.IOException;
@@ -49,11 +50,22 @@ public record ClusterPage(ConsoleView view) {
                                 .mapToInt(topic -> topic.partitions().size())
                                 .sum())
                 .put("traffic", seesCluster ? traffic() : null)
-                .put("problems", Problems.find(view.brokers(), topics, disks, seesCluster ? repairs() : List.of()));
+                .put(
+                        "problems",
+                        Problems.find(
+                                view.brokers(),
+                                topics,
+                                disks,
+                                seesCluster ? repairs() : List.of(),
+                                seesCluster ? damage() : List.of()));
     }
 
     private List<RepairRow> repairs() throws IOException {
         return view.report(Subject.REPAIR, "", RepairRow.class).rows();
+    }
+
+    private List<DamageRow> damage() throws IOException {
+        return view.report(Subject.DAMAGE, "", DamageRow.class).rows();
     }
 
     private List<DiskRow> disks() throws IOException {

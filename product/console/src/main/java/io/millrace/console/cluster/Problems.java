@@ -6,6 +6,7 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.monitoring.activity.ActivityRows.DiskRow;
+import io.millrace.monitoring.activity.DamageRow;
 import io.millrace.monitoring.activity.RepairRow;
 import io.millrace.monitoring.metrics.PartitionStates;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import org.apache.kafka.common.internals.Topic;
 /** Finds what is wrong in the cluster, and says in plain words what to do. */
 final class Problems {
     private static final int NAMED_MAX = 3;
+    private static final int DAMAGE_MAX = 10;
     private static final double FULL_SHARE = 0.9;
     private static final int PERCENT = 100;
     private static final long FULL_SOON_SECONDS = 86_400;
@@ -30,11 +32,13 @@ final class Problems {
             List<BrokerRegistration> brokers,
             List<TopicImage> topics,
             List<DiskRow> directories,
-            List<RepairRow> repairs) {
+            List<RepairRow> repairs,
+            List<DamageRow> damage) {
         Problems problems = new Problems();
         problems.checkBrokers(brokers);
         problems.checkPartitions(topics);
         directories.forEach(problems::check);
+        problems.checkRecords(damage);
         repairs.stream()
                 .filter(row -> !row.kind().equals(RepairRow.HINT))
                 .forEach(row -> problems.add("warning", row.finding(), row.action()));
@@ -43,6 +47,22 @@ final class Problems {
 
     private void add(String level, String title, String action) {
         found.add(ProblemNote.of(level, title, action));
+    }
+
+    private void checkRecords(List<DamageRow> damage) {
+        damage.stream()
+                .sorted(Comparator.comparing(DamageRow::repairsItself))
+                .limit(DAMAGE_MAX)
+                .forEach(row -> add(
+                        row.repairsItself() ? "warning" : "error",
+                        row.finding().replaceFirst("\\.$", ""),
+                        row.action()));
+        if (damage.size() > DAMAGE_MAX) {
+            add(
+                    "warning",
+                    (damage.size() - DAMAGE_MAX) + " more ranges are damaged",
+                    "'millrace cluster verify' lists all.");
+        }
     }
 
     private void checkBrokers(List<BrokerRegistration> brokers) {

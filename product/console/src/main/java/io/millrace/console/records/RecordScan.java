@@ -2,6 +2,8 @@ package io.millrace.console.records;
 
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ThrottledException;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
+import io.millrace.monitoring.activity.DamageRow;
 import io.millrace.monitoring.lag.LeaderLogs.Range;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.records.BatchMemory;
@@ -26,6 +28,8 @@ final class RecordScan {
     private static final int FETCH_BYTES_MAX = 512 << 10;
 
     private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(800);
+
+    private static final String WRONG_CHECKSUM = "it does not match its checksum";
 
     /** Receives each record, and returns false to end the scan after it. */
     interface Visitor extends BatchMemory.RecordUse {
@@ -83,6 +87,8 @@ final class RecordScan {
             }
             ended = true;
             return from;
+        } catch (IOException e) {
+            return endAtDamage(partition, from, e);
         }
         fetchBytes = Math.min(FETCH_BYTES_MAX, 2 * fetchBytes);
         int at = 0;
@@ -90,7 +96,11 @@ final class RecordScan {
             int size = RecordBatchFormat.sizeInBytes(page, at);
             boolean isComplete = size <= page.limit() - at;
             if (size < RecordBatchFormat.HEADER_SIZE) {
-                throw unreadable(partition, next, "it has the invalid size " + size, null);
+                return endAtDamage(
+                        partition, next, unreadable(partition, next, "it has the invalid size " + size, null));
+            }
+            if (isComplete && !matchesChecksum(page.slice(at, size))) {
+                return endAtDamage(partition, next, unreadable(partition, next, WRONG_CHECKSUM, null));
             }
             if (!isComplete && at > 0) {
                 break;
@@ -109,6 +119,28 @@ final class RecordScan {
             at += size;
         }
         return next == from ? end : next; // nothing is left, for example because the rest was compacted
+    }
+
+    private static boolean matchesChecksum(ByteBuffer batch) {
+        return RecordBatchFormat.computeCrc(batch, 0) == RecordBatchFormat.crc(batch, 0);
+    }
+
+    /** Ends a scan that has records to show, and returns the offset. The next scan starts there, and fails. */
+    private long endAtDamage(TopicPartition partition, long offset, IOException failure) throws IOException {
+        if (scanned == 0) {
+            throw explained(partition, offset, failure);
+        }
+        ended = true;
+        return offset;
+    }
+
+    /** Lets the brokers check an offset that cannot be read. Returns what they know of it, or else the failure. */
+    private IOException explained(TopicPartition partition, long offset, IOException failure) throws IOException {
+        return view.report(Subject.SUSPECT, DamageRow.place(partition, offset), DamageRow.class).rows().stream()
+                .filter(row -> row.firstOffset() <= offset && offset <= row.lastOffset())
+                .findFirst()
+                .map(row -> new IOException(row.finding() + ' ' + row.action(), failure))
+                .orElse(failure);
     }
 
     /** @param start a batch, or at least its header */
@@ -139,6 +171,9 @@ final class RecordScan {
         ByteBuffer batch = view.fetch(partition, offset, size, true).slice();
         if (batch.limit() != size || !batch.slice(0, start.limit()).equals(start)) {
             throw unreadable(partition, offset, "it was compacted or deleted meanwhile. Continue in a moment", null);
+        }
+        if (!matchesChecksum(batch)) {
+            throw explained(partition, offset, unreadable(partition, offset, WRONG_CHECKSUM, null));
         }
         return batch;
     }

@@ -29,6 +29,14 @@ final class ActivityAccess {
             }
             case CLIENTS, BALANCE, DISKS, BROKERS, TRAFFIC, REPAIR, MEMORY ->
                 access.requireOnCluster(AclOperation.DESCRIBE);
+            case DAMAGE -> {
+                // As in Kafka, the permission to describe the cluster reveals the state of all replicas.
+                if (name.isEmpty() || !access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name)) {
+                    access.requireOnCluster(AclOperation.DESCRIBE);
+                }
+            }
+            case SUSPECT -> requireOnTopic(access, AclOperation.READ, BrokerDamage.topicOf(name));
+            case VERIFY -> access.requireOnCluster(AclOperation.ALTER);
             case CHANGES -> {
                 access.requireOnCluster(AclOperation.DESCRIBE);
                 access.requireOnCluster(AclOperation.DESCRIBE_CONFIGS);

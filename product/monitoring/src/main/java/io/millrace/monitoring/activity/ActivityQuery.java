@@ -28,6 +28,12 @@ public record ActivityQuery(boolean local, Subject subject, String argument) {
         REPAIR,
         BALANCE,
         PINS,
+        /** Damaged records that are not repaired. */
+        DAMAGE,
+        /** As {@link #DAMAGE} for one partition, after a check of the {@linkplain DamageRow#place place} in the argument. */
+        SUSPECT,
+        /** Starts a check of the logs, or asks for its progress. The argument is a {@link VerifyRow.Request}. */
+        VERIFY,
         MEMORY
     }
 

@@ -169,6 +169,10 @@ public final class BrokerActivity implements AutoCloseable {
         return process.memory().get();
     }
 
+    public BrokerDamage damage() {
+        return new BrokerDamage(logs, replicas);
+    }
+
     public ChangeHistory history() {
         return history;
     }
@@ -188,6 +192,9 @@ public final class BrokerActivity implements AutoCloseable {
             case REPAIR -> RepairRow.of(image(), process.automation().apply(image())).stream();
             case BALANCE -> BalanceRows.load(process.load().apply(image()));
             case PINS -> BalanceRows.pins(image(), selected);
+            case DAMAGE -> damage().rows().filter(row -> selected.test(row.topic()));
+            case SUSPECT -> damage().suspect(query.argument());
+            case VERIFY -> Stream.of(damage().verify(query.argument()));
             case MEMORY -> memory().stream();
             case TRAFFIC -> Stream.of(BrokerTraffic.row(brokerId(), network));
         };

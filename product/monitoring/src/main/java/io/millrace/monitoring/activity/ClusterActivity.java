@@ -133,6 +133,8 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
                         BalanceRows.plan(local.image(), load.rows(), keepPinned), load.missingBrokers(), false);
             }
             case PINS -> answer(access, new ActivityQuery(true, Subject.PINS, query.argument()));
+            case DAMAGE, SUSPECT -> collect(access, query.subject(), query.argument(), DamageRow.class, List::stream);
+            case VERIFY -> collect(access, Subject.VERIFY, query.argument(), VerifyRow.class, List::stream);
             case MEMORY -> collect(access, Subject.MEMORY, "", MemoryRow.class, List::stream);
             case BROKERS -> collect(access, Subject.BROKERS, "", BrokerRow.class, List::stream);
         };

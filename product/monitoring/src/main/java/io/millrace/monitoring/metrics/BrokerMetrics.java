@@ -80,8 +80,7 @@ public final class BrokerMetrics {
         addDirectories(metrics, directories);
         addPartitions(metrics, metadata.image());
         addSizes(metrics, directories);
-        metrics.counter("millrace_corrupt_batches_total", "Reads that found a corrupt record batch.")
-                .sample(logs.corruptBatches());
+        new DamageMetrics(activity.damage()).addTo(metrics);
         metrics.counter(
                         "millrace_hung_transactions_total",
                         "Hanging transactions that were aborted: open for too long and unknown to every transaction"

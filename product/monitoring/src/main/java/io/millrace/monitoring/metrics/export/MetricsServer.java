@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves {@code GET /metrics}, {@code /health/live} and {@code /health/ready}, without a login. */
+/** Serves {@code GET /metrics}, {@code /health/live}, {@code /health/ready} and {@code /health/records}, without a login. */
 public final class MetricsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsServer.class);
     private static final int CONCURRENT_SCRAPES_MAX = 4;
@@ -32,14 +32,18 @@ public final class MetricsServer implements AutoCloseable {
         this.metrics = metrics;
     }
 
-    /** Opens the port and returns its address. The two suppliers return the reasons why the broker is not live or ready. */
+    /** Opens the port and returns its address. The suppliers return the reasons why the broker is not live or ready, and its damaged records. */
     public InetSocketAddress listen(
-            InetSocketAddress address, Supplier<List<String>> notLive, Supplier<List<String>> notReady)
+            InetSocketAddress address,
+            Supplier<List<String>> notLive,
+            Supplier<List<String>> notReady,
+            Supplier<List<String>> damage)
             throws IOException {
         HttpRoutes routes = new HttpRoutes()
                 .on("GET", "/metrics", _ -> scrape())
                 .on("GET", "/health/live", _ -> health(notLive.get()))
-                .on("GET", "/health/ready", _ -> health(notReady.get()));
+                .on("GET", "/health/ready", _ -> health(notReady.get()))
+                .on("GET", "/health/records", _ -> health(damage.get()));
         try {
             return port.listen(address, null, routes::answer);
         } catch (IOException e) {

@@ -26,7 +26,8 @@ class MetricsServerTest {
         address = server.listen(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 List::of,
-                () -> List.of("a-0 is not in sync", "b"));
+                () -> List.of("a-0 is not in sync", "b"),
+                List::of);
     }
 
     @AfterEach

@@ -1,0 +1,196 @@
+package io.millrace.cli.cluster;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.output.Amounts;
+import io.millrace.cli.output.Table;
+import io.millrace.cli.report.ActivityClient;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
+import io.millrace.monitoring.activity.ActivityReport;
+import io.millrace.monitoring.activity.DamageRow;
+import io.millrace.monitoring.activity.RowJson;
+import io.millrace.monitoring.activity.VerifyRow;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code millrace cluster verify}. */
+@Command(
+        name = "verify",
+        header = "Check all records on the disks of all brokers now.",
+        description = """
+        Each broker reads its segments and indexes, as its background check does. Damaged
+        records are repaired from other replicas, and damaged indexes are rebuilt.
+        If the command is interrupted, the brokers stop after a minute.\
+        """,
+        footer = """
+        Examples:
+          millrace cluster verify
+          millrace cluster verify --topic orders --throttle 20
+        Exit codes:
+          0  all records are intact or repaired
+          1  damage remains, or a broker was not checked completely\
+        """)
+final class ClusterVerifyCommand extends AdminCommand {
+    private static final long POLL_MS_MIN = 50;
+    private static final long POLL_MS_MAX = 1_000;
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    @Option(
+            names = {"-t", "--topic"},
+            paramLabel = "TOPIC",
+            description = "Check only this topic.")
+    String topic = "";
+
+    @Option(
+            names = "--throttle",
+            paramLabel = "MIB",
+            description = "Limit for reading in MiB per second for each broker. Default: 200.")
+    int throttleMib = 200;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            description = "How long to wait for repairs in progress after the check. Default: 60.")
+    int waitSeconds = 60;
+
+    private long pollMs = POLL_MS_MIN;
+    private long progressNanos = System.nanoTime();
+
+    @Override
+    protected void run(Admin admin) {
+        if (throttleMib < 1 || waitSeconds < 0) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    throttleMib < 1
+                            ? "--throttle must be at least 1, but it is " + throttleMib + '.'
+                            : "--wait must be at least 0, but it is " + waitSeconds + '.');
+        }
+        if (!topic.isEmpty()) {
+            await(
+                    admin.describeTopics(List.of(topic)).topicNameValues().get(topic),
+                    UnknownTopicOrPartitionException.class,
+                    CliException.topicNotFound(topic));
+        }
+        VerifyProgress progress = check(admin);
+        ActivityReport<DamageRow> damage = awaitRepairs(admin);
+        List<VerifyRow> brokers = progress.results();
+        show(brokers, damage.rows());
+        List<Integer> unchecked = brokers.stream()
+                .filter(row ->
+                        !row.failure().isEmpty() || damage.missingBrokers().contains(row.broker()))
+                .map(VerifyRow::broker)
+                .toList();
+        if (!damage.rows().isEmpty() || !unchecked.isEmpty()) {
+            throw new CliException(ExitCode.FAILED, failure(damage, unchecked));
+        }
+        if (!json) {
+            print(
+                    progress.sum(VerifyRow::damagedRanges) == 0
+                            ? "\nAll records are intact.\n"
+                            : "\nAll damaged records are repaired.\n");
+        }
+    }
+
+    private VerifyProgress check(Admin admin) {
+        String argument = new VerifyRow.Request(
+                        ThreadLocalRandom.current().nextLong(1L << 59), (long) throttleMib << 20, topic)
+                .argument();
+        VerifyProgress progress = new VerifyProgress();
+        while (true) {
+            progress.add(read(admin, Subject.VERIFY, argument, VerifyRow.class));
+            if (progress.hasEnded()) {
+                return progress;
+            }
+            pause(progress.text());
+        }
+    }
+
+    private ActivityReport<DamageRow> awaitRepairs(Admin admin) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+        while (true) {
+            ActivityReport<DamageRow> damage = read(admin, Subject.DAMAGE, topic, DamageRow.class);
+            long repairing =
+                    damage.rows().stream().filter(DamageRow::repairsItself).count();
+            if (repairing == 0 || System.nanoTime() - deadlineNanos >= 0) {
+                return damage;
+            }
+            pause("Ranges that are being repaired: " + repairing + '.');
+        }
+    }
+
+    private static <R extends Record> ActivityReport<R> read(
+            Admin admin, Subject subject, String argument, Class<R> type) {
+        return ActivityClient.find(admin, subject, argument, type)
+                .orElseThrow(
+                        () -> new CliException(
+                                ExitCode.FAILED,
+                                "The broker cannot check its logs on request: it is Apache Kafka, or an older Millrace. 'millrace log verify' checks the files on its machine."));
+    }
+
+    /** Progress goes to stderr, where it does not disturb JSON. */
+    private void pause(String progress) {
+        if (System.nanoTime() - progressNanos >= PROGRESS_NANOS) {
+            progressNanos = System.nanoTime();
+            err().println(progress);
+            err().flush();
+        }
+        try {
+            Thread.sleep(pollMs);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CliException(ExitCode.FAILED, "The check was interrupted.", e);
+        }
+        pollMs = Math.min(POLL_MS_MAX, 2 * pollMs);
+    }
+
+    private void show(List<VerifyRow> brokers, List<DamageRow> damage) {
+        if (json) {
+            brokers.forEach(row -> printJson("broker", row));
+            damage.forEach(row -> printJson("damage", row));
+            return;
+        }
+        var table = new Table("BROKER", "LOGS", "SIZE", "DAMAGED RANGES", "REBUILT INDEXES", "RESULT");
+        for (VerifyRow row : brokers) {
+            table.row(
+                    row.broker(),
+                    row.finishedLogs(),
+                    Amounts.bytes((double) row.bytes()),
+                    row.damagedRanges(),
+                    row.rebuiltIndexes(),
+                    row.failure().isEmpty() ? "checked" : row.failure());
+        }
+        print(table.text());
+        damage.forEach(
+                row -> print('\n' + Table.printable(row.finding()) + "\n-> " + Table.printable(row.action()) + '\n'));
+    }
+
+    private void printJson(String type, Record row) {
+        Map<String, @Nullable Object> object = new LinkedHashMap<>();
+        object.put("type", type);
+        object.putAll(RowJson.fields(row));
+        printJson(object);
+    }
+
+    private static String failure(ActivityReport<DamageRow> damage, List<Integer> unchecked) {
+        List<String> parts = new ArrayList<>();
+        if (!damage.rows().isEmpty()) {
+            parts.add("Damaged ranges that are not repaired: " + (damage.truncated() ? "more than " : "")
+                    + damage.rows().size() + '.');
+        }
+        if (!unchecked.isEmpty()) {
+            parts.add("Brokers that were not checked completely: " + unchecked
+                    + ". Run this again when 'millrace doctor' finds them in order.");
+        }
+        return String.join(" ", parts);
+    }
+}

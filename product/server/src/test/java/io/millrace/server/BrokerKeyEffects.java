@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.broker.quota.QuotaWindows;
+import io.millrace.broker.topics.DeletedTopicRetention;
 import io.millrace.broker.topics.TopicDefaults;
 import io.millrace.broker.topics.TopicDefaults.CoordinatorTopic;
 import io.millrace.coordinator.group.GroupConfig;
@@ -185,6 +186,7 @@ final class BrokerKeyEffects {
         add("max.incremental.fetch.session.cache.slots", "5", handlers.andThen(HandlerSettings::fetchSessionsMax), 5);
         add("fetch.max.bytes", "5000", handlers.andThen(HandlerSettings::fetchBytesMax), 5000);
         add("auto.create.topics.enable", "false", handlers.andThen(HandlerSettings::autoCreateTopics), false);
+        addValue("deleted.topic.retention.ms", "5", DeletedTopicRetention::configuredMs, 5L);
         add("delete.topic.enable", "false", handlers.andThen(HandlerSettings::deleteTopics), false);
         Function<BrokerConfig, TopicDefaults> topics = handlers.andThen(HandlerSettings::topicDefaults);
         add("num.partitions", "5", topics.andThen(TopicDefaults::numPartitions), 5);

@@ -65,6 +65,7 @@ final class PermittedDifferences {
             "auto.replication.enable",
             "console.listen",
             "console.public.url",
+            "deleted.topic.retention.ms",
             "default.replication.factor",
             "durability",
             "log.dir.reserve.bytes",

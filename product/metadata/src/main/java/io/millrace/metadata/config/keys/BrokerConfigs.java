@@ -37,6 +37,7 @@ public final class BrokerConfigs {
     public static final String LOST_REPLICA_REPLACE_AFTER_MS = "lost.replica.replace.after.ms";
     public static final String AUTO_CREATE_TOPICS_ENABLE = "auto.create.topics.enable";
     public static final String DELETE_TOPIC_ENABLE = "delete.topic.enable";
+    public static final String DELETED_TOPIC_RETENTION_MS = "deleted.topic.retention.ms";
     public static final String LOG_RETENTION_CHECK_INTERVAL_MS = "log.retention.check.interval.ms";
     public static final String REPLICA_ALTER_LOG_DIRS_IO_MAX_BYTES_PER_SECOND =
             "replica.alter.log.dirs.io.max.bytes.per.second";

@@ -28,6 +28,11 @@ final class BrokerLogKeys {
                                 + " does not create a topic."),
                 broker(BrokerConfigs.DELETE_TOPIC_ENABLE, BOOLEAN, "true", ValidValues.any())
                         .doc("Allows clients to delete topics. Disable it to protect topics from deletion by mistake."),
+                broker(BrokerConfigs.DELETED_TOPIC_RETENTION_MS, LONG, "3600000", ValidValues.atLeast(0))
+                        .doc("Time in milliseconds for which a deleted topic stays on the disk, so that 'millrace topic"
+                                + " undelete' can restore it. A change also applies to topics that are deleted already."
+                                + " Set it to 0 if deleted records must not be kept.")
+                        .clusterWide(),
                 broker(BrokerConfigs.PRODUCER_ID_EXPIRATION_MS, INT, "86400000", ValidValues.atLeast(1))
                         .doc("Time in milliseconds that a partition remembers an idle idempotent producer, to"
                                 + " detect duplicates. Lower it to save memory if there are many short-lived"

@@ -40,6 +40,7 @@ class CatalogueAgainstKafkaTest {
             "auto.replication.enable",
             "console.listen",
             "console.public.url",
+            "deleted.topic.retention.ms",
             "durability",
             "log.dir.reserve.bytes",
             "log.direct.io.enable",

@@ -1,0 +1,63 @@
+package io.millrace.broker.api.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.broker.api.BrokerFixture;
+import io.millrace.broker.api.FetchRequests;
+import io.millrace.broker.api.TestCluster;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.millrace.storage.PartitionLog;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DamagedFetchTest {
+    private static final int VERSION = 12;
+
+    /** The second replica is on a broker that is down. */
+    @ParameterizedTest
+    @CsvSource({"1, CORRUPT_MESSAGE", "2, NOT_LEADER_OR_FOLLOWER"})
+    void returnsTheRecordsAroundDamageAndAnErrorAtIt(int replicas, Errors expected, @TempDir Path directory)
+            throws Exception {
+        try (BrokerFixture broker = new BrokerFixture(directory)) {
+            broker.cluster.apply(new RaiseFeatureLevel(FeatureLevel.LATEST));
+            broker.cluster.register(1, true, TestCluster.LISTENER);
+            broker.cluster.create("t", List.of(List.of(0, 1).subList(0, replicas)), Map.of());
+            for (String value : List.of("a", "b", "c")) {
+                broker.produce("t", 0, value);
+            }
+            PartitionLog log = broker.partition("t", 0).log().join();
+            Path segment = directory.resolve("data/topics/t-0/00000000000000000000.log");
+            try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+                file.write(ByteBuffer.wrap(new byte[] {'x'}), log.sizeInBytes() / 3 * 2 - 2);
+            }
+            log.suspect(1, 1).get(1, TimeUnit.MINUTES);
+
+            assertThat(BrokerFixture.values(fetch(broker, 0).records())).containsExactly("a");
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> Errors.forCode(fetch(broker, 1).errorCode()) == expected);
+            assertThat(BrokerFixture.values(fetch(broker, 2).records())).containsExactly("c");
+        }
+    }
+
+    private static PartitionData fetch(BrokerFixture broker, long offset) throws Exception {
+        FetchHandler handler =
+                new FetchHandler(broker.replication, new FetchSessions(1), broker.cluster.metadata::image, 1 << 20);
+        return FetchRequests.only(broker.send(
+                handler, VERSION, FetchRequests.of("t", 0, offset).setMaxWaitMs(10), FetchResponseData.class));
+    }
+}

@@ -76,10 +76,17 @@ groups:
           description: "The log of the broker and of the clients name the errors."
       - alert: MillraceCorruptRecords
         expr: increase(millrace_corrupt_batches_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found damaged records"
+          description: "It repairs them from other replicas. Check its disks, and run `millrace cluster verify`."
+      - alert: MillraceDamageNotRepaired
+        expr: millrace_damaged_ranges > 0
+        for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has read a corrupt record batch"
-          description: "`millrace log verify DIR/topics/TOPIC-PARTITION` finds the damaged segment."
+          summary: "{{ $labels.instance }} has damaged records that are not repaired"
+          description: "`millrace doctor` names the offsets and the next step."
       - alert: MillraceCertificateExpires
         expr: millrace_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}

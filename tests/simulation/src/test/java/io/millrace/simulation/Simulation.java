@@ -8,6 +8,8 @@ import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.config.keys.BrokerRepairKeys;
 import io.millrace.metadata.config.keys.TopicConfigs;
+import io.millrace.metadata.controller.ImageBalance;
+import io.millrace.metadata.load.ClusterLoad;
 import io.millrace.replication.partition.Partition;
 import io.millrace.simulation.check.Invariant;
 import io.millrace.simulation.check.LogChecker;
@@ -115,6 +117,7 @@ final class Simulation {
         producers.forEach(PartitionProducer::stop);
         transactions.stop();
         await("all replicas are in sync, and all records are written and read", this::hasRecovered);
+        await("the cluster is balanced", () -> hasRecovered() && isBalanced());
         producers.forEach(PartitionProducer::checkRecords);
         transactions.checkTransactions();
         violations.check();
@@ -203,9 +206,7 @@ final class Simulation {
     private void configureRepair() {
         Map<String, String> values = Map.of(
                 BrokerRepairKeys.REPAIR_DELAY_MS,
-                Integer.toString(timeline.random().nextInt(4) * 1_000),
-                BrokerRepairKeys.BALANCE_ENABLE,
-                "false");
+                Integer.toString(timeline.random().nextInt(4) * 1_000));
         cluster.quorum()
                 .append(new ChangeConfigs(List.of(new ConfigChange(ElectionSettings.ALL_BROKERS, values, List.of()))));
     }
@@ -267,6 +268,13 @@ final class Simulation {
                         .flatMap(topic -> topic.partitions().stream())
                         .allMatch(Simulation::isInSync)
                 && consumers.stream().allMatch(this::hasReadAll);
+    }
+
+    /** Sizes are left out: they only cause moves that keep the counts even. */
+    private boolean isBalanced() {
+        return ImageBalance.plan(cluster.quorum().latest(), new ClusterLoad(List.of()), true)
+                .moves()
+                .isEmpty();
     }
 
     private boolean hasReadAll(PartitionConsumer consumer) {

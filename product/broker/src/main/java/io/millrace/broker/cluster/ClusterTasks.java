@@ -51,7 +51,7 @@ final class ClusterTasks implements AutoCloseable {
         controller = new ActiveController(quorum.membership(), tasks);
         quorum.setControllerRequestHandler(
                 request -> ControllerRequestCodec.handle(tasks, controller::quorum, request));
-        balancing = new BalanceTask(metadata, tasks, background, BalanceTask.PERIOD_NANOS);
+        balancing = new BalanceTask(metadata, tasks, background);
         transfer = ControllerTransfer.of(brokerId, quorum.membership());
         handover = new MaintenanceHandover(brokerId, transfer);
         heartbeats = new BrokerHeartbeats(

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -24,8 +25,11 @@ final class AutoBalancer {
     /** Batches follow each other at this part of the period. */
     private static final int STEPS_PER_PERIOD = 30;
 
-    /** Uneven traffic has to last this long. So long it also takes until the files of moved replicas are deleted, and their space is reported. */
-    private static final int PERIODS_TO_SETTLE = 6;
+    /** The plan that follows another one comes after this part of the period. */
+    private static final int FOLLOW_UPS_PER_PERIOD = 6;
+
+    /** Uneven traffic has to last this long. It also suffices for the files of moved replicas to be deleted, and for the next load reports. */
+    private static final long SETTLE_NANOS = TimeUnit.MINUTES.toNanos(3);
 
     private final long periodNanos;
     private final Set<Goal> goals = EnumSet.allOf(Goal.class);
@@ -87,14 +91,14 @@ final class AutoBalancer {
         boolean isMoving = !queue.isEmpty() || image.repair().countMoves(MoveKind.BALANCE) > 0;
         if (isShedding) {
             isShedding = queue.isNextForDisk() || image.repair().countMoves(MoveKind.BALANCE) > 0;
-            postponePlan(now + PERIODS_TO_SETTLE * periodNanos);
+            postponePlan(now + SETTLE_NANOS);
         }
         if (load.isEmpty()) {
             return Optional.empty();
         }
         if (now - nextPlan >= 0) {
             boolean endsSoon = isMoving && queue.isEmpty();
-            nextPlan = now + (endsSoon ? periodNanos / PERIODS_TO_SETTLE : periodNanos);
+            nextPlan = now + (endsSoon ? periodNanos / FOLLOW_UPS_PER_PERIOD : periodNanos);
             plan(image, load.get(), health == Health.IN_SYNC && !isMoving, now);
         }
         return queue.isEmpty() || (health != Health.IN_SYNC && !queue.isNextForDisk())
@@ -164,7 +168,7 @@ final class AutoBalancer {
             return withoutTraffic;
         }
         long since = trafficUnevenSince.orElse(now);
-        boolean hasLasted = now - since >= PERIODS_TO_SETTLE * periodNanos;
+        boolean hasLasted = now - since >= SETTLE_NANOS;
         trafficUnevenSince = hasLasted ? OptionalLong.empty() : OptionalLong.of(since);
         return hasLasted ? all : List.of();
     }
@@ -177,7 +181,7 @@ final class AutoBalancer {
         Optional<MoveReplicas> batch = queue.next(image, load);
         if (batch.isPresent() && queue.isEmpty() && !isShedding) {
             // A copy may make another broker the preferred leader. The next plan elects it.
-            nextPlan = now + periodNanos / PERIODS_TO_SETTLE;
+            nextPlan = now + periodNanos / FOLLOW_UPS_PER_PERIOD;
         }
         return batch;
     }

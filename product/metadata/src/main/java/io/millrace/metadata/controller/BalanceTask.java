@@ -17,8 +17,7 @@ import org.slf4j.LoggerFactory;
  * heartbeats nor fencing. One thread calls {@link #tick}, which does not block.
  */
 public final class BalanceTask {
-    /** Time for which a cluster must be undisturbed before it is balanced, and between two plans. */
-    public static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long MAX_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(BalanceTask.class);
 
@@ -31,7 +30,16 @@ public final class BalanceTask {
     private @Nullable AutoBalancer balancer;
     private long balancerTerm;
 
-    /** @param periodNanos {@link #PERIOD_NANOS}, except in tests */
+    /** The period is 30 seconds, or the interval of preferred leader elections if that is shorter. */
+    public BalanceTask(MetadataLog log, ControllerTasks controller, Executor executor) {
+        this(
+                log,
+                controller,
+                executor,
+                Math.min(MAX_PERIOD_NANOS, controller.settings().electionNanos()));
+    }
+
+    /** @param periodNanos time for which the cluster must be undisturbed before it is balanced, and between two plans */
     public BalanceTask(MetadataLog log, ControllerTasks controller, Executor executor, long periodNanos) {
         this.log = log;
         this.controller = controller;

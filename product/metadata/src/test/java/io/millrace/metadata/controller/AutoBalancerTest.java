@@ -37,14 +37,15 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/** A broker that has grown into three, and still leads all 12 partitions. Times are seconds. */
+/** A broker that has grown into three, and still leads all 12 partitions. */
 class AutoBalancerTest {
     private static final Uuid TOPIC = new Uuid(2, 2);
     private static final long GIB = 1 << 30;
     private static final int PERIOD = 30;
+    private static final long SECOND = 1_000_000_000;
 
     private final List<MoveReplicas> batches = new ArrayList<>();
-    private AutoBalancer balancer = new AutoBalancer(true, PERIOD, 0);
+    private AutoBalancer balancer = new AutoBalancer(true, PERIOD * SECOND, 0);
     private ClusterImage image = ClusterImage.EMPTY;
     private long now;
     private boolean enabled = true;
@@ -100,7 +101,7 @@ class AutoBalancerTest {
     /** Returns the number of partitions that were moved. */
     private int run(int seconds) {
         batches.clear();
-        for (long end = now + seconds; now < end; now++) {
+        for (long end = now + seconds * SECOND; now < end; now += SECOND) {
             if (balancer.isDue(image, now)) {
                 ClusterLoad load = new ClusterLoad(
                         image.brokers().keySet().stream().map(this::report).toList());
@@ -237,7 +238,7 @@ class AutoBalancerTest {
 
     @Test
     void changesNoLeaderWithoutAutomaticLeaderRebalancing() {
-        balancer = new AutoBalancer(false, PERIOD, 0);
+        balancer = new AutoBalancer(false, PERIOD * SECOND, 0);
         start(3);
 
         assertThat(run(600)).isPositive();

@@ -30,7 +30,8 @@ class ClusterExpansionIT {
     private static final int PARTITIONS = 6;
     private static final int RECORDS = 600;
 
-    private static final Map<String, String> SETTINGS = Map.of("broker.heartbeat.interval.ms", "300");
+    private static final Map<String, String> SETTINGS =
+            Map.of("broker.heartbeat.interval.ms", "300", "auto.balance.enable", "false");
 
     private final List<StartedBroker> brokers = new ArrayList<>();
 

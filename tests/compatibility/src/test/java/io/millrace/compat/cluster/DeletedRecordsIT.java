@@ -22,7 +22,7 @@ class DeletedRecordsIT {
 
     @Test
     void deletedRecordsStayDeletedAfterFailover() throws Exception {
-        try (StartedCluster cluster = StartedCluster.start("deleted", 3, Map.of());
+        try (StartedCluster cluster = StartedCluster.start("deleted", 3, Map.of("auto.balance.enable", "false"));
                 Admin admin = cluster.clients().admin()) {
             TopicPartition partition = new TopicPartition(cluster.createTopic("t", 1, Map.of()), 0);
             for (int round = 1; round <= 2; round++) {

@@ -16,7 +16,8 @@ class ShareGroupFailoverIT {
 
     @Test
     void acceptedRecordsDoNotComeBackFromTheNextLeader() {
-        try (StartedCluster cluster = StartedCluster.start("share-failover", 3, Map.of())) {
+        try (StartedCluster cluster =
+                StartedCluster.start("share-failover", 3, Map.of("auto.balance.enable", "false"))) {
             ShareConsumers share = ShareConsumers.create(
                     cluster.clients(),
                     cluster.createTopic("jobs", 1, Map.of("min.insync.replicas", "2")),

@@ -67,7 +67,8 @@ class MigrationIT {
     void keepsOffsetsTimestampsTransactionsAndGroups() throws Exception {
         Assumptions.assumeFalse(BrokerUnderTest.isApacheKafka());
         try (var kafka = StartedBroker.startOracle("migration-source", KAFKA);
-                var cluster = StartedCluster.start("migration", 3, Map.of("offsets.topic.num.partitions", "1"))) {
+                var cluster = StartedCluster.start(
+                        "migration", 3, Map.of("offsets.topic.num.partitions", "1", "auto.balance.enable", "false"))) {
             var source = new JavaClients(kafka.bootstrap());
             JavaClients target = cluster.clients();
             fill(source);

@@ -94,6 +94,7 @@ final class ComparedCluster implements AutoCloseable {
         var settings = commonSettings();
         settings.putAll(Map.ofEntries(
                 PlainLogins.users(USERS),
+                Map.entry("auto.balance.enable", "false"),
                 Map.entry("listener.security.protocol.map", "PLAINTEXT:SASL_SSL"),
                 Map.entry("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256")));
         var first = StartedBroker.start("versions-0", settings);

@@ -8,21 +8,28 @@ import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.controller.AutomationSettings;
+import io.millrace.metadata.controller.BalanceTask;
 import io.millrace.metadata.controller.BrokerLiveness.Heartbeat;
 import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
 import io.millrace.metadata.controller.ReplicaRepair;
 import io.millrace.metadata.load.LoadReport;
+import io.millrace.metadata.load.LoadReport.PartitionId;
+import io.millrace.metadata.load.LoadReport.Replica;
 import io.millrace.protocol.ApiRequest;
 import io.millrace.protocol.RequestDecoder;
 import io.millrace.replication.Replicas;
+import io.millrace.replication.partition.Partition;
 import io.millrace.simulation.runtime.SimulatedProcess;
 import io.millrace.simulation.runtime.Timeline;
+import io.millrace.storage.PartitionLog;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -42,6 +49,11 @@ public final class Broker {
 
     private static final long HEARTBEAT_NANOS = 500 * Timeline.MILLIS;
     private static final long SESSION_TIMEOUT_NANOS = 3 * Timeline.SECONDS;
+    /** Short enough that moves start between two faults. */
+    private static final long BALANCE_PERIOD_NANOS = 200 * Timeline.MILLIS;
+    /** Makes the small logs large enough for the balancer to care. */
+    private static final long REPORTED_SIZE_FACTOR = 1 << 16;
+
     private static final long SHUTDOWN_TIMEOUT_NANOS = 8 * Timeline.SECONDS;
 
     private static final ReplicaRepair.Settings REPAIR = new ReplicaRepair.Settings(
@@ -55,6 +67,7 @@ public final class Broker {
     private final SimulatedProcess process;
     private final SimulatedMetadataLog metadata;
     private final ControllerTasks controllerTasks;
+    private final BalanceTask balancing;
     private final BrokerComponents components;
     private final RequestDispatcher dispatcher;
     private final RequestDecoder decoder;
@@ -81,6 +94,7 @@ public final class Broker {
                 metadata,
                 new ControllerTasks.Settings(SESSION_TIMEOUT_NANOS, true, 2 * SESSION_TIMEOUT_NANOS, REPAIR),
                 host.clock()::nanoTime);
+        balancing = new BalanceTask(metadata, controllerTasks, process.blocking(), BALANCE_PERIOD_NANOS);
         components = new BrokerComponents(cluster, host, process, metadata);
         dispatcher = new RequestDispatcher(components.handlers());
         decoder = new RequestDecoder(dispatcher.registry());
@@ -118,6 +132,7 @@ public final class Broker {
                 BrokerState.FENCED);
         var _ = metadata.submit(new RegisterBroker(registration, host.loss())).whenComplete(this::onRegistered);
         runControllerTasks();
+        balance();
     }
 
     private void onRegistered(@Nullable Applied applied, @Nullable Throwable failure) {
@@ -134,11 +149,12 @@ public final class Broker {
 
     private void sendHeartbeat() {
         Heartbeat heartbeat = new Heartbeat(host.id(), epoch, metadata.image().version(), false, stopping, List.of());
+        LoadReport report = loadReport();
         int controllerId = cluster.quorum().leader();
         cluster.network().send(host.id(), controllerId, () -> {
             Broker controller = cluster.broker(controllerId);
             if (controller != null) {
-                controller.receiveReport(new LoadReport(host.id(), epoch, 0, List.of(), Map.of()));
+                controller.receiveReport(report);
                 controller.receiveHeartbeat(
                         heartbeat,
                         answer -> cluster.network()
@@ -148,7 +164,23 @@ public final class Broker {
         process.after(process.clock().toSimulatedNanos(HEARTBEAT_NANOS), this::sendHeartbeat);
     }
 
-    /** The reports name no sizes, so each broker has space. */
+    /** Names no log directory, so each broker has space. */
+    private LoadReport loadReport() {
+        Map<PartitionId, Replica> sizes = new HashMap<>();
+        for (TopicImage topic : metadata.image().topics().values()) {
+            for (int index = 0; index < topic.partitions().size(); index++) {
+                Partition partition = replicas().partition(topic.name(), index);
+                PartitionLog log = partition == null ? null : partition.logIfOpen();
+                if (log != null) {
+                    sizes.put(
+                            new PartitionId(topic.id(), index),
+                            new Replica(Replica.UNKNOWN_DIRECTORY, log.sizeInBytes() * REPORTED_SIZE_FACTOR, 0, 0));
+                }
+            }
+        }
+        return new LoadReport(host.id(), epoch, 0, List.of(), sizes);
+    }
+
     private void receiveReport(LoadReport report) {
         process.run(() -> controllerTasks.report(report));
     }
@@ -199,6 +231,11 @@ public final class Broker {
     private void runControllerTasks() {
         controllerTasks.tick();
         process.after(process.clock().toSimulatedNanos(SESSION_TIMEOUT_NANOS / 6), this::runControllerTasks);
+    }
+
+    private void balance() {
+        balancing.tick(host.clock().nanoTime());
+        process.after(process.clock().toSimulatedNanos(BALANCE_PERIOD_NANOS), this::balance);
     }
 
     /** Ends the process without a shutdown. */

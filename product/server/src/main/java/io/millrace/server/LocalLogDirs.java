@@ -2,7 +2,7 @@ package io.millrace.server;
 
 import io.millrace.broker.cluster.LogDirStatus;
 import io.millrace.broker.cluster.MissingLogDirs;
-import io.millrace.broker.load.LoadMeter;
+import io.millrace.broker.load.ReplicaLoadMeter;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Deletion;
 import io.millrace.metadata.MetadataLog;
@@ -48,7 +48,7 @@ final class LocalLogDirs implements LogDirStatus {
     private final LogDirIds ids;
     private final LogStore logs;
     private final Replicas replicas;
-    private final LoadMeter load;
+    private final ReplicaLoadMeter load;
     private final Set<Path> failed = ConcurrentHashMap.newKeySet();
 
     private LocalLogDirs(BrokerConfig config, MetadataLog metadata, LogDirIds ids, LogStore logs, Replicas replicas) {
@@ -57,7 +57,7 @@ final class LocalLogDirs implements LogDirStatus {
         this.ids = ids;
         this.logs = logs;
         this.replicas = replicas;
-        load = new LoadMeter(logs, replicas, System::nanoTime);
+        load = new ReplicaLoadMeter(logs, replicas, System::nanoTime);
     }
 
     static LocalLogDirs open(

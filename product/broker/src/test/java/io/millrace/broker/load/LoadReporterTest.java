@@ -87,7 +87,7 @@ class LoadReporterTest {
         Map<PartitionId, Replica> loads = Map.of(
                 PARTITION, new Replica(0, 10, 0, 0), large, new Replica(0, 99, 0, 0), busy, new Replica(0, 1, 5, 0));
 
-        assertThat(LoadMeter.largest(loads, 2)).containsOnlyKeys(large, busy);
+        assertThat(ReplicaLoadMeter.largest(loads, 2)).containsOnlyKeys(large, busy);
     }
 
     @Test

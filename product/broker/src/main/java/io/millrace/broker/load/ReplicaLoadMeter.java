@@ -26,13 +26,16 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
 /** Measures the load of this broker. Opens no log. Safe for any thread; may block on a disk. */
-public final class LoadMeter {
+public final class ReplicaLoadMeter {
     /** The size of a log that is not open is read from its files, and does not change. The more of them there are, the rarer that is done. */
     private static final long SCAN_PAUSE_NANOS_PER_CLOSED_LOG = TimeUnit.MILLISECONDS.toNanos(30);
 
     private static final long MAX_SCAN_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
     /** Converts traffic to bytes, to choose the replicas of a report that would be too long. */
     private static final long TRAFFIC_SECONDS = 3_600;
+
+    /** The logs of deleted topics are only read if less than this part of a file system is free. */
+    private static final int SCARCE_SPACE_DIVISOR = 3;
 
     private final LogStore logs;
     private final Replicas replicas;
@@ -48,7 +51,7 @@ public final class LoadMeter {
     private volatile boolean hasFailure;
 
     /** @param nanoTime a monotonic clock */
-    public LoadMeter(LogStore logs, Replicas replicas, LongSupplier nanoTime) {
+    public ReplicaLoadMeter(LogStore logs, Replicas replicas, LongSupplier nanoTime) {
         this.logs = logs;
         this.replicas = replicas;
         this.nanoTime = nanoTime;
@@ -133,12 +136,20 @@ public final class LoadMeter {
         return new Replica(directory, open == null ? 0 : open.sizeInBytes(), 0, 0);
     }
 
+    /** The logs of deleted topics give way when space is needed, so they count as free. */
     private Directory space(Path directory) {
         File file = directory.toFile();
+        long total = file.getTotalSpace();
+        long usable = file.getUsableSpace();
+        if (usable < total / SCARCE_SPACE_DIVISOR) {
+            usable += logs.kept().sizes(directory).values().stream()
+                    .mapToLong(Long::longValue)
+                    .sum();
+        }
         return new Directory(
                 fileSystems.computeIfAbsent(directory, FileSystemIds::of),
-                file.getTotalSpace(),
-                file.getUsableSpace(),
+                total,
+                usable,
                 logs.moves().isCordoned(directory));
     }
 

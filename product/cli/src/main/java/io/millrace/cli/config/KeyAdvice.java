@@ -52,7 +52,7 @@ final class KeyAdvice {
                     "Use 'millrace quota set'."),
             new Rule(
                     "cruise\\.control\\..*|confluent\\.balancer\\..*",
-                    "Use 'millrace cluster rebalance' to balance partitions."),
+                    "Use auto.balance.enable or 'millrace cluster rebalance' to balance partitions."),
             new Rule(
                     "(kafka\\.|confluent\\.)?metrics?\\..*|auto\\.include\\.jmx\\.reporter",
                     "Write metrics.listen=PORT for Prometheus metrics."),

@@ -25,9 +25,11 @@ final class BrokerClusterKeys {
                                 + " are hardly interrupted. Disable it only if a fast shutdown matters more."),
                 broker(BrokerConfigs.AUTO_LEADER_REBALANCE_ENABLE, BOOLEAN, "true", ValidValues.any())
                         .doc("Returns leadership to the preferred leader of each partition, for example after a"
-                                + " broker has restarted. Disable it to elect preferred leaders by hand."),
+                                + " broker has restarted. Disable it to elect preferred leaders by hand;"
+                                + " auto.balance.enable then moves only followers."),
                 broker(BrokerConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS, LONG, "300", ValidValues.atLeast(1))
                         .doc("Interval in seconds at which the controller elects preferred leaders. Lower it to balance"
-                                + " leadership sooner after a restart."));
+                                + " leadership sooner after a restart. Below 30 it also shortens the waiting times of"
+                                + " auto.balance.enable."));
     }
 }

@@ -69,7 +69,7 @@ interface Reads {
     replicas: Rows<{ topic: string; partition: number; broker: number; moving: boolean; copied: number | null; bytes: number }>;
   };
   topics: { total: number; topics: Topic[] };
-  topic: Topic & { layout: Partition[] };
+  topic: Topic & { undeleteMs: number; layout: Partition[] };
   'topic-names': Rows<string>;
   'topic-config': Rows<TopicSetting>;
   writers: Rows<Identity & { records: number; bytes: number; lastWriteMs: number }>;

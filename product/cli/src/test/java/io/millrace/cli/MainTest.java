@@ -38,6 +38,8 @@ class MainTest {
                 "cluster verify",
                 "cluster changes",
                 "topic delete",
+                "topic deleted",
+                "topic undelete",
                 "group",
                 "group list",
                 "group describe",

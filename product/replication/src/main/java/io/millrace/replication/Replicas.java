@@ -122,10 +122,14 @@ public final class Replicas implements MetadataLog.ImageListener {
     private void update(TopicImage topic, ClusterImage image, ImageDelta delta) {
         TopicReplicas replicas = byName.get(topic.name());
         TopicSettings settings = settingsSource.settings(image, topic.name());
+        boolean isNew = replicas == null;
         if (replicas == null || replicas.partitionCount() != topic.partitions().size()) {
             replicas = withNewPartitions(topic, replicas, settings);
             byId.put(topic.id(), replicas);
             byName.put(topic.name(), replicas);
+        }
+        if (isNew) {
+            return;
         }
         for (int index : changedPartitions(topic, delta)) {
             update(topic, replicas, index, settings);

@@ -53,6 +53,7 @@ import io.millrace.broker.api.users.DescribeUserScramCredentialsHandler;
 import io.millrace.broker.api.users.SaslAuthenticateHandler;
 import io.millrace.broker.api.users.SaslHandshakeHandler;
 import io.millrace.broker.topics.AutoTopics;
+import io.millrace.broker.topics.DeletedTopicRetention;
 import io.millrace.broker.verification.LocalMarkerWriter;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.coordinator.ShardElectionListener;
@@ -132,7 +133,8 @@ public final class AdminApis {
         ConfigChangePlanner planner = new ConfigChangePlanner(components.effective());
         return List.of(
                 new CreateTopicsHandler(metadata, settings.topicDefaults(), components.effective(), planner),
-                new DeleteTopicsHandler(metadata, settings.deleteTopics()),
+                new DeleteTopicsHandler(
+                        metadata, settings.deleteTopics(), DeletedTopicRetention.of(components.effective())),
                 new CreatePartitionsHandler(metadata, settings.topicDefaults()),
                 new DescribeConfigsHandler(components.brokerId(), metadata, components.effective()),
                 new AlterConfigsHandler(metadata, planner, changes),

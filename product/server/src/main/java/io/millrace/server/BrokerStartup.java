@@ -6,12 +6,15 @@ import io.millrace.broker.api.LocalRequests;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.api.cluster.ApiVersionsHandler;
 import io.millrace.broker.api.cluster.FeatureGate;
+import io.millrace.broker.api.topics.DeletedTopicHandler;
 import io.millrace.broker.api.transactions.ProducerIds;
 import io.millrace.broker.cluster.ClusterNode;
 import io.millrace.broker.cluster.NodeSettings;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.broker.memory.BrokerMemory;
+import io.millrace.broker.topics.DeletedTopicRetention;
+import io.millrace.broker.topics.DeletedTopicSweeper;
 import io.millrace.broker.verification.HangingTransactionAborter;
 import io.millrace.broker.verification.LocalMarkerWriter;
 import io.millrace.broker.verification.TransactionVerifier;
@@ -167,6 +170,7 @@ final class BrokerStartup {
                 opened);
         ClusterActivity activity = monitoring.activity();
         RequestDispatcher dispatcher = serve(network, metadata, storage, brokers, services, shares, activity);
+        sweepDeletedTopics(metadata, storage, activity);
         HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);
         Optional<InetSocketAddress> metricsAddress =
                 monitoring.startMetrics(metadata.node(), aborter, shares, pushedMetrics);
@@ -405,6 +409,11 @@ final class BrokerStartup {
                 FeatureGate.before(handlers, metadata.log()::image),
                 metadata.log()::image,
                 settings.autoCreateTopics());
+        guarded = DeletedTopicHandler.before(
+                guarded,
+                metadata.log(),
+                settings.deleteTopics(),
+                activity.local().history()::addForTopic);
         RequestDispatcher dispatcher = new RequestDispatcher(MaintenanceHandler.before(
                 ActivityHandler.before(guarded, activity, metadata.log()::image),
                 metadata.log(),
@@ -453,6 +462,16 @@ final class BrokerStartup {
                 config.consoleProxy()));
         console.start();
         return console.address();
+    }
+
+    private void sweepDeletedTopics(Metadata metadata, Storage storage, ClusterActivity activity) {
+        metadata.log()
+                .subscribe(opened.add(new DeletedTopicSweeper(
+                        metadata.brokerId(),
+                        metadata.log(),
+                        storage.logDirs().logs().kept(),
+                        DeletedTopicRetention.of(metadata.config()),
+                        activity.local().history()::addForTopic)));
     }
 
     private HangingTransactionAborter startBackgroundTasks(

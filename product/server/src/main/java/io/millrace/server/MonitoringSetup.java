@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.broker.cluster.ClusterNode;
 import io.millrace.broker.cluster.LogDirStatus;
 import io.millrace.broker.memory.BrokerMemory;
+import io.millrace.broker.topics.DeletedTopicRetention;
 import io.millrace.broker.verification.HangingTransactionAborter;
 import io.millrace.metadata.config.KeysWithoutEffect;
 import io.millrace.monitoring.activity.ActivityRows;
@@ -71,6 +72,7 @@ final class MonitoringSetup {
                         this::state,
                         config.node().controller().replicas()::automation,
                         () -> memory(usage.memory()),
+                        DeletedTopicRetention.of(broker.effective()),
                         usage.logDirs()::load)));
         local.start();
         this.activity = new ClusterActivity(local, requests, new ConsumerLag(leaders));

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.broker.cluster.join.PeerConnections;
+import io.millrace.protocol.DeletedTopicAction;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,6 +27,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -143,6 +145,52 @@ class AccessControlTest {
                     .contains("secret", "added: User:ann allow describe topic orders");
             assertThat(report(administrator, "cluster:clients:")).contains("User:ann");
         }
+    }
+
+    @Test
+    void restoresUnderAnotherNameOnlyForThoseWhoCouldCopyTheTopic() throws Exception {
+        try (Admin administrator = anonymous();
+                Admin ann = ann()) {
+            Uuid id = administrator
+                    .createTopics(List.of(new NewTopic("secret", 1, (short) 1)))
+                    .topicId("secret")
+                    .get();
+            administrator.deleteTopics(List.of("secret")).all().get();
+            administrator
+                    .createAcls(List.of(acl(AclOperation.ALL, ResourceType.TOPIC, "mine")))
+                    .all()
+                    .get();
+            assertThat(report(ann, "cluster:deleted:")).doesNotContain("secret");
+            assertThatThrownBy(() -> act(ann, id, DeletedTopicAction.FREE, "true"))
+                    .hasCauseInstanceOf(AuthorizationException.class)
+                    .hasMessageNotContaining("secret");
+
+            for (AclOperation missing :
+                    List.of(AclOperation.DELETE, AclOperation.READ, AclOperation.DESCRIBE_CONFIGS)) {
+                await().untilAsserted(() -> assertThatThrownBy(() -> act(ann, id, DeletedTopicAction.RESTORE, "mine"))
+                        .hasMessageContaining("needs the operation " + missing));
+                administrator
+                        .createAcls(List.of(acl(missing, ResourceType.TOPIC, "secret")))
+                        .all()
+                        .get();
+            }
+            await().untilAsserted(() -> assertThatThrownBy(() -> act(ann, id, DeletedTopicAction.RESTORE, "secret"))
+                    .hasMessageContaining("needs the operation CREATE"));
+            assertThat(report(ann, "cluster:deleted:")).contains("secret");
+
+            await().ignoreExceptions().untilAsserted(() -> act(ann, id, DeletedTopicAction.RESTORE, "mine"));
+            awaitTopics(ann, "mine");
+            assertThat(report(administrator, "cluster:changes:0")).contains("undeleted, from secret");
+        }
+    }
+
+    private static void act(Admin admin, Uuid topicId, String key, String value)
+            throws ExecutionException, InterruptedException {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, DeletedTopicAction.PREFIX + topicId);
+        var operation = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(resource, List.of(operation)))
+                .all()
+                .get();
     }
 
     private static String report(Admin admin, String query) throws ExecutionException, InterruptedException {

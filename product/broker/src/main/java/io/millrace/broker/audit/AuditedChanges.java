@@ -51,6 +51,14 @@ public final class AuditedChanges {
         }
     }
 
+    /** Writes a change for which Kafka has no request. */
+    public static void log(RequestContext context, String operation, String resource, Errors error) {
+        if (AuditLog.isEnabled()) {
+            AuditLog.changed(
+                    context.principal(), context.clientAddress(), context.clientId(), operation, resource, error);
+        }
+    }
+
     private static Stream<Change> changes(ApiMessage request, ApiMessage response) {
         return switch (response) {
             case CreateTopicsResponseData created ->

@@ -5,6 +5,7 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
+import io.millrace.cli.topic.DeletedTopicsClient;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -53,6 +54,7 @@ abstract class Measurement extends AdminCommand {
             measure(created);
         } finally {
             await(admin.deleteTopics(List.of(created)).all());
+            new DeletedTopicsClient(admin).freeAll(created);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.command.CommandGroup;
+import io.millrace.cli.report.TopicDeletedCommand;
 import io.millrace.cli.report.TopicTopCommand;
 import io.millrace.cli.report.TopicWritersCommand;
 import picocli.CommandLine.Command;
@@ -8,7 +9,7 @@ import picocli.CommandLine.Command;
 /** {@code millrace topic}. */
 @Command(
         name = "topic",
-        header = "Create, list, describe, alter and delete topics.",
+        header = "Create, list, describe, alter, delete and restore topics.",
         subcommands = {
             TopicCreateCommand.class,
             TopicListCommand.class,
@@ -18,6 +19,8 @@ import picocli.CommandLine.Command;
             TopicAlterCommand.class,
             TopicPinCommand.class,
             TopicDeleteCommand.class,
+            TopicDeletedCommand.class,
+            TopicUndeleteCommand.class,
             TopicPurgeCommand.class
         },
         footer = """

@@ -2,20 +2,40 @@ package io.millrace.cli.topic;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.Terminal;
+import io.millrace.cli.output.Amounts;
+import io.millrace.monitoring.activity.DeletedTopicRow;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DeleteTopicsResult;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code millrace topic delete}. */
-@Command(name = "delete", header = "Delete topics with all their records.", footer = """
-    Examples:
-      millrace topic delete orders
-      millrace topic delete orders payments --if-exists\
-    """)
+@Command(
+        name = "delete",
+        header = "Delete topics with all their records.",
+        description = "'millrace topic undelete' restores a deleted topic, by default for one hour."
+                + " On a terminal, the command asks before it deletes a topic that is in use.",
+        footer = """
+        Examples:
+          millrace topic delete orders
+          millrace topic delete orders payments --if-exists
+          millrace topic delete orders --now\
+        """)
 final class TopicDeleteCommand extends AdminCommand {
     @Parameters(arity = "1..*", paramLabel = "TOPIC", description = "Names of the topics.")
     List<String> topics = List.of();
@@ -23,17 +43,80 @@ final class TopicDeleteCommand extends AdminCommand {
     @Option(names = "--if-exists", description = "Skip topics that do not exist instead of failing.")
     boolean ifExists;
 
+    @Option(
+            names = "--now",
+            description = "Free the disk space at once, so that the topic cannot be restored. If no topic has the name,"
+                    + " free all deleted topics that had it.")
+    boolean now;
+
+    @Option(names = "--id", paramLabel = "ID", description = "With --now: free only the deleted topic with this id.")
+    @Nullable
+    String id;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask, even if a topic is in use.")
+    boolean yes;
+
     @Override
     protected void run(Admin admin) {
+        var deleted = new DeletedTopicsClient(admin);
+        if (id != null) {
+            freeById(deleted);
+            return;
+        }
+        if (!yes && Terminal.isStdinTerminal() && Terminal.isStderrTerminal()) {
+            confirm(admin);
+        }
+        if (now) {
+            topics.forEach(topic -> deleteNow(admin, deleted, topic));
+            return;
+        }
         DeleteTopicsResult result = admin.deleteTopics(topics);
+        List<String> done = new ArrayList<>();
+        try {
+            for (String topic : topics) {
+                boolean exists = awaitDeletion(result, topic);
+                report(topic, exists, "Deleted topic " + topic + ".");
+                if (exists) {
+                    done.add(topic);
+                }
+            }
+        } finally {
+            if (!json && !done.isEmpty()) {
+                explainUndo(deleted, done);
+            }
+        }
+    }
+
+    private void confirm(Admin admin) {
+        TopicUse use = new TopicUse(admin);
+        boolean isAnyUsed = false;
         for (String topic : topics) {
-            boolean deleted = awaitDeletion(result, topic);
-            printResult(
-                    deleted ? "Deleted topic " + topic + "." : "Topic " + topic + " does not exist.",
-                    "topic",
-                    topic,
-                    "deleted",
-                    deleted);
+            List<String> signs = use.of(topic);
+            if (!signs.isEmpty()) {
+                isAnyUsed = true;
+                err().println("Topic " + topic + " is in use. " + String.join(" ", signs));
+            }
+        }
+        if (isAnyUsed) {
+            err().print("Delete " + String.join(", ", topics) + (now ? " for good" : "") + "? [y/N] ");
+            err().flush();
+            if (!readAnswer().matches("(?i)y|yes")) {
+                throw new CliException(ExitCode.FAILED, "Nothing was deleted.");
+            }
+        }
+    }
+
+    private static String readAnswer() {
+        try {
+            String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+            return line == null ? "" : line.strip();
+        } catch (IOException e) {
+            throw new CliException(
+                    ExitCode.FAILED,
+                    "Cannot read the answer: " + e.getMessage() + ". --yes deletes without asking.",
+                    e);
         }
     }
 
@@ -51,5 +134,80 @@ final class TopicDeleteCommand extends AdminCommand {
             }
             throw e;
         }
+    }
+
+    private void report(String topic, boolean deleted, String line) {
+        printResult(deleted ? line : "Topic " + topic + " does not exist.", "topic", topic, "deleted", deleted);
+    }
+
+    /** Writes to stderr, so that scripts find only the result on stdout. */
+    private void explainUndo(DeletedTopicsClient deleted, List<String> done) {
+        String topic = done.getFirst();
+        try {
+            deleted.named(topic).stream()
+                    .findFirst()
+                    .ifPresent(row -> err().println("To undo this within " + Amounts.duration(row.remainingMs())
+                            + ": millrace topic undelete " + (done.size() == 1 ? topic : "TOPIC")));
+        } catch (KafkaException e) {
+            err().println("millrace: Cannot tell whether 'millrace topic undelete' can undo this: " + e.getMessage());
+        }
+    }
+
+    /** Earlier topics of the name stay: a user may delete a topic that a client has created again, to restore the old one. */
+    private void deleteNow(Admin admin, DeletedTopicsClient deleted, String topic) {
+        Set<String> earlier = ids(deleted.named(topic));
+        boolean existed;
+        try {
+            await(admin.deleteTopics(List.of(topic)).all());
+            existed = true;
+        } catch (UnknownTopicOrPartitionException e) {
+            if (earlier.isEmpty() && !ifExists) {
+                throw new CliException(
+                        ExitCode.NOT_FOUND,
+                        "Topic '" + topic + "' does not exist, and no deleted topic had this"
+                                + " name. List them with 'millrace topic list' and 'millrace topic deleted'.",
+                        e);
+            }
+            existed = false;
+        }
+        if (existed) {
+            ids(deleted.named(topic)).stream()
+                    .filter(each -> !earlier.contains(each))
+                    .forEach(deleted::free);
+            report(topic, true, "Deleted topic " + topic + " for good.");
+            if (!earlier.isEmpty()) {
+                err().println(
+                                "millrace: Earlier topics of that name are still kept. List them with: millrace topic deleted "
+                                        + topic);
+            }
+        } else {
+            earlier.forEach(deleted::free);
+            report(topic, !earlier.isEmpty(), freed(topic, earlier.size()));
+        }
+    }
+
+    private void freeById(DeletedTopicsClient deleted) {
+        if (!now || topics.size() > 1) {
+            throw new CliException(ExitCode.USAGE, "--id needs --now and a single topic.");
+        }
+        String topic = topics.getFirst();
+        Optional<String> found = ids(deleted.named(topic)).stream()
+                .filter(each -> each.equals(id))
+                .findFirst();
+        if (found.isEmpty() && !ifExists) {
+            throw DeletedTopicsClient.notFound(topic, id);
+        }
+        found.ifPresent(deleted::free);
+        report(topic, found.isPresent(), freed(topic, 1));
+    }
+
+    private static String freed(String topic, int count) {
+        return count == 1
+                ? "Freed the deleted topic " + topic + "."
+                : "Freed " + count + " deleted topics named " + topic + ".";
+    }
+
+    private static Set<String> ids(List<DeletedTopicRow> rows) {
+        return rows.stream().map(DeletedTopicRow::topicId).collect(Collectors.toSet());
     }
 }

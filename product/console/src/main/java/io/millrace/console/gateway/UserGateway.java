@@ -292,6 +292,11 @@ public final class UserGateway implements ConsoleView {
     }
 
     @Override
+    public long deletedTopicRetentionMs() {
+        return sources.activity().local().deletedTopicRetentionMs();
+    }
+
+    @Override
     public boolean enforcesAcls() {
         return sources.network().authorizer().isEnforced();
     }

@@ -114,6 +114,7 @@ public record TopicsPage(ConsoleView view) {
                     .put("end", range == null ? null : range.end()));
         }
         return json(topic, usage(topic.name()), new GroupOffsets(view).readers(Set.of(topic.name())))
+                .put("undeleteMs", Topic.isInternal(topic.name()) ? 0 : view.deletedTopicRetentionMs())
                 .put("layout", partitions);
     }
 

@@ -117,6 +117,9 @@ public interface ConsoleView {
 
     Map<ClientQuotaEntity, ? extends Map<String, Double>> quotas();
 
+    /** Time for which a deleted topic can be restored; 0 if it cannot. */
+    long deletedTopicRetentionMs();
+
     // ---- reports
 
     /** @param argument as in an {@code ActivityQuery} */

@@ -10,11 +10,16 @@ const USUAL_KEYS = ['cleanup.policy', 'durability', 'max.message.bytes', 'min.in
 /** @param {Page} page @returns {Content} */
 export function topic(page) {
   const { name } = page;
+  let undeleteMs = 0;
   const allKeys = h('input', { type: 'checkbox' });
   return [
     heading(name, h('a', { class: 'button primary', href: `#/messages/${encodeURIComponent(name)}` }, 'Read messages'),
-      button('Purge', () => destroy(name, 'Purge'), 'danger'), button('Delete', () => destroy(name, 'Delete'), 'danger')),
-    live(page, async () => summary(await get('topic', { topic: name }))),
+      button('Purge', () => destroy(name, 'Purge', 0), 'danger'), button('Delete', () => destroy(name, 'Delete', undeleteMs), 'danger')),
+    live(page, async () => {
+      const described = await get('topic', { topic: name });
+      undeleteMs = described.undeleteMs;
+      return summary(described);
+    }),
     card('Writers', live(page, () => writers(name)), note('Since the brokers started')),
     card('Configuration', live(page, () => configuration(name, allKeys.checked)), check('All keys', allKeys)),
   ];
@@ -85,13 +90,14 @@ function addPartitions({ name, partitions }) {
   ], 'Add', values => post('add-partitions', { topic: name, ...values }));
 }
 
-/** @param {string} topic @param {'Purge' | 'Delete'} verb */
-function destroy(topic, verb) {
+/** @param {string} topic @param {'Purge' | 'Delete'} verb @param {number} undeleteMs 0 if it cannot be undone */
+function destroy(topic, verb, undeleteMs) {
   const purge = verb === 'Purge';
   ask(`${verb} topic`, [
     h('p', {}, purge ? `This deletes all records of ${topic}. The topic and its configuration stay.` : `This deletes ${topic} with all its records.`),
+    undeleteMs > 0 ? h('p', {}, `To undo it within ${duration(undeleteMs)}, run `, h('code', {}, `millrace topic undelete ${topic}`), '.') : [],
     input('Enter its name to confirm', 'confirm'),
-  ], `${verb} for good`, async values => {
+  ], undeleteMs > 0 ? 'Delete topic' : `${verb} for good`, async values => {
     await post(purge ? 'purge-topic' : 'delete-topic', { topic, ...values });
     if (!purge) location.hash = '#/topics';
     return true;

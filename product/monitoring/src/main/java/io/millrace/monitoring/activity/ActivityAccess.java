@@ -19,7 +19,7 @@ final class ActivityAccess {
     static void require(ClientAccess access, ActivityQuery query) {
         String name = query.argument();
         switch (query.subject()) {
-            case TOPICS, PINS -> requireOnTopic(access, AclOperation.DESCRIBE, name);
+            case TOPICS, DELETED, PINS -> requireOnTopic(access, AclOperation.DESCRIBE, name);
             case WRITERS -> requireOnTopic(access, AclOperation.READ, name);
             case LAG -> {
                 if (!name.isEmpty() && !access.permits(AclOperation.DESCRIBE, ResourceType.GROUP, name)) {
@@ -55,6 +55,7 @@ final class ActivityAccess {
         return switch (row) {
             case TopicRow topic -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topic());
             case PinRow pin -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, pin.topic());
+            case DeletedTopicRow topic -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topic());
             case WriterRow writer -> access.allows(AclOperation.READ, ResourceType.TOPIC, writer.topic());
             case LagRow lag ->
                 access.allows(AclOperation.DESCRIBE, ResourceType.GROUP, lag.group())

@@ -18,6 +18,7 @@ public record ActivityQuery(boolean local, Subject subject, String argument) {
     /** The reports. */
     public enum Subject {
         TOPICS,
+        DELETED,
         WRITERS,
         CLIENTS,
         DISKS,

@@ -1,5 +1,6 @@
 package io.millrace.monitoring.activity;
 
+import io.millrace.broker.topics.DeletedTopicRetention;
 import io.millrace.broker.usage.UsageTable;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
@@ -49,6 +50,7 @@ public final class BrokerActivity implements AutoCloseable {
             Supplier<BrokerRow> state,
             Function<ClusterImage, AutomationSettings> automation,
             Supplier<List<MemoryRow>> memory,
+            DeletedTopicRetention deletedTopics,
             Function<ClusterImage, LoadReport> load) {}
 
     private record Mark(double seconds, Map<Uuid, Traffic> topics) {}
@@ -173,6 +175,11 @@ public final class BrokerActivity implements AutoCloseable {
         return new BrokerDamage(logs, replicas);
     }
 
+    /** Time for which a deleted topic can be restored; 0 if it cannot. */
+    public long deletedTopicRetentionMs() {
+        return process.deletedTopics().ms(image());
+    }
+
     public ChangeHistory history() {
         return history;
     }
@@ -183,6 +190,13 @@ public final class BrokerActivity implements AutoCloseable {
                 name -> query.argument().isEmpty() || query.argument().equals(name);
         return switch (query.subject()) {
             case TOPICS -> topics(selected).sorted(TopicRow.FASTEST_FIRST);
+            case DELETED ->
+                DeletedTopicRow.of(
+                                image(),
+                                logs.kept().topicSizes(),
+                                deletedTopicRetentionMs(),
+                                System.currentTimeMillis())
+                        .filter(row -> selected.test(row.topic()));
             case WRITERS -> writers().filter(row -> selected.test(row.topic()));
             case CLIENTS -> clients();
             case DISKS -> logs.directories().stream().map(this::disk);

@@ -1,5 +1,6 @@
 package io.millrace.monitoring.activity;
 
+import io.millrace.broker.api.RequestContext;
 import io.millrace.metadata.repair.MoveKind;
 import io.millrace.monitoring.activity.ActivityRows.ChangeRow;
 import java.io.BufferedOutputStream;
@@ -54,6 +55,23 @@ public final class ChangeHistory {
     public void add(ChangeRow row) {
         counts.merge(row.kind(), 1L, Long::sum);
         addUncounted(row);
+    }
+
+    /** Records a change of a topic that a client has requested. */
+    public void addForTopic(RequestContext context, String topic, String change) {
+        add(new ChangeRow(
+                context.nowMs(),
+                "topic",
+                topic,
+                change,
+                context.principal().toString(),
+                context.clientId(),
+                context.clientAddress().getHostAddress()));
+    }
+
+    /** Records a change of a topic that no client has requested. */
+    public void addForTopic(String topic, String change) {
+        add(ObservedChanges.row("topic", topic, change));
     }
 
     void addUncounted(ChangeRow row) {

@@ -113,6 +113,14 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
         }
         return switch (query.subject()) {
             case TOPICS -> topics(access, query.argument());
+            case DELETED ->
+                collect(
+                        access,
+                        Subject.DELETED,
+                        query.argument(),
+                        DeletedTopicRow.class,
+                        rows -> sum(rows, DeletedTopicRow::topicId, DeletedTopicRow::plus)
+                                .sorted(DeletedTopicRow.NEWEST_FIRST));
             case WRITERS -> writers(access, query.argument());
             case CLIENTS -> clients(access);
             case DISKS -> disks(access);

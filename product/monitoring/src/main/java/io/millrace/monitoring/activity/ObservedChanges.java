@@ -27,7 +27,7 @@ record ObservedChanges(int brokerId, ChangeHistory history, MoveChanges moves) i
             return;
         }
         for (String topic : delta.topics()) {
-            if (!before.topics().containsKey(topic) && after.topics().containsKey(topic) && !Topic.isInternal(topic)) {
+            if (!before.topics().containsKey(topic) && isNew(after, topic) && !Topic.isInternal(topic)) {
                 history.addUncounted(row(TOPIC, topic, CREATED));
             }
         }
@@ -43,6 +43,13 @@ record ObservedChanges(int brokerId, ChangeHistory history, MoveChanges moves) i
                 .latestBatch()
                 .filter(batch -> batch.version() > before.version())
                 .ifPresent(batch -> moves.add(batch, System.currentTimeMillis()));
+    }
+
+    /** False for a restored topic, whose request is recorded. */
+    private static boolean isNew(ClusterImage image, String name) {
+        return image.topic(name)
+                .filter(topic -> image.deleted().deletionsOf(topic.id()).isEmpty())
+                .isPresent();
     }
 
     private boolean isRecorder(ClusterImage image) {

@@ -124,9 +124,11 @@ class ConsoleIT {
         browser.enter("Partitions", "3");
         browser.press("Create");
         browser.press("made-here");
+        browser.awaitText("Replicas");
         browser.press("Delete");
+        browser.awaitText("millrace topic undelete made-here");
         browser.enter("Enter its name to confirm", "made-here");
-        browser.press("Delete for good");
+        browser.press("Delete topic");
         browser.awaitText("Create topic");
         browser.enter("Search", "made-here");
         browser.awaitText("No topic has this in its name");

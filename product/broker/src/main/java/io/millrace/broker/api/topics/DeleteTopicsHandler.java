@@ -4,8 +4,8 @@ import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.Futures;
 import io.millrace.broker.api.RequestContext;
+import io.millrace.broker.topics.DeletedTopicRetention;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
 import java.util.ArrayList;
@@ -26,8 +26,8 @@ import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 
 /**
- * DeleteTopics, versions 1 to 6: deletes topics by name, from version 6 on also by id (KIP-4, 516, 599). Their files
- * are deleted in the background.
+ * DeleteTopics, versions 1 to 6: deletes topics by name, from version 6 on also by id (KIP-4, 516, 599). They can be
+ * restored for a while; then their files are deleted in the background.
  */
 public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequestData> {
     private static final short FIRST_VERSION_WITH_TOPIC_STATES = 6;
@@ -36,9 +36,11 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
 
     private final MetadataLog metadata;
     private final boolean enabled;
+    private final DeletedTopicRetention retention;
 
     /** @param enabled delete.topic.enable */
-    public DeleteTopicsHandler(MetadataLog metadata, boolean enabled) {
+    public DeleteTopicsHandler(MetadataLog metadata, boolean enabled, DeletedTopicRetention retention) {
+        this.retention = retention;
         this.metadata = metadata;
         this.enabled = enabled;
     }
@@ -111,7 +113,10 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
                     existing.id(),
                     new ApiError(Errors.THROTTLING_QUOTA_EXCEEDED, PartitionChangeQuota.MESSAGE)));
         }
-        return CommandResults.submit(metadata, new DeleteTopic(existing.id()), options.timeoutMs())
+        return CommandResults.submit(
+                        metadata,
+                        retention.deletion(image, existing, options.context().nowMs()),
+                        options.timeoutMs())
                 .thenApply(error -> result(existing.name(), existing.id(), error));
     }
 

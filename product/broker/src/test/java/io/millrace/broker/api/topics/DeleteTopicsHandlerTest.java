@@ -3,6 +3,7 @@ package io.millrace.broker.api.topics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.TestCluster;
+import io.millrace.broker.topics.DeletedTopicRetention;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -77,7 +78,8 @@ class DeleteTopicsHandlerTest {
     @Test
     void rejectsDeletionIfDisabled() throws Exception {
         cluster.create("a", 1);
-        DeleteTopicsHandler handler = new DeleteTopicsHandler(cluster.metadata, false);
+        DeleteTopicsHandler handler =
+                new DeleteTopicsHandler(cluster.metadata, false, new DeletedTopicRetention(_ -> 0, 0));
         DeleteTopicsRequestData request = new DeleteTopicsRequestData().setTopicNames(List.of("a"));
         assertThat(TestCluster.send(handler, 3, request, DeleteTopicsResponseData.class)
                         .responses()
@@ -101,7 +103,8 @@ class DeleteTopicsHandlerTest {
     }
 
     private DeleteTopicsResponseData delete(int version, DeleteTopicsRequestData request) throws Exception {
-        DeleteTopicsHandler handler = new DeleteTopicsHandler(cluster.metadata, true);
+        DeleteTopicsHandler handler =
+                new DeleteTopicsHandler(cluster.metadata, true, new DeletedTopicRetention(_ -> 0, 0));
         return TestCluster.send(handler, version, request.setTimeoutMs(60_000), DeleteTopicsResponseData.class);
     }
 }

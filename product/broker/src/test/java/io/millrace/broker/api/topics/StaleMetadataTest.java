@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.TestCluster;
 import io.millrace.broker.api.configs.DescribeConfigsHandler;
+import io.millrace.broker.topics.DeletedTopicRetention;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
@@ -72,7 +73,7 @@ class StaleMetadataTest {
         cluster.create("new", 1);
 
         DeleteTopicsResponseData response = TestCluster.send(
-                new DeleteTopicsHandler(staleLog, true),
+                new DeleteTopicsHandler(staleLog, true, new DeletedTopicRetention(_ -> 0, 0)),
                 5,
                 new DeleteTopicsRequestData().setTopicNames(List.of("new")),
                 DeleteTopicsResponseData.class);

@@ -1,0 +1,62 @@
+package io.millrace.cli.topic;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.report.ActivityClient;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
+import io.millrace.monitoring.activity.ActivityReport;
+import io.millrace.monitoring.activity.DeletedTopicRow;
+import io.millrace.protocol.DeletedTopicAction;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
+
+/** Lists, restores and frees deleted topics. */
+public record DeletedTopicsClient(Admin admin) {
+
+    /** The deleted topics with this name, the newest first. None for a broker that keeps no deleted topics. */
+    List<DeletedTopicRow> named(String topic) {
+        return ActivityClient.find(admin, Subject.DELETED, topic, DeletedTopicRow.class)
+                .map(ActivityReport::rows)
+                .orElse(List.of())
+                .stream()
+                .filter(row -> row.topic().equals(topic))
+                .toList();
+    }
+
+    /** Frees all deleted topics with this name. */
+    public void freeAll(String topic) {
+        named(topic).forEach(row -> free(row.topicId()));
+    }
+
+    void restore(String topicId, String name) {
+        send(topicId, DeletedTopicAction.RESTORE, name);
+    }
+
+    void free(String topicId) {
+        send(topicId, DeletedTopicAction.FREE, "true");
+    }
+
+    private void send(String topicId, String key, String value) {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, DeletedTopicAction.PREFIX + topicId);
+        var operation = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+        AdminCommand.await(admin.incrementalAlterConfigs(Map.of(resource, List.of(operation)))
+                .all());
+    }
+
+    /** @param id null if the user has named none */
+    static CliException notFound(String topic, @Nullable String id) {
+        return new CliException(
+                ExitCode.NOT_FOUND,
+                "There is no deleted topic '" + topic + "'" + (id == null ? "" : " with id " + id)
+                        + ". A deleted topic is kept for deleted.topic.retention.ms, from feature level "
+                        + FeatureLevel.SELF_REPAIR + " on, unless it is freed earlier."
+                        + " 'millrace topic deleted' lists those that can be restored.");
+    }
+}

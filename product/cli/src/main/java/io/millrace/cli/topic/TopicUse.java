@@ -1,0 +1,68 @@
+package io.millrace.cli.topic;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.output.Amounts;
+import io.millrace.cli.report.ActivityClient;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
+import io.millrace.monitoring.activity.ActivityReport;
+import io.millrace.monitoring.activity.ActivityRows.LagRow;
+import io.millrace.monitoring.activity.ActivityRows.WriterRow;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.common.GroupState;
+
+/** Finds signs that topics are in use, as far as the user may see them: recent writes, and groups with members. */
+final class TopicUse {
+    private static final Duration RECENT = Duration.ofMinutes(10);
+
+    private final Admin admin;
+    private final List<LagRow> activeGroups;
+    private final List<WriterRow> writers;
+
+    TopicUse(Admin admin) {
+        this.admin = admin;
+        this.writers = rows(Subject.WRITERS, WriterRow.class);
+        Set<String> withMembers = AdminCommand.await(admin.listGroups().valid()).stream()
+                .filter(group -> group.groupState()
+                        .filter(state -> state != GroupState.EMPTY && state != GroupState.DEAD)
+                        .isPresent())
+                .map(GroupListing::groupId)
+                .collect(Collectors.toSet());
+        this.activeGroups = withMembers.isEmpty()
+                ? List.of()
+                : rows(Subject.LAG, LagRow.class).stream()
+                        .filter(row -> withMembers.contains(row.group()))
+                        .toList();
+    }
+
+    /** Returns one sentence for each kind of use; none if the topic is unused. */
+    List<String> of(String topic) {
+        List<String> signs = new ArrayList<>();
+        Set<String> groups = activeGroups.stream()
+                .filter(row -> row.topic().equals(topic))
+                .map(LagRow::group)
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (!groups.isEmpty()) {
+            signs.add("Groups with members read it: " + String.join(", ", groups) + ".");
+        }
+        long nowMs = System.currentTimeMillis();
+        writers.stream()
+                .filter(row -> row.topic().equals(topic) && nowMs - row.lastWriteMs() < RECENT.toMillis())
+                .findFirst()
+                .ifPresent(row -> signs.add("Client '" + row.clientId() + "' at " + row.address() + " wrote to it "
+                        + Amounts.duration(Math.max(0, nowMs - row.lastWriteMs())) + " ago."));
+        return signs;
+    }
+
+    private <R extends Record> List<R> rows(Subject subject, Class<R> type) {
+        return ActivityClient.find(admin, subject, "", type)
+                .map(ActivityReport::rows)
+                .orElse(List.of());
+    }
+}

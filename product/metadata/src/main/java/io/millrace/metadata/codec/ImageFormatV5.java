@@ -7,7 +7,7 @@ package io.millrace.metadata.codec;
  * <pre>
  * image  = ... as in version 4 ..., repair, deleted
  * repair = onByDefault int8, moves [topicId uuid, [partition int32, kind int8, original [int32]]], latestBatch [batch] (at most one),
- *          outages [outage], maintenance [brokerId int32, sinceMs int64]
+ *          outages [outage], maintenance [brokerId int32, sinceMs int64], withFailedDisk [brokerId int32]
  * batch  = version int64, kind int8, reason string, partitions int32
  * outage = brokerId int32, cause int8, elapsedMs int64, state int8
  *

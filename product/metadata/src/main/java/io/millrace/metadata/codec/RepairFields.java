@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.pcollections.HashTreePMap;
+import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
 
 /** Writes and reads automatic moves, outages and maintenance, as {@link ImageFormatV5} and {@link CommandFormatV1} define them. */
@@ -91,6 +92,7 @@ final class RepairFields {
         out.list(
                 new TreeMap<>(repair.maintenance()).entrySet(),
                 broker -> out.int32(broker.getKey()).int64(broker.getValue()));
+        out.ints(repair.withFailedDisk().stream().sorted().toList());
     }
 
     private static void writeMoves(MetadataWriter out, Map<Integer, AutomaticMove> moves) {
@@ -111,7 +113,8 @@ final class RepairFields {
         List<Outage> outages = outages(in);
         PMap<Integer, Long> maintenance =
                 map(in.list(ImageFormatV5.MAINTENANCE_BYTES, () -> Map.entry(in.int32(), in.int64())));
-        return new RepairImage(onByDefault, moves, batches.stream().findFirst(), outages, maintenance);
+        return new RepairImage(
+                onByDefault, moves, batches.stream().findFirst(), outages, maintenance, HashTreePSet.from(in.ints()));
     }
 
     private static PMap<Integer, AutomaticMove> moves(MetadataReader in) {

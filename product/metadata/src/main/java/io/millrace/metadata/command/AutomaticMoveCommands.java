@@ -106,12 +106,12 @@ final class AutomaticMoveCommands {
         List<Integer> target = move.replicas();
         boolean areNewBrokersUsable = without(target, partition.replicas()).stream()
                 .allMatch(id ->
-                        BrokerCommands.isActive(image, id) && !image.repair().isInMaintenance(id));
+                        BrokerCommands.isActive(image, id) && image.repair().acceptsMoves(id));
         if (target.isEmpty() || Set.copyOf(target).size() < target.size() || !areNewBrokersUsable) {
             throw new RefusedCommandException(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
                     "Cannot move the replicas " + partition.replicas() + " to " + target
-                            + ": each broker must occur once, and a new one must be active and not in maintenance");
+                            + ": each broker must occur once, and a new one must be active, not in maintenance and without a failed disk");
         }
     }
 

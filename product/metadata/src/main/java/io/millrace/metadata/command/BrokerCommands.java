@@ -36,7 +36,7 @@ final class BrokerCommands {
             return SingleNodeRegistration.register(image, command.broker());
         }
         BrokerRegistration broker = command.broker().withEpoch(image.version() + 1);
-        ImageBuilder next = ImageBuilder.of(image).broker(broker);
+        ImageBuilder next = ImageBuilder.of(image).broker(broker).repair(repair -> repair.withDisk(broker.id(), false));
         forEachPartition(next, broker.id(), (topic, partition, change) -> {
             if (partition.leader() == broker.id()) {
                 change.leaderRestarted();
@@ -182,7 +182,9 @@ final class BrokerCommands {
                             + " has the online log directories " + broker.directories()
                             + ", and must keep one of them");
         }
-        ImageBuilder next = ImageBuilder.of(image).broker(changed);
+        ImageBuilder next = ImageBuilder.of(image)
+                .broker(changed)
+                .repair(repair -> repair.withDisk(broker.id(), image.featureLevel() >= FeatureLevel.SELF_REPAIR));
         forEachPartition(next, broker.id(), (topic, partition, change) -> {
             if (offline.contains(partition.directory(broker.id()))) {
                 change.removeFromInSync(broker.id());

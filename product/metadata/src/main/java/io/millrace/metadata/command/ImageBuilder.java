@@ -98,7 +98,7 @@ final class ImageBuilder {
         changedBrokers.add(brokerId);
         members = members.minus(brokerId);
         brokers = brokers.minus(brokerId);
-        repair = repair.withMaintenance(repair.maintenance().minus(brokerId));
+        repair = repair.withMaintenance(repair.maintenance().minus(brokerId)).withDisk(brokerId, false);
         return this;
     }
 

@@ -20,11 +20,11 @@ final class ReplicaLayout {
 
     private ReplicaLayout() {}
 
-    /** Whether the broker is active, not cordoned and not in maintenance. */
+    /** Whether the broker is active, not cordoned, not in maintenance, and has no failed disk. */
     static boolean acceptsReplicas(ClusterImage image, BrokerRegistration broker) {
         return broker.active()
                 && !CordonedLogDirs.coverAll(image, broker)
-                && !image.repair().isInMaintenance(broker.id());
+                && image.repair().acceptsMoves(broker.id());
     }
 
     /** @param excluded ids of brokers that get no replicas, in addition to those that do not accept any */

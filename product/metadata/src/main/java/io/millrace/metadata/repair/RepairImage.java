@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.pcollections.HashTreePMap;
+import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
+import org.pcollections.PSet;
 
 /**
  * Automatic moves, outages and maintenance in the cluster image. Empty below feature level 7. Immutable.
@@ -14,18 +16,20 @@ import org.pcollections.PMap;
  * @param latestBatch the last change of automatic moves, from which brokers learn its reason
  * @param outages as the controller has last recorded them
  * @param maintenance start of the maintenance in milliseconds since the epoch, by broker id
+ * @param withFailedDisk ids of brokers that have reported a failed log directory since their start
  */
 public record RepairImage(
         boolean onByDefault,
         PMap<Uuid, PMap<Integer, AutomaticMove>> moves,
         Optional<MoveBatch> latestBatch,
         List<Outage> outages,
-        PMap<Integer, Long> maintenance) {
-    public static final RepairImage EMPTY =
-            new RepairImage(false, HashTreePMap.empty(), Optional.empty(), List.of(), HashTreePMap.empty());
+        PMap<Integer, Long> maintenance,
+        PSet<Integer> withFailedDisk) {
+    public static final RepairImage EMPTY = new RepairImage(
+            false, HashTreePMap.empty(), Optional.empty(), List.of(), HashTreePMap.empty(), HashTreePSet.empty());
 
-    public static final RepairImage OF_NEW_CLUSTER =
-            new RepairImage(true, HashTreePMap.empty(), Optional.empty(), List.of(), HashTreePMap.empty());
+    public static final RepairImage OF_NEW_CLUSTER = new RepairImage(
+            true, HashTreePMap.empty(), Optional.empty(), List.of(), HashTreePMap.empty(), HashTreePSet.empty());
 
     public RepairImage {
         outages = List.copyOf(outages);
@@ -52,6 +56,16 @@ public record RepairImage(
         return maintenance.containsKey(brokerId);
     }
 
+    /** A broker that has started with a failed disk cannot create a replica of an existing partition, whose log may be on that disk. */
+    public boolean acceptsMoves(int brokerId) {
+        return !isInMaintenance(brokerId) && !withFailedDisk.contains(brokerId);
+    }
+
+    public RepairImage withDisk(int brokerId, boolean hasFailed) {
+        PSet<Integer> brokers = hasFailed ? withFailedDisk.plus(brokerId) : withFailedDisk.minus(brokerId);
+        return new RepairImage(onByDefault, moves, latestBatch, outages, maintenance, brokers);
+    }
+
     public RepairImage withMove(Uuid topicId, int partition, AutomaticMove move) {
         return withMoves(moves.plus(topicId, movesOf(topicId).plus(partition, move)));
     }
@@ -69,18 +83,18 @@ public record RepairImage(
     }
 
     private RepairImage withMoves(PMap<Uuid, PMap<Integer, AutomaticMove>> newMoves) {
-        return new RepairImage(onByDefault, newMoves, latestBatch, outages, maintenance);
+        return new RepairImage(onByDefault, newMoves, latestBatch, outages, maintenance, withFailedDisk);
     }
 
     public RepairImage withLatestBatch(MoveBatch batch) {
-        return new RepairImage(onByDefault, moves, Optional.of(batch), outages, maintenance);
+        return new RepairImage(onByDefault, moves, Optional.of(batch), outages, maintenance, withFailedDisk);
     }
 
     public RepairImage withOutages(List<Outage> newOutages) {
-        return new RepairImage(onByDefault, moves, latestBatch, newOutages, maintenance);
+        return new RepairImage(onByDefault, moves, latestBatch, newOutages, maintenance, withFailedDisk);
     }
 
     public RepairImage withMaintenance(PMap<Integer, Long> newMaintenance) {
-        return new RepairImage(onByDefault, moves, latestBatch, outages, newMaintenance);
+        return new RepairImage(onByDefault, moves, latestBatch, outages, newMaintenance, withFailedDisk);
     }
 }

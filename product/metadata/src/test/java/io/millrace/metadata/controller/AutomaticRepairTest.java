@@ -3,6 +3,7 @@ package io.millrace.metadata.controller;
 import static io.millrace.metadata.controller.RepairedCluster.DELAY_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.ElectionSettings;
@@ -27,6 +28,7 @@ import io.millrace.metadata.repair.Outage.State;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -203,6 +205,19 @@ class AutomaticRepairTest {
         assertThat(cluster.partition(1).isReassigning())
                 .as("after a restart for the new disk")
                 .isFalse();
+    }
+
+    @Test
+    void copiesNothingToABrokerWithAFailedDiskUntilItRestarts() {
+        cluster = new RepairedCluster(4, ONE_PARTITION);
+        BrokerRegistration intact =
+                Objects.requireNonNull(cluster.image.brokers().get(3));
+        cluster.failDisk(3, 0);
+        loseBroker(2);
+        assertThat(cluster.states()).containsExactly(State.NO_BROKER);
+        cluster.apply(new RegisterBroker(intact));
+        cluster.run(1);
+        assertThat(target()).containsExactly(0, 1, 3);
     }
 
     @Test

@@ -87,7 +87,7 @@ public record RepairRow(String kind, int broker, String state, String finding, S
             case NO_BROKER ->
                 new Explanation(
                         "cannot be rebuilt, because each broker that accepts replicas has these partitions already",
-                        "Repair the broker, or add one with 'millrace cluster add'.");
+                        "Repair the broker, or add one with 'millrace cluster add'. Brokers accept none while they are cordoned, in maintenance, or have a failed disk.");
             case NO_SPACE ->
                 new Explanation(
                         "cannot be rebuilt, because no other broker has the space",

@@ -1,19 +1,23 @@
 package io.millrace.network;
 
+import io.millrace.metadata.ratis.peer.SignallingSocket;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
+import java.util.Arrays;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A blocking socket over a Netty channel, for protocols between brokers that share the client port. Received bytes are
  * buffered up to a limit. Writes return when the channel has written the bytes. One thread may read while another
- * writes.
+ * writes. As a {@link SignallingSocket} it does not block.
  */
-final class ChannelSocket extends Socket {
+final class ChannelSocket extends Socket implements SignallingSocket {
     /** While more bytes are buffered, the channel is not read. */
     private static final int BUFFERED_BYTES_MAX = 1 << 20;
 
@@ -35,6 +39,7 @@ final class ChannelSocket extends Socket {
     private final Input input = new Input();
     private final Output output = new Output();
     private volatile int readTimeoutMs;
+    private volatile Runnable signal = () -> {};
 
     /** @param first bytes that have been read from the channel already; released here */
     ChannelSocket(Channel channel, ByteBuf first) {
@@ -55,6 +60,7 @@ final class ChannelSocket extends Socket {
             }
         }
         received.add(copy);
+        signal.run();
     }
 
     private void consumed(int bytes) {
@@ -75,6 +81,7 @@ final class ChannelSocket extends Socket {
             @Override
             public void channelInactive(ChannelHandlerContext context) {
                 received.add(END_OF_STREAM);
+                signal.run();
             }
 
             @Override
@@ -82,6 +89,27 @@ final class ChannelSocket extends Socket {
                 var _ = channel.close();
             }
         };
+    }
+
+    @Override
+    public void onReceived(Runnable task) {
+        signal = task;
+    }
+
+    @Override
+    public byte[] poll() throws IOException {
+        return input.poll();
+    }
+
+    @Override
+    public void send(byte[] bytes, Runnable done) {
+        try {
+            channel.eventLoop().execute(() -> {
+                var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(bytes)).addListener(written -> done.run());
+            });
+        } catch (RejectedExecutionException stopped) {
+            done.run(); // the event loop has closed the channel
+        }
     }
 
     @Override
@@ -157,6 +185,25 @@ final class ChannelSocket extends Socket {
             position += count;
             consumed(count);
             return count;
+        }
+
+        byte[] poll() throws IOException {
+            if (position == current.length && !ended) {
+                byte @Nullable [] next = received.poll();
+                if (next == null) {
+                    return new byte[0];
+                }
+                current = next;
+                position = 0;
+                ended = next.length == 0;
+            }
+            if (ended) {
+                throw new EOFException("The connection from " + channel.remoteAddress() + " is closed");
+            }
+            byte[] rest = position == 0 ? current : Arrays.copyOfRange(current, position, current.length);
+            position = current.length;
+            consumed(rest.length);
+            return rest;
         }
 
         private byte[] awaitNext() throws IOException {

@@ -9,7 +9,6 @@ import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.ratis.RatisMetadataLog;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
@@ -75,16 +74,7 @@ final class MemberMode implements ClusterMode {
     public CompletableFuture<QuorumState> quorum() {
         return quorum.sendToController(ControllerRequestCodec.quorum())
                 .thenApply(ControllerRequestCodec::quorumResponse)
-                .exceptionally(noController -> localView());
-    }
-
-    /** What this broker knows of the quorum without the controller. */
-    private QuorumState localView() {
-        try {
-            return quorum.membership().quorum();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+                .exceptionally(noController -> quorum.membership().quorum());
     }
 
     /** Moves leadership of partitions and of the metadata quorum to other brokers. Takes a limited time. */

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the metadata quorum, one member at a time, until it consists of the brokers of the cluster and the right ones
+ * Changes the metadata quorum, one member at a time, until the right brokers of the cluster
  * vote ({@link VoterPlan}). Owned by the thread that calls {@link #tick}.
  */
 final class QuorumVoters {
@@ -108,7 +108,7 @@ final class QuorumVoters {
         List<QuorumMember> members = membership.members();
         List<Candidate> candidates = candidates(image, members, nowNanos);
         Optional<List<QuorumMember>> next =
-                candidates.isEmpty() ? Optional.empty() : VoterPlan.next(members, candidates);
+                candidates.isEmpty() ? Optional.empty() : membership.plan(members, candidates);
         if (next.isPresent()) {
             change = new Change(members, next.get(), nowNanos, membership.step(members, next.get()));
         } else if (!candidates.isEmpty()
@@ -133,7 +133,7 @@ final class QuorumVoters {
 
     /**
      * A member keeps the address that the quorum has for it; the real one is in the image. A broker that has not
-     * registered yet can be a listener, which it needs to register, but not a voter.
+     * registered yet receives the metadata, which it needs to register, but is no voter.
      */
     private Candidate candidate(
             ClusterMember broker, ClusterImage image, Map<String, String> addresses, long nowNanos) {

@@ -2,7 +2,6 @@ package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.ratis.state.QuorumEntry;
 import io.millrace.metadata.ratis.state.QuorumEntryCodec;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.apache.ratis.protocol.ClientId;
@@ -13,31 +12,28 @@ import org.slf4j.LoggerFactory;
 final class HeartbeatEntries {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatEntries.class);
 
-    private final RaftNode node;
+    private final QuorumPeer node;
     private final long intervalNanos;
     private final ClientId client = ClientId.randomId();
     private long lastCall;
     private long lastNanos = System.nanoTime();
 
-    HeartbeatEntries(RaftNode node, Duration interval) {
+    HeartbeatEntries(QuorumPeer node, Duration interval) {
         this.node = node;
         intervalNanos = interval.toNanos();
     }
 
     void tick(long nowNanos) {
-        if (nowNanos - lastNanos < intervalNanos || !node.isLeader()) {
+        if (nowNanos - lastNanos < intervalNanos) {
             return;
         }
-        lastNanos = nowNanos;
-        try {
-            QuorumEntry heartbeat = new QuorumEntry.Heartbeat(node.confirmedPositions());
-            ByteBuffer entry = ByteBuffer.wrap(QuorumEntryCodec.encode(heartbeat));
+        node.confirmedPositions().ifPresent(positions -> {
+            lastNanos = nowNanos;
+            ByteBuffer entry = ByteBuffer.wrap(QuorumEntryCodec.encode(new QuorumEntry.Heartbeat(positions)));
             var _ = node.submit(entry, client, ++lastCall).exceptionally(failure -> {
                 LOG.debug("Cannot write a heartbeat to the metadata log", failure);
                 return null;
             });
-        } catch (IOException e) {
-            LOG.debug("Cannot write a heartbeat to the metadata log", e);
-        }
+        });
     }
 }

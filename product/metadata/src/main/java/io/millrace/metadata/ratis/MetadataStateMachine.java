@@ -1,7 +1,8 @@
 package io.millrace.metadata.ratis;
 
-import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.UnsupportedFeatureLevelException;
+import io.millrace.metadata.ratis.state.AppliedState;
+import io.millrace.metadata.ratis.state.AppliedStateListener;
 import io.millrace.metadata.ratis.state.QuorumEntry;
 import io.millrace.metadata.ratis.state.QuorumEntryCodec;
 import io.millrace.metadata.ratis.state.QuorumLogState;
@@ -24,31 +25,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects Ratis with {@link QuorumLogState}. One thread of Ratis applies the entries; other threads call the remaining methods. */
 final class MetadataStateMachine extends BaseStateMachine {
-    private final Listener listener;
+    private final AppliedStateListener listener;
     private final DurableFileNames names;
     private final Runnable onMembersChanged;
     private final SnapshotFiles snapshots = new SnapshotFiles();
-    private volatile QuorumLogState state = QuorumLogState.of(ClusterImage.EMPTY);
+    private volatile AppliedState applied = AppliedState.NONE;
+    private volatile long loadedIndex = RaftLog.INVALID_LOG_INDEX;
 
-    /** Follows the state, on the thread that applies entries. */
-    interface Listener {
-        void applied(QuorumEntry entry, Step step);
-
-        /** A snapshot was loaded, at startup or because the leader sent it. */
-        void loaded(QuorumLogState before, QuorumLogState after);
-
-        /** The log cannot continue. Called on any thread. */
-        void failed(Throwable cause);
-    }
-
-    MetadataStateMachine(Listener listener, DurableFileNames names, Runnable onMembersChanged) {
+    MetadataStateMachine(AppliedStateListener listener, DurableFileNames names, Runnable onMembersChanged) {
         this.listener = listener;
         this.names = names;
         this.onMembersChanged = onMembersChanged;
     }
 
-    QuorumLogState state() {
-        return state;
+    AppliedState applied() {
+        return applied;
+    }
+
+    /** Index of the last snapshot that was loaded. Entries of the log up to it may be leftovers of a deposed leader. */
+    long loadedIndex() {
+        return loadedIndex;
     }
 
     @Override
@@ -65,12 +61,13 @@ final class MetadataStateMachine extends BaseStateMachine {
         if (snapshot == null) {
             return;
         }
-        QuorumLogState before = state;
+
         QuorumLogState loaded = SnapshotFiles.read(snapshot.getFile().getPath());
         UnsupportedFeatureLevelException.check(loaded.image().featureLevel());
-        state = loaded;
+        loadedIndex = snapshot.getIndex();
+        applied = new AppliedState(loaded, snapshot.getTerm(), snapshot.getIndex());
         setLastAppliedTermIndex(snapshot.getTermIndex());
-        listener.loaded(before, loaded);
+        listener.reached(applied);
     }
 
     @Override
@@ -103,15 +100,22 @@ final class MetadataStateMachine extends BaseStateMachine {
         try {
             QuorumEntry entry = QuorumEntryCodec.decode(
                     logged.getStateMachineLogEntry().getLogData().toByteArray());
-            Step step = state.apply(entry, logged.getTerm());
-            state = step.after();
+            Step step = applied.state().apply(entry, logged.getTerm());
+            applied = new AppliedState(step.after(), logged.getTerm(), logged.getIndex());
             updateLastAppliedTermIndex(logged.getTerm(), logged.getIndex());
-            listener.applied(entry, step);
+            listener.applied(applied, entry, step.outcome());
         } catch (RuntimeException e) {
             listener.failed(e);
             throw e;
         }
         return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    @Override
+    public void notifyTermIndexUpdated(long term, long index) {
+        super.notifyTermIndexUpdated(term, index);
+        applied = new AppliedState(applied.state(), term, index);
+        listener.reached(applied);
     }
 
     @Override
@@ -125,7 +129,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         if (position.getIndex() < 0) {
             return RaftLog.INVALID_LOG_INDEX;
         }
-        snapshots.write(state, position);
+        snapshots.write(applied.state(), position);
         return position.getIndex();
     }
 

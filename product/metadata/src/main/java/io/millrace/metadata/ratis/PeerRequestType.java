@@ -2,7 +2,7 @@ package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.codec.MetadataFormatException;
 
-/** Types of requests between peers. The bodies are messages of Ratis, except for {@link #CONTROLLER}. The codes are part of the protocol. */
+/** Types of requests between peers. The bodies are messages of Ratis, up to {@link #TRANSFER_LEADERSHIP}. The codes are part of the protocol. */
 enum PeerRequestType {
     REQUEST_VOTE(1),
     APPEND_ENTRIES(2),
@@ -12,7 +12,11 @@ enum PeerRequestType {
     SET_CONFIGURATION(6),
     TRANSFER_LEADERSHIP(7),
     /** For the {@link ControllerRequestHandler}. */
-    CONTROLLER(8);
+    CONTROLLER(8),
+    /** An observer's request for committed entries. From feature level 7 on, as is the next. */
+    FETCH(9),
+    /** The leader's request that an observer fetches from it. The body is its address, in UTF-8. */
+    ANNOUNCE(10);
 
     private final byte code;
 

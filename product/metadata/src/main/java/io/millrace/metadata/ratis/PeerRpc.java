@@ -37,25 +37,25 @@ final class PeerRpc implements RaftServerRpc {
     private final DurableFileNames names;
     private final Runnable onConfiguration;
     private final RaftServer server;
-    private volatile @Nullable InetSocketAddress address;
+    private final LogAppenders appenders;
 
     PeerRpc(PeerRpcFactory.Dependencies dependencies, RaftServer server) {
         network = dependencies.network();
         timeout = dependencies.timeout();
         names = dependencies.names();
         onConfiguration = dependencies.onConfiguration();
+        appenders = dependencies.appenders();
         this.server = server;
     }
 
+    /** Does nothing: the network runs with and without Ratis. */
     @Override
-    public void start() throws IOException {
-        address = network.listen();
-    }
+    public void start() {}
 
+    /** Ratis only logs it. */
     @Override
     public InetSocketAddress getInetSocketAddress() {
-        InetSocketAddress current = address;
-        return current != null ? current : InetSocketAddress.createUnresolved("not-started", 0);
+        return InetSocketAddress.createUnresolved("client-port", 0);
     }
 
     @Override
@@ -86,18 +86,22 @@ final class PeerRpc implements RaftServerRpc {
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
-        return AppendEntriesReplyProto.parseFrom(
+        AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(
                 call(request.getServerRequest(), PeerRequestType.APPEND_ENTRIES, request, timeout));
+        appenders.responded(reply.getTerm());
+        return reply;
     }
 
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         try {
-            return InstallSnapshotReplyProto.parseFrom(call(
+            InstallSnapshotReplyProto reply = InstallSnapshotReplyProto.parseFrom(call(
                     request.getServerRequest(),
                     PeerRequestType.INSTALL_SNAPSHOT,
                     request,
                     timeout.multipliedBy(SNAPSHOT_TIMEOUT_FACTOR)));
+            appenders.responded(reply.getTerm());
+            return reply;
         } catch (IOException e) {
             pause();
             throw e;
@@ -140,8 +144,7 @@ final class PeerRpc implements RaftServerRpc {
     @Override
     public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {}
 
+    /** Does nothing, as {@link #start}. */
     @Override
-    public void close() {
-        network.close();
-    }
+    public void close() {}
 }

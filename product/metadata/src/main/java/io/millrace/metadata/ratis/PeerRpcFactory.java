@@ -1,7 +1,9 @@
 package io.millrace.metadata.ratis;
 
+import io.millrace.metadata.ratis.listener.ListenerSupport;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
 import java.time.Duration;
+import java.util.Optional;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -20,6 +22,7 @@ final class PeerRpcFactory implements ServerFactory {
             Duration timeout,
             LogAppenders appenders,
             DurableFileNames names,
+            ListenerSupport listeners,
             Runnable onConfiguration) {
         Parameters parameters() {
             Parameters parameters = new Parameters();
@@ -47,10 +50,12 @@ final class PeerRpcFactory implements ServerFactory {
     @Override
     public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         LogAppender appender = ServerFactory.super.newLogAppender(server, state, follower);
-        if (dependencies.appenders().countAndCheckIfSurplus(server, state, follower)) {
-            return SurplusLogAppender.of(appender);
+        Optional<LogAppender> surplus = dependencies.listeners().surplus(appender);
+        if (surplus.isPresent()) {
+            return surplus.get();
         }
-        dependencies.appenders().add(appender, PeerIds.of(server.getRaftConf()));
+        dependencies.appenders().add(appender);
+        dependencies.listeners().markIfMember(appender);
         return appender;
     }
 }

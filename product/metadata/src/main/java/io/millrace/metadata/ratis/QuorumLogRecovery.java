@@ -1,6 +1,7 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.local.DirectoryLock;
+import io.millrace.metadata.local.DurableFiles;
 import io.millrace.metadata.ratis.DurableFileNames.Flusher;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * files, because Ratis counts them as durable, but those of a killed process may be in the page cache only.
  */
 final class QuorumLogRecovery {
-    /** File of the group that Ratis locks while it runs. */
+    /** File of the group that Ratis locks while it runs. The broker locks one of this name in the directory above. */
     static final String LOCK = "in_use.lock";
 
     /** Ends messages about damaged files. */
@@ -33,15 +34,33 @@ final class QuorumLogRecovery {
     private QuorumLogRecovery() {}
 
     /**
+     * Locks the files of voter and observer until the channel is closed.
+     *
+     * @throws IOException if another process uses them, or their recovery after a lost majority is incomplete
+     */
+    static FileChannel lock(Path metaDirectory) throws IOException {
+        if (QuorumRecovery.isIncomplete(metaDirectory)) {
+            throw new IOException("'millrace cluster recover' was interrupted in " + metaDirectory
+                    + ". Run it again with --execute, then start the broker");
+        }
+        Path storage = RatisProperties.storage(metaDirectory);
+        DurableFiles.createDirectory(storage);
+        FileChannel lock = FileChannel.open(storage.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try {
+            acquire(lock, metaDirectory);
+            return lock;
+        } catch (IOException e) {
+            lock.close();
+            throw e;
+        }
+    }
+
+    /**
      * Does nothing if there are no files of the group yet.
      *
      * @throws IOException if another process uses the files, or has damage that a torn write at the end cannot explain
      */
     static void run(Path metaDirectory, Path group, Flusher flusher) throws IOException {
-        if (QuorumRecovery.isIncomplete(metaDirectory)) {
-            throw new IOException("'millrace cluster recover' was interrupted in " + metaDirectory
-                    + ". Run it again with --execute, then start the broker");
-        }
         if (!Files.isDirectory(group)) {
             return;
         }

@@ -1,12 +1,10 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.controller.QuorumState;
+import io.millrace.metadata.ratis.listener.ListenerPlan;
 import io.millrace.metadata.ratis.state.QuorumMember;
 import io.millrace.metadata.ratis.state.VoterPlan;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -18,7 +16,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
-import org.apache.ratis.server.RaftConfiguration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,39 +23,29 @@ import org.slf4j.LoggerFactory;
 public final class QuorumMembership {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumMembership.class);
 
-    private final RaftNode node;
+    private final QuorumPeer node;
     private final RatisSettings settings;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong lastCall = new AtomicLong();
 
-    QuorumMembership(RaftNode node, RatisSettings settings) {
+    QuorumMembership(QuorumPeer node, RatisSettings settings) {
         this.node = node;
         this.settings = settings;
     }
 
-    /** Voters first. Empty before this broker has become a member. */
-    public List<QuorumMember> members() throws IOException {
-        RaftConfiguration configuration = node.configuration();
-        List<QuorumMember> members = new ArrayList<>();
-        add(members, configuration.getCurrentPeers(RaftPeerRole.FOLLOWER), QuorumMember.Role.VOTER);
-        add(members, configuration.getCurrentPeers(RaftPeerRole.LISTENER), QuorumMember.Role.LISTENER);
-        return members;
+    /** The members of the Raft group, voters first. Empty before this broker has heard of the group. */
+    public List<QuorumMember> members() {
+        return node.view().members();
     }
 
     /** Whether a change of the members is not committed yet. {@link #members()} shows its result already, but the earlier voters must agree. */
-    public boolean isChanging() throws IOException {
-        return isChanging(node.configuration());
+    public boolean isChanging() {
+        return node.view().changing();
     }
 
-    static boolean isChanging(RaftConfiguration configuration) {
-        return !configuration.getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty();
-    }
-
-    private static void add(List<QuorumMember> members, Collection<RaftPeer> peers, QuorumMember.Role role) {
-        peers.stream()
-                .map(peer -> new QuorumMember(peer.getId().toString(), peer.getAddress(), role))
-                .sorted((first, second) -> first.peer().compareTo(second.peer()))
-                .forEach(members::add);
+    /** Returns the members after the next change that these brokers need, or empty if they need none. */
+    public Optional<List<QuorumMember>> plan(List<QuorumMember> members, List<VoterPlan.Candidate> brokers) {
+        return node.hasObservers() ? VoterPlan.next(members, brokers) : ListenerPlan.next(members, brokers);
     }
 
     /** Sets the current address of a peer. The Raft configuration keeps the old one, because Ratis ignores changes of addresses. */
@@ -68,25 +55,25 @@ public final class QuorumMembership {
 
     /**
      * The {@link System#nanoTime} since which connections to a peer are refused, which means that its process has ended. Always known on the
-     * leader, which connects to all members.
+     * leader, which connects to all brokers that are not in contact with it.
      */
     public OptionalLong refusedSince(String peer) {
         return node.refusedSince(peer);
     }
 
-    /** Whether this broker is connected to a peer. If not, starts to connect. */
+    /** Whether this broker is connected to a voter or listener, or an observer fetches from it. If not, the leader tries to connect. */
     public boolean isConnected(String peer) {
         return node.isConnected(peer);
     }
 
     /** Peer id of the leader, if this broker knows one. */
     public Optional<String> leader() {
-        return node.leader().map(RaftPeerId::toString);
+        return node.role().leader();
     }
 
     /** State of the quorum. Only the leader knows the positions of other members. */
-    public QuorumState quorum() throws IOException {
-        return node.quorum(members());
+    public QuorumState quorum() {
+        return node.quorum();
     }
 
     /** The term in which this broker is the leader. Empty if it is not, or has not applied all earlier commits yet. */
@@ -104,11 +91,7 @@ public final class QuorumMembership {
      * progress, or if this broker does not know the current members.
      */
     public CompletableFuture<Void> change(List<QuorumMember> to) {
-        try {
-            return change(members(), to);
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return change(members(), to);
     }
 
     private CompletableFuture<Void> change(List<QuorumMember> from, List<QuorumMember> to) {
@@ -158,7 +141,7 @@ public final class QuorumMembership {
     }
 
     /**
-     * Makes one change that {@link VoterPlan} has chosen. Fails without effect if the members have changed in between. If the change removes the
+     * Makes one change that {@link #plan} has chosen. Fails without effect if the members have changed in between. If the change removes the
      * leader as a voter, this only transfers leadership, and the new leader makes the change.
      */
     public CompletableFuture<Void> step(List<QuorumMember> from, List<QuorumMember> to) {

@@ -7,6 +7,8 @@ import io.millrace.metadata.local.ClusterFile;
 import io.millrace.metadata.local.DirectoryLock;
 import io.millrace.metadata.local.DurableFiles;
 import io.millrace.metadata.local.NodeIdentity;
+import io.millrace.metadata.ratis.observer.ObserverLog;
+import io.millrace.metadata.ratis.state.AppliedState;
 import io.millrace.metadata.ratis.state.QuorumEntryCodec;
 import io.millrace.metadata.ratis.state.QuorumLogState;
 import io.millrace.metadata.ratis.state.QuorumMember;
@@ -16,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -49,7 +53,7 @@ public record QuorumRecovery(Path metaDirectory, NodeIdentity identity, ClusterI
             throw new IOException(metaDirectory + " does not have the metadata of a cluster");
         }
         NodeIdentity identity = NodeIdentity.readOrCreate(metaDirectory, OptionalInt.empty());
-        ClusterImage image = read(group(metaDirectory, identity.clusterId())).image();
+        ClusterImage image = read(metaDirectory, identity.clusterId()).image();
         if (!image.brokers().containsKey(identity.brokerId())
                 || !image.members().containsKey(identity.brokerId())) {
             throw new IOException("Broker " + identity.brokerId()
@@ -107,8 +111,8 @@ public record QuorumRecovery(Path metaDirectory, NodeIdentity identity, ClusterI
     }
 
     /** Ratis would retry for seconds, and log many stack traces. */
-    private static void requireStopped(Path group) throws IOException {
-        Path lock = group.resolve(QuorumLogRecovery.LOCK);
+    private static void requireStopped(Path directory) throws IOException {
+        Path lock = directory.resolve(QuorumLogRecovery.LOCK);
         if (!Files.exists(lock)) {
             return;
         }
@@ -119,7 +123,18 @@ public record QuorumRecovery(Path metaDirectory, NodeIdentity identity, ClusterI
         }
     }
 
-    private static QuorumLogState read(Path group) throws IOException {
+    /** A broker that has been both voter and observer has two logs. As in an election, the later term counts, and then the longer log. */
+    private static AppliedState read(Path metaDirectory, Uuid cluster) throws IOException {
+        requireStopped(RatisProperties.storage(metaDirectory));
+        AppliedState observed = ObserverLog.read(RatisProperties.observer(metaDirectory));
+        Path group = group(metaDirectory, cluster);
+        AppliedState replicated = Files.isDirectory(group) ? read(group) : AppliedState.NONE;
+        return Collections.max(
+                List.of(replicated, observed),
+                Comparator.comparingLong(AppliedState::term).thenComparingLong(AppliedState::index));
+    }
+
+    private static AppliedState read(Path group) throws IOException {
         requireStopped(group);
         try (RaftStorage storage = RaftStorage.newBuilder()
                 .setDirectory(group.toFile())
@@ -137,19 +152,21 @@ public record QuorumRecovery(Path metaDirectory, NodeIdentity identity, ClusterI
                     replay.apply(entry);
                 }
             }
-            return replay.state;
+            return new AppliedState(replay.state, replay.lastTerm, replay.lastIndex);
         }
     }
 
     /** Applies the entries after the newest snapshot. */
     private static final class Replay {
         private QuorumLogState state = QuorumLogState.of(ClusterImage.EMPTY);
+        private long lastTerm;
         private long lastIndex = -1;
 
         Replay(SnapshotFiles snapshots) throws IOException {
             var newest = snapshots.refresh();
             if (newest.isPresent()) {
                 state = SnapshotFiles.read(newest.get().getFile().getPath());
+                lastTerm = newest.get().getTerm();
                 lastIndex = newest.get().getIndex();
             }
         }
@@ -159,6 +176,7 @@ public record QuorumRecovery(Path metaDirectory, NodeIdentity identity, ClusterI
                 byte[] bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
                 state = state.apply(QuorumEntryCodec.decode(bytes), entry.getTerm())
                         .after();
+                lastTerm = entry.getTerm();
                 lastIndex = entry.getIndex();
             }
         }

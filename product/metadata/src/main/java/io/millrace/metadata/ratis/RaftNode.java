@@ -1,15 +1,20 @@
 package io.millrace.metadata.ratis;
 
-import io.millrace.metadata.controller.QuorumState;
-import io.millrace.metadata.ratis.peer.HandshakeRejection;
+import io.millrace.metadata.ratis.listener.ListenerSupport;
+import io.millrace.metadata.ratis.observer.CommittedEntry;
+import io.millrace.metadata.ratis.observer.MetadataFeed;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
 import io.millrace.metadata.ratis.peer.PeerPosition;
-import io.millrace.metadata.ratis.state.QuorumLogState;
+import io.millrace.metadata.ratis.state.AppliedState;
+import io.millrace.metadata.ratis.state.AppliedStateListener;
 import io.millrace.metadata.ratis.state.QuorumMember;
+import io.millrace.metadata.ratis.state.QuorumView;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,273 +22,206 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.Uuid;
-import org.apache.ratis.client.impl.ClientProtoUtils;
-import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The Ratis server of this broker, with its state machine and network. Thread-safe. */
-final class RaftNode implements Closeable {
+/** One run of the Ratis server on this broker, with its state machine. Thread-safe. */
+final class RaftNode implements MetadataFeed.Source, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
+    private static final Duration CLOSE_WAIT = Duration.ofSeconds(30);
+    private static final Duration CLOSE_CHECK = Duration.ofMillis(10);
 
     private final RaftPeerId self;
-    private final RaftGroupId group;
-    private final Duration timeout;
-    private final PeerNetwork network;
+    private final RatisSettings.Timing timing;
     private final PeerRequestGate peerRequests = new PeerRequestGate();
     private final MetadataStateMachine machine;
     private final LogAppenders appenders = new LogAppenders();
+    private final ListenerSupport listeners;
     private final RaftServer server;
-    private volatile ControllerRequestHandler controller =
-            request -> CompletableFuture.failedFuture(new IOException("This broker is still starting"));
+    private final RaftServer.Division division;
+    private final RaftRequests requests;
+
+    /** Owned by the thread that calls {@link #tick}. */
+    private long healthyAtNanos = System.nanoTime();
 
     /**
      * Opens the files of the group. If there are none, the broker waits until the group adds it as a member.
      *
-     * @param listener receives the state on disk before the constructor returns
+     * @param listener receives the state on disk during {@link #start}
      */
-    RaftNode(RatisSettings settings, MetadataStateMachine.Listener listener, DurableFileNames.Flusher flusher)
+    RaftNode(
+            RatisSettings settings,
+            PeerNetwork network,
+            ListenerSupport listeners,
+            AppliedStateListener listener,
+            DurableFileNames.Flusher flusher)
             throws IOException {
         self = RaftPeerId.valueOf(settings.self());
-        group = group(settings.identity().clusterId());
-        timeout = settings.timing().call();
-        DurableFileNames names = new DurableFileNames(
-                RatisProperties.group(
-                        settings.metaDirectory(), settings.identity().clusterId()),
-                flusher);
+        timing = settings.timing();
+        this.listeners = listeners;
+        Uuid cluster = settings.identity().clusterId();
+        DurableFileNames names =
+                new DurableFileNames(RatisProperties.group(settings.metaDirectory(), cluster), flusher);
         machine = new MetadataStateMachine(listener, names, this::membersChanged);
-        network = new PeerNetwork(
-                settings.peers(),
-                new ConfirmedPositions(this, listener),
-                new PeerRequestHandler(
-                        peerRequests,
-                        () -> this.server(),
-                        names,
-                        new ListenerVotes(settings.metaDirectory()),
-                        request -> controller.handle(request)));
-        PeerRpcFactory.Dependencies dependencies =
-                new PeerRpcFactory.Dependencies(network, timeout, appenders, names, this::configurationSet);
+        PeerRpcFactory.Dependencies dependencies = new PeerRpcFactory.Dependencies(
+                network, timing.call(), appenders, names, listeners, this::configurationSet);
         server = RaftServer.newBuilder()
                 .setServerId(self)
-                .setGroup(RaftGroup.valueOf(group, asListener(settings)))
+                .setGroup(RaftGroup.valueOf(
+                        group(cluster), listeners.initialPeers(settings.self(), settings.advertised())))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(machine)
                 .setProperties(RatisProperties.of(settings))
                 .setParameters(dependencies.parameters())
                 .build();
+        division = server.getDivision(group(cluster));
+        requests = new RaftRequests(division, names, listeners);
     }
 
     static RaftGroupId group(Uuid cluster) {
         return RaftGroupId.valueOf(new UUID(cluster.getMostSignificantBits(), cluster.getLeastSignificantBits()));
     }
 
-    /**
-     * Configuration of a new peer before it is a member. Without the role of a listener it would not start until a leader marks it as caught up,
-     * which Ratis 3.3.0 never does for listeners.
-     */
-    private static RaftPeer asListener(RatisSettings settings) {
-        return QuorumMembership.raftPeer(
-                new QuorumMember(settings.self(), settings.advertised(), QuorumMember.Role.LISTENER));
-    }
-
     void start() throws IOException {
         server.start();
-        PeerRole.completeStart(division());
+        listeners.started(division);
     }
 
-    private RaftServer server() {
+    RaftServer server() {
         return server;
     }
 
-    QuorumLogState state() {
-        return machine.state();
+    RaftServer.Division division() {
+        return division;
     }
 
-    RaftServer.Division division() throws IOException {
-        return server.getDivision(group);
+    /** Handles a request of another peer. */
+    CompletableFuture<byte[]> handle(PeerRequestType type, byte[] body) throws IOException {
+        peerRequests.enter();
+        try {
+            if (!isAlive()) {
+                throw new IOException("Ratis has shut down on peer " + self);
+            }
+            return requests.handle(type, body);
+        } finally {
+            peerRequests.leave();
+        }
     }
 
     /** False if Ratis has shut down. */
     boolean isAlive() {
-        try {
-            return division().getInfo().isAlive();
-        } catch (IOException e) {
-            return false;
-        }
+        return division.getInfo().isAlive();
     }
 
     boolean isLeader() {
-        try {
-            return division().getInfo().isLeaderReady();
-        } catch (IOException e) {
-            return false;
-        }
+        return division.getInfo().isLeaderReady();
+    }
+
+    /** Whether the newest configuration in this peer's log makes it a voter. */
+    boolean isVoter() {
+        return division.getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
+                .anyMatch(peer -> peer.getId().equals(self));
+    }
+
+    /** See {@link ListenerSupport#isFormerListener}. */
+    boolean isFormerListener() {
+        return listeners.isFormerListener(division);
     }
 
     OptionalLong leaderTerm() {
-        try {
-            DivisionInfo info = division().getInfo();
-            long term = info.getCurrentTerm();
-            return info.isLeaderReady() && info.getCurrentTerm() == term ? OptionalLong.of(term) : OptionalLong.empty();
-        } catch (IOException e) {
-            return OptionalLong.empty();
-        }
+        DivisionInfo info = division.getInfo();
+        long term = info.getCurrentTerm();
+        return info.isLeaderReady() && info.getCurrentTerm() == term ? OptionalLong.of(term) : OptionalLong.empty();
     }
 
-    Optional<RaftPeerId> leader() {
-        try {
-            @Nullable RaftPeerId leader = division().getInfo().getLeaderId();
-            return Optional.ofNullable(leader);
-        } catch (IOException e) {
-            return Optional.empty();
-        }
+    Optional<String> leader() {
+        @Nullable RaftPeerId leader = division.getInfo().getLeaderId();
+        return Optional.ofNullable(leader).map(RaftPeerId::toString);
     }
 
-    RaftConfiguration configuration() throws IOException {
-        return division().getRaftConf();
+    @Override
+    public QuorumView view() {
+        RaftConfiguration configuration = division.getRaftConf();
+        List<QuorumMember> members = new ArrayList<>();
+        add(members, configuration.getCurrentPeers(RaftPeerRole.FOLLOWER), QuorumMember.Role.VOTER);
+        add(members, configuration.getCurrentPeers(RaftPeerRole.LISTENER), QuorumMember.Role.LISTENER);
+        return new QuorumView(leader(), division.getInfo().getCurrentTerm(), members, isJoint(configuration));
     }
 
-    /** Position of the end of this peer's storage. */
-    PeerPosition position() throws IOException {
-        RaftServer.Division division = division();
+    private static boolean isJoint(RaftConfiguration configuration) {
+        return !configuration.getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty();
+    }
+
+    private static void add(List<QuorumMember> members, Collection<RaftPeer> peers, QuorumMember.Role role) {
+        peers.stream()
+                .map(peer -> new QuorumMember(peer.getId().toString(), peer.getAddress(), role))
+                .sorted(Comparator.comparing(QuorumMember::peer))
+                .forEach(members::add);
+    }
+
+    @Override
+    public boolean needsRaftOn(String peer) {
+        RaftConfiguration configuration = division.getRaftConf();
+        return !isLeader()
+                || configuration.getLogEntryIndex() > committedIndex()
+                || PeerIds.of(configuration).contains(peer)
+                || appenders.sendsTo(peer);
+    }
+
+    @Override
+    public AppliedState applied() {
+        return machine.applied();
+    }
+
+    @Override
+    public Optional<CommittedEntry> entry(long index) throws IOException {
+        @Nullable
+        LogEntryProto entry =
+                index > machine.loadedIndex() ? division.getRaftLog().get(index) : null;
+        return Optional.ofNullable(entry)
+                .map(found -> new CommittedEntry(
+                        found.getTerm(),
+                        found.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
+    }
+
+    long committedIndex() {
+        return division.getRaftLog().getLastCommittedIndex();
+    }
+
+    /** Position of the end of the files of Ratis. */
+    PeerPosition position() {
         RaftLog log = division.getRaftLog();
-        long index = Math.max(log.getFlushIndex(), log.getSnapshotIndex());
-        return new PeerPosition(division.getInfo().getCurrentTerm(), index);
+        return new PeerPosition(
+                division.getInfo().getCurrentTerm(), Math.max(log.getFlushIndex(), log.getSnapshotIndex()));
     }
 
-    /** Sends an entry to the leader. The future completes when it is ordered. If the future fails, it may have been ordered anyway. */
-    CompletableFuture<Void> submit(ByteBuffer entry, ClientId client, long call) {
-        return sendToLeader(LeaderRequest.submit(
-                timeout,
-                leader -> RaftClientRequest.newBuilder()
-                        .setClientId(client)
-                        .setServerId(leader)
-                        .setGroupId(group)
-                        .setCallId(call)
-                        .setType(RaftClientRequest.writeRequestType())
-                        .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)))
-                        .build()));
-    }
-
-    /** The future fails if there is no leader, or the leader cannot be reached or rejects the request. */
-    <R extends RaftClientRequest> CompletableFuture<Void> sendToLeader(LeaderRequest<R> request) {
-        Optional<RaftPeerId> leader = leader();
-        if (leader.isEmpty()) {
-            return noLeader();
-        }
-        R created = request.create().apply(leader.get());
-        CompletableFuture<RaftClientReply> reply = leader.get().equals(self)
-                ? handleLocally(request.handler(), created)
-                        .orTimeout(request.timeout().toMillis(), TimeUnit.MILLISECONDS)
-                : network.call(
-                                leader.get().toString(),
-                                request.type().code(),
-                                request.encoder().apply(created),
-                                request.timeout())
-                        .thenCompose(RaftNode::decodeReply);
-        return reply.thenCompose(RaftNode::requireSuccess);
-    }
-
-    void setControllerRequestHandler(ControllerRequestHandler handler) {
-        controller = handler;
-    }
-
-    /** See {@link RatisMetadataLog#sendToController}. */
-    CompletableFuture<byte[]> sendToController(byte[] request) {
-        Optional<RaftPeerId> leader = leader();
-        if (leader.isEmpty()) {
-            return noLeader();
-        }
-        return leader.get().equals(self)
-                ? controller.handle(request)
-                : network.call(leader.get().toString(), PeerRequestType.CONTROLLER.code(), request, timeout);
-    }
-
-    private static <T> CompletableFuture<T> noLeader() {
-        return CompletableFuture.failedFuture(new IOException("The metadata quorum has no leader"));
-    }
-
-    private <R> CompletableFuture<RaftClientReply> handleLocally(LeaderRequest.LocalHandler<R> handler, R request) {
-        try {
-            return handler.handle(server, request);
-        } catch (IOException | RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    private static CompletableFuture<RaftClientReply> decodeReply(byte[] bytes) {
-        try {
-            return CompletableFuture.completedFuture(
-                    ClientProtoUtils.toRaftClientReply(RaftClientReplyProto.parseFrom(bytes)));
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    private static CompletableFuture<Void> requireSuccess(RaftClientReply reply) {
-        if (reply.isSuccess()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        @Nullable Exception failure = reply.getException();
-        return CompletableFuture.failedFuture(
-                failure != null ? failure : new IOException("Peer " + reply.getServerId() + " rejected the request"));
-    }
-
-    OptionalLong refusedSince(String peer) {
-        return network.refusedSince(peer);
-    }
-
-    boolean isConnected(String peer) {
-        return peer.equals(self.toString()) || network.isConnected(peer);
-    }
-
-    void updateAddress(String peer, String address) {
-        if (!peer.equals(self.toString())) {
-            network.updateAddress(peer, address);
-        }
-    }
-
-    RaftGroupId groupId() {
-        return group;
-    }
-
-    /** Called when a configuration takes effect, which is before it is committed. The first call comes before the group exists. */
+    /** Called when a configuration takes effect, which is before it is committed. The first calls come before the group exists. */
     private void configurationSet() {
-        if (machine.getLifeCycleState() == LifeCycle.State.NEW) {
-            return;
-        }
-        try {
-            PeerRole.update(division());
-        } catch (IOException e) {
-            LOG.debug("The Raft group is closed", e);
+        if (machine.getLifeCycleState() != LifeCycle.State.NEW) {
+            listeners.configurationSet(division);
         }
     }
 
     /** Called when a change of the members is committed. */
     private void membersChanged() {
-        try {
-            appenders.markMembersCaughtUp(PeerIds.of(configuration()));
-        } catch (IOException e) {
-            LOG.debug("The Raft group is closed", e);
-        }
+        appenders.running().forEach(listeners::markIfMember);
     }
 
     /** On the leader, tells the followers the new commit index. */
@@ -294,41 +232,62 @@ final class RaftNode implements Closeable {
     }
 
     /** On the leader, the last committed entry that each member has confirmed. */
-    Map<String, PeerPosition> confirmedPositions() throws IOException {
-        RaftServer.Division division = division();
+    Map<String, PeerPosition> confirmedPositions() {
         long term = division.getInfo().getCurrentTerm();
-        long committed = division.getRaftLog().getLastCommittedIndex();
-        Map<String, PeerPosition> confirmed = new TreeMap<>();
-        PeerIds.of(division.getRaftConf()).forEach(peer -> confirmed.put(peer, PeerPosition.NONE));
+        long committed = committedIndex();
         Map<String, PeerPosition> followers = appenders.confirmedPositions(term, committed);
-        confirmed.replaceAll((peer, none) -> followers.getOrDefault(peer, none));
-        long flushed = division.getRaftLog().getFlushIndex();
-        confirmed.put(self.toString(), new PeerPosition(term, Math.min(committed, flushed)));
+        Map<String, PeerPosition> confirmed = new TreeMap<>();
+        PeerIds.of(division.getRaftConf())
+                .forEach(peer -> confirmed.put(peer, followers.getOrDefault(peer, PeerPosition.NONE)));
+        confirmed.put(
+                self.toString(),
+                new PeerPosition(term, Math.min(committed, division.getRaftLog().getFlushIndex())));
         return confirmed;
     }
 
-    /** See {@link QuorumMembership#quorum}. */
-    QuorumState quorum(List<QuorumMember> members) throws IOException {
-        RaftServer.Division division = division();
-        Map<String, PeerPosition> positions = isLeader() ? confirmedPositions() : Map.of(self.toString(), position());
-        return new QuorumState(
-                leader().map(peer -> RatisSettings.brokerId(peer.toString())).orElse(QuorumState.NO_LEADER),
-                division.getInfo().getCurrentTerm(),
-                division.getRaftLog().getLastCommittedIndex(),
-                members.stream().map(member -> state(member, positions)).toList());
+    /** See {@link LogAppenders#silentMs}. */
+    long silentMs(String peer) {
+        return appenders.silentMs(peer);
     }
 
-    private QuorumState.Member state(QuorumMember member, Map<String, PeerPosition> positions) {
-        String peer = member.peer();
-        return new QuorumState.Member(
-                RatisSettings.brokerId(peer),
-                RatisSettings.directoryId(peer),
-                member.isVoter(),
-                positions.getOrDefault(peer, PeerPosition.NONE).index(),
-                peer.equals(self.toString()) ? 0 : appenders.silentMs(peer));
+    /**
+     * Ends a leadership in which a peer can never catch up. Ratis ignores the newer term of a peer that it is adding, and treats a voter as such a
+     * peer once its appender was restarted. It also stops sending to that voter when an addition fails. A new leader starts without both.
+     */
+    void tick(long nowNanos) {
+        if (!isLeader() || reachesAllPeers()) {
+            healthyAtNanos = nowNanos;
+        } else if (nowNanos - healthyAtNanos > timing.electionMin().toNanos()) {
+            healthyAtNanos = nowNanos;
+            LOG.info(
+                    "This broker gives up the controller role, because a peer has a newer term or receives no entries");
+            stepDown();
+        }
     }
 
-    /** Writes a snapshot of the committed entries, and closes the files and connections. */
+    private boolean reachesAllPeers() {
+        return appenders.highestFollowerTerm() <= division.getInfo().getCurrentTerm()
+                && division.getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
+                        .allMatch(voter -> voter.getId().equals(self)
+                                || appenders.sendsTo(voter.getId().toString()));
+    }
+
+    /** If it fails, a later {@link #tick} tries again. */
+    private void stepDown() {
+        try {
+            var _ = server.transferLeadershipAsync(new TransferLeadershipRequest(
+                    ClientId.randomId(),
+                    self,
+                    division.getGroup().getGroupId(),
+                    0,
+                    null,
+                    timing.call().toMillis()));
+        } catch (IOException e) {
+            LOG.debug("Cannot give up the leadership of the metadata quorum", e);
+        }
+    }
+
+    /** Writes a snapshot of the committed entries, and closes the files. */
     @Override
     public void close() {
         if (!peerRequests.close(Duration.ofSeconds(2)).join()) {
@@ -339,31 +298,10 @@ final class RaftNode implements Closeable {
         } catch (IOException e) {
             LOG.warn("Cannot close the server of the metadata quorum cleanly", e);
         }
-        network.close();
-    }
-
-    /** Rejects peers whose storage lacks entries they have confirmed, according to the replicated state. */
-    private record ConfirmedPositions(RaftNode node, MetadataStateMachine.Listener listener)
-            implements PeerNetwork.PositionCheck {
-        @Override
-        public PeerPosition own() {
-            try {
-                return node.position();
-            } catch (IOException e) {
-                return PeerPosition.NONE;
-            }
-        }
-
-        @Override
-        public PeerPosition confirmed(String peer) {
-            return node.state().positions().getOrDefault(peer, PeerPosition.NONE);
-        }
-
-        @Override
-        public void rejectedBy(String peer, HandshakeRejection rejection) {
-            if (rejection.kind() == HandshakeRejection.Kind.OUTDATED) {
-                listener.failed(new IOException(rejection.message()));
-            }
+        // Ratis does not wait if it is shutting down by itself
+        long deadline = System.nanoTime() + CLOSE_WAIT.toNanos();
+        while (division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(CLOSE_CHECK.toNanos());
         }
     }
 }

@@ -6,15 +6,17 @@ import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImagePublisher;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.MetadataLog.ImageListener;
 import io.millrace.metadata.codec.CommandCodec;
 import io.millrace.metadata.local.DurableFiles;
+import io.millrace.metadata.ratis.state.AppliedState;
+import io.millrace.metadata.ratis.state.AppliedStateListener;
 import io.millrace.metadata.ratis.state.QuorumEntry;
-import io.millrace.metadata.ratis.state.QuorumLogState;
 import io.millrace.metadata.ratis.state.QuorumLogState.Outcome;
-import io.millrace.metadata.ratis.state.QuorumLogState.Step;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
+import java.nio.channels.FileChannel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -25,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metadata log of a cluster member. Commands go to the leader of the Raft group. Each broker applies the same entries in the same order, on a
- * thread of Ratis, which also notifies listeners and completes futures.
+ * The metadata log of a cluster member. Commands go to the leader of the Raft group. Each broker applies the same entries in the same order: a voter
+ * on a thread of Ratis, an observer on the thread that fetches them. That thread also notifies listeners and completes futures.
  *
  * <p>After startup the image is that of the last snapshot until the group has a leader. {@link #latest} waits for the current one.
  */
@@ -39,25 +41,27 @@ public final class RatisMetadataLog implements MetadataLog {
     private final ScheduledThreadPoolExecutor timer;
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final AtomicBoolean closed = new AtomicBoolean();
-    private volatile boolean isShuttingDown;
-    private final RaftNode node;
+    private final FileChannel lock;
+    private final NewestState newest = new NewestState();
+    private final QuorumPeer node;
     private final PendingCommands pending;
     private final HeartbeatEntries heartbeats;
     private final QuorumMembership membership;
 
-    private RatisMetadataLog(RatisSettings settings, DurableFileNames.Flusher flusher) throws IOException {
+    private RatisMetadataLog(RatisSettings settings, FileChannel lock, DurableFileNames.Flusher flusher) {
         this.settings = settings;
+        this.lock = lock;
         timer = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().name("metadata-raft-timer").daemon().factory());
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        node = new RaftNode(settings, new StateListener(), flusher);
+        node = new QuorumPeer(settings, () -> newest.applied, newest, flusher);
         pending = new PendingCommands(settings, node::submit, timer);
         heartbeats = new HeartbeatEntries(node, settings.timing().heartbeat());
         membership = new QuorumMembership(node, settings);
     }
 
     /**
-     * Opens the broker's files of the Raft group. A new broker has none, and waits until the group adds it as a member.
+     * Opens the broker's files of the metadata quorum. A new broker has none, and waits until the leader calls it.
      *
      * @throws IOException if the files cannot be read or written, are damaged, or are in use by another process
      */
@@ -66,11 +70,8 @@ public final class RatisMetadataLog implements MetadataLog {
     }
 
     static RatisMetadataLog open(RatisSettings settings, DurableFileNames.Flusher flusher) throws IOException {
-        Path group = RatisProperties.group(
-                settings.metaDirectory(), settings.identity().clusterId());
-        QuorumLogRecovery.run(settings.metaDirectory(), group, flusher);
-        SnapshotFiles.requireSupportedFeatureLevel(RatisProperties.snapshots(group));
-        RatisMetadataLog log = new RatisMetadataLog(settings, flusher);
+        RatisMetadataLog log =
+                new RatisMetadataLog(settings, QuorumLogRecovery.lock(settings.metaDirectory()), flusher);
         try {
             log.node.start();
         } catch (IOException | RuntimeException e) {
@@ -147,7 +148,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
     /** Announces that the broker is shutting down. If others are as well, Ratis may stop before {@link #close}, which is no failure then. */
     public void prepareShutdown() {
-        isShuttingDown = true;
+        node.role().prepareShutdown();
     }
 
     /** Returns when the files are closed. Pending commands may or may not be applied. */
@@ -155,8 +156,17 @@ public final class RatisMetadataLog implements MetadataLog {
     public void close() {
         if (closed.compareAndSet(false, true)) {
             pending.close(new KafkaStorageException("The metadata log is closed"));
-            timer.shutdown();
-            node.close();
+            stop();
+        }
+    }
+
+    private void stop() {
+        timer.shutdown();
+        node.close();
+        try {
+            lock.close();
+        } catch (IOException e) {
+            LOG.warn("Cannot unlock the metadata in {}", settings.metaDirectory(), e);
         }
     }
 
@@ -164,9 +174,7 @@ public final class RatisMetadataLog implements MetadataLog {
         try {
             pending.expire();
             heartbeats.tick(System.nanoTime());
-            if (!node.isAlive() && !isShuttingDown) {
-                fail(new IOException("Ratis has shut down. The broker's log has the reason"));
-            }
+            node.tick(System.nanoTime());
         } catch (RuntimeException e) {
             LOG.error("A periodic task of the metadata log has failed", e);
         }
@@ -183,32 +191,45 @@ public final class RatisMetadataLog implements MetadataLog {
         LOG.debug("Stack trace of the failure", cause);
         pending.close(new KafkaStorageException("The metadata log has failed: " + cause, cause));
         // on another thread: threads of Ratis report failures, and closing waits for them
-        Thread.ofPlatform().name("metadata-raft-stop").daemon().start(() -> {
-            timer.shutdown();
-            node.close();
-        });
+        Thread.ofPlatform().name("metadata-raft-stop").daemon().start(this::stop);
     }
 
-    /** Publishes new images, and completes the commands of this broker. */
-    private final class StateListener implements MetadataStateMachine.Listener {
+    /** Publishes new images, and completes the commands of this broker. If Ratis and the observer both deliver an entry, the first counts. */
+    private final class NewestState implements AppliedStateListener {
+        private volatile AppliedState applied = AppliedState.NONE;
+
         @Override
-        public void applied(QuorumEntry entry, Step step) {
-            if (step.outcome() instanceof Outcome.Completed completed
-                    && completed.applied().image().version()
-                            != publisher.image().version()) {
-                publisher.publish(
-                        completed.applied().image(), completed.applied().delta());
-            }
-            if (entry instanceof QuorumEntry.Submission submission) {
-                pending.applied(submission, step.outcome());
+        public void applied(AppliedState after, QuorumEntry entry, Outcome outcome) {
+            synchronized (this) {
+                if (after.index() > applied.index()) {
+                    applied = after;
+                    if (outcome instanceof Outcome.Completed completed && isNew(after.image())) {
+                        publisher.publish(after.image(), completed.applied().delta());
+                    }
+                    if (entry instanceof QuorumEntry.Submission submission) {
+                        pending.applied(submission, outcome);
+                    }
+                }
             }
             node.announceCommit();
         }
 
         @Override
-        public void loaded(QuorumLogState before, QuorumLogState after) {
-            publisher.publish(after.image(), ImageDelta.between(before.image(), after.image()));
-            pending.snapshotLoaded(after);
+        public void reached(AppliedState after) {
+            synchronized (this) {
+                if (after.index() > applied.index()) {
+                    applied = after;
+                    if (isNew(after.image())) {
+                        publisher.publish(after.image(), ImageDelta.between(publisher.image(), after.image()));
+                    }
+                    pending.snapshotLoaded(after.state());
+                }
+            }
+            node.announceCommit();
+        }
+
+        private boolean isNew(ClusterImage image) {
+            return image.version() != publisher.image().version();
         }
 
         @Override
@@ -218,7 +239,7 @@ public final class RatisMetadataLog implements MetadataLog {
     }
 
     /** For tests. */
-    RaftNode node() {
+    QuorumPeer node() {
         return node;
     }
 }

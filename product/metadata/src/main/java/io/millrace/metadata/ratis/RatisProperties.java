@@ -46,6 +46,11 @@ final class RatisProperties {
         return storage(metaDirectory).resolve(RaftNode.group(cluster).getUuid().toString());
     }
 
+    /** Directory of an observer's files. It is among those of Ratis, so that they are deleted or replaced together. */
+    static Path observer(Path metaDirectory) {
+        return storage(metaDirectory).resolve("observer");
+    }
+
     /** Directory of the state machine in that of its group. The name is given by Ratis. */
     static Path snapshots(Path group) {
         return group.resolve("sm");

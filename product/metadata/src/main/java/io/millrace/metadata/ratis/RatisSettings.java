@@ -2,6 +2,7 @@ package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.ratis.peer.PeerSettings;
+import io.millrace.metadata.ratis.state.QuorumMember;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.kafka.common.Uuid;
@@ -29,12 +30,9 @@ public record RatisSettings(
         return peerId(identity.brokerId(), identity.directoryId());
     }
 
-    /**
-     * Id of a broker as a member of the group. It contains the id of the data directory, because a broker with a new directory does not have the
-     * entries that it confirmed before.
-     */
+    /** See {@link QuorumMember#peerId}. */
     public static String peerId(int brokerId, Uuid directoryId) {
-        return brokerId + "." + directoryId;
+        return QuorumMember.peerId(brokerId, directoryId);
     }
 
     static int brokerId(String peerId) {
@@ -73,6 +71,11 @@ public record RatisSettings(
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(30));
+
+        /** The longest time that an observer's fetch waits for entries. */
+        Duration fetchWait() {
+            return electionMin;
+        }
     }
 
     /**

@@ -6,11 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.CommandResult;
-import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
+import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.MetadataLog.Applied;
-import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.ratis.RatisSettings.Timing;
 import io.millrace.metadata.ratis.state.QuorumMember;
 import io.millrace.metadata.ratis.state.QuorumMember.Role;
@@ -21,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -64,10 +62,7 @@ class QuorumTest {
     @BeforeEach
     void createGroup() throws Exception {
         group = new TestQuorum(directory);
-        RatisMetadataLog first = group.create(0, ClusterImage.EMPTY);
-        for (MetadataCommand command : RandomCommands.newCluster()) {
-            apply(first, command);
-        }
+        group.createCluster(FeatureLevel.LATEST);
     }
 
     @AfterEach
@@ -83,8 +78,7 @@ class QuorumTest {
     }
 
     private long allocate(int broker) throws Exception {
-        Applied applied = apply(group.log(broker), new AllocateProducerIds(0, 1));
-        return ((CommandResult.ProducerIds) applied.result()).first();
+        return group.allocate(broker);
     }
 
     private List<Role> roles() throws Exception {
@@ -102,64 +96,9 @@ class QuorumTest {
         }
         assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(30);
         group.join(3);
-        assertThat(roles()).containsExactly(Role.VOTER, Role.VOTER, Role.VOTER, Role.LISTENER);
+        assertThat(roles()).containsExactly(Role.VOTER, Role.VOTER, Role.VOTER);
         assertThat(allocate(3)).isEqualTo(30);
         assertThat(group.awaitSameImage()).isEqualTo(group.log(3).image());
-    }
-
-    @Test
-    void demotesAVoterToAListenerAndPromotesItAgain() throws Exception {
-        group.join(1, 2);
-        int leader = group.leader();
-        int demoted = (leader + 1) % 3;
-        changeRole(demoted, Role.LISTENER);
-        assertThat(roles()).containsExactly(Role.VOTER, Role.VOTER, Role.LISTENER);
-        assertThat(allocate(demoted)).isZero();
-        assertThat(allocate(leader)).isEqualTo(1);
-        assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(2);
-        changeRole(demoted, Role.VOTER);
-        group.kill((leader + 2) % 3);
-        assertThat(allocate(demoted)).isEqualTo(2);
-    }
-
-    /** The isolated broker still considers itself a voter, and starts elections. */
-    @Test
-    void demotesAVoterWhileItIsIsolated() throws Exception {
-        group.join(1, 2);
-        int isolated = (group.leader() + 1) % 3;
-        group.isolate(isolated);
-        changeRole(isolated, Role.LISTENER);
-        await("an election of the isolated broker")
-                .until(() -> group.log(isolated).membership().leader().isEmpty());
-        group.heal();
-        assertThat(allocate(isolated)).isZero();
-        assertThat(group.log(isolated).failure()).isNotDone();
-        assertThat(group.awaitSameImage()).isEqualTo(group.log(isolated).image());
-    }
-
-    /** Ratis leaves it the role of a voter, and shuts it down when it starts an election in which it has no vote. */
-    @Test
-    void keepsADemotedVoterRunningWithoutALeader() throws Exception {
-        group.join(1, 2);
-        int demoted = (group.leader() + 1) % 3;
-        changeRole(demoted, Role.LISTENER);
-        assertThat(allocate(demoted)).isZero();
-        group.isolate(demoted);
-        await("several election timeouts without a failure")
-                .during(TestQuorum.FAST.electionMax().multipliedBy(4))
-                .failFast(() -> group.log(demoted).failure().isDone())
-                .until(() -> group.log(demoted).node().isAlive());
-        group.heal();
-        assertThat(allocate(demoted)).isEqualTo(1);
-    }
-
-    private void changeRole(int broker, Role role) throws Exception {
-        String peer = group.peer(broker);
-        QuorumMembership membership = group.log(group.leader()).membership();
-        List<QuorumMember> members = membership.members().stream()
-                .map(member -> member.peer().equals(peer) ? member.withRole(role) : member)
-                .toList();
-        group.change(members);
     }
 
     @Test
@@ -252,7 +191,7 @@ class QuorumTest {
         }
         group.log(leader).latest().get(60, TimeUnit.SECONDS);
         await("a snapshot instead of the first entries")
-                .until(() -> group.log(leader).node().division().getRaftLog().getStartIndex() > 400);
+                .until(() -> group.division(leader).getRaftLog().getStartIndex() > 400);
         group.restart(away);
         group.log(away).subscribe((before, after, delta) -> seen.add(after.version()));
         group.join(3);
@@ -271,6 +210,7 @@ class QuorumTest {
                 .toList();
         group.kill(empty);
         group.change(without);
+        apply(group.log(group.leader()), new UnregisterBroker(empty));
         group.replaceDirectory(empty);
         group.join(empty);
         assertThat(roles()).containsExactly(Role.VOTER, Role.VOTER, Role.VOTER);
@@ -286,13 +226,10 @@ class QuorumTest {
     }
 
     @Test
-    void replacesARemovedLeaderAndPromotesAListener() throws Exception {
+    void replacesARemovedLeaderAndPromotesAnObserver() throws Exception {
         group.join(1, 2, 3);
         int leaving = group.leader();
-        Set<String> before = Set.copyOf(group.log(leaving).membership().members().stream()
-                .map(QuorumMember::peer)
-                .toList());
-        assertThat(before).hasSize(4);
+
         RatisMetadataLog excluded = group.exclude(leaving);
         await().untilAsserted(() -> {
             group.reconcile();
@@ -322,7 +259,7 @@ class QuorumTest {
         int outdated = (group.leader() + 1) % 3;
         Path backup = directory.resolve("backup");
         TestQuorum.copy(group.metaDirectory(outdated), backup);
-        long backupEnd = group.log(outdated).node().division().getRaftLog().getNextIndex();
+        long backupEnd = group.division(outdated).getRaftLog().getNextIndex();
         for (int i = 0; i < 20; i++) {
             allocate(group.leader());
         }
@@ -339,7 +276,8 @@ class QuorumTest {
 
     /** The last entry that a broker knows another one to have confirmed. */
     private long confirmed(int broker, int of) {
-        var position = group.log(broker).node().state().positions().get(peer(of));
+        var position =
+                group.raft(broker).orElseThrow().applied().state().positions().get(peer(of));
         return position == null ? -1 : position.index();
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
-import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.TestSeed;
@@ -40,10 +40,7 @@ class RandomQuorumTest {
         long seed = TestSeed.next();
         Random random = new Random(seed);
         try (TestQuorum group = new TestQuorum(directory)) {
-            RatisMetadataLog first = group.create(0, ClusterImage.EMPTY);
-            for (MetadataCommand command : RandomCommands.newCluster()) {
-                TestQuorum.apply(first, command);
-            }
+            group.createCluster(FeatureLevel.LATEST);
             group.join(1, 2);
             long before = group.awaitSameImage().version();
             run(group, random);

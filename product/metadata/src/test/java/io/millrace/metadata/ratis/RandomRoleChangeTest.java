@@ -3,37 +3,36 @@ package io.millrace.metadata.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
-import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.TestSeed;
 import io.millrace.metadata.ratis.state.QuorumMember;
 import io.millrace.metadata.ratis.state.QuorumMember.Role;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Promotions and demotions, each interrupted by an election. {@code -Dchanges=N} runs more of them. */
+/** Promotions and demotions of listeners and of observers, each interrupted by an election and by kills. {@code -Dchanges=N} runs more of them. */
 @Timeout(300)
 class RandomRoleChangeTest {
     private static final int CHANGES = Integer.getInteger("changes", 3);
     private static final int BROKERS = 3;
 
-    @Test
-    void commitsAfterEachInterruptedChange(@TempDir Path directory) throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.ACCESS, FeatureLevel.SELF_REPAIR})
+    void commitsAfterEachInterruptedChange(int featureLevel, @TempDir Path directory) throws Exception {
         Random random = new Random(TestSeed.next());
         try (TestQuorum group = new TestQuorum(directory)) {
-            RatisMetadataLog first = group.create(0, ClusterImage.EMPTY);
-            for (MetadataCommand command : RandomCommands.newCluster()) {
-                TestQuorum.apply(first, command);
-            }
+            group.createCluster(featureLevel);
             group.join(1, 2);
             for (int i = 1; i <= CHANGES; i++) {
                 interruptChange(group, random);
@@ -47,7 +46,7 @@ class RandomRoleChangeTest {
         int leader = group.leader();
         QuorumMembership membership = group.log(leader).membership();
         List<QuorumMember> to =
-                withOtherRole(membership.members(), group.peer((leader + 1 + random.nextInt(BROKERS - 1)) % BROKERS));
+                withOtherRole(group, membership.members(), (leader + 1 + random.nextInt(BROKERS - 1)) % BROKERS);
         QuorumMembership last = group.log(random.nextInt(BROKERS)).membership();
 
         group.slowDown(Duration.ofMillis(20), TestQuorum.FAST);
@@ -72,11 +71,16 @@ class RandomRoleChangeTest {
         group.heal();
     }
 
-    private static List<QuorumMember> withOtherRole(List<QuorumMember> members, String peer) {
-        return members.stream()
-                .map(member -> member.peer().equals(peer)
-                        ? member.withRole(member.isVoter() ? Role.LISTENER : Role.VOTER)
-                        : member)
-                .toList();
+    private static List<QuorumMember> withOtherRole(TestQuorum group, List<QuorumMember> members, int broker)
+            throws IOException {
+        QuorumMember voter = group.member(broker, Role.VOTER);
+        List<QuorumMember> changed = new ArrayList<>(members);
+        changed.removeIf(member -> member.peer().equals(voter.peer()));
+        if (!members.contains(voter)) {
+            changed.add(voter);
+        } else if (!group.log(broker).node().hasObservers()) {
+            changed.add(voter.withRole(Role.LISTENER));
+        }
+        return changed;
     }
 }

@@ -1,14 +1,19 @@
 package io.millrace.metadata.ratis;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommandResult;
+import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.local.ClusterFile;
 import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.ratis.RatisSettings.Limits;
 import io.millrace.metadata.ratis.RatisSettings.Timing;
+import io.millrace.metadata.ratis.observer.LeftGroupFile;
 import io.millrace.metadata.ratis.peer.PeerSettings;
 import io.millrace.metadata.ratis.state.QuorumMember;
 import io.millrace.metadata.ratis.state.VoterPlan;
@@ -39,11 +44,13 @@ import java.util.stream.Stream;
 import javax.net.ServerSocketFactory;
 import javax.net.SocketFactory;
 import org.apache.kafka.common.Uuid;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.FileUtils;
 
 /** A metadata quorum of several brokers in this JVM, over loopback. Can kill brokers and partition their network. */
-final class TestQuorum implements AutoCloseable {
-    static final Timing FAST = new Timing(
+public final class TestQuorum implements AutoCloseable {
+    public static final Timing FAST = new Timing(
             Duration.ofMillis(250),
             Duration.ofMillis(500),
             Duration.ofMillis(50),
@@ -73,7 +80,7 @@ final class TestQuorum implements AutoCloseable {
     private volatile Duration delay = Duration.ZERO;
     private int copies;
 
-    TestQuorum(Path directory) {
+    public TestQuorum(Path directory) {
         this(directory, CLUSTER);
     }
 
@@ -82,7 +89,7 @@ final class TestQuorum implements AutoCloseable {
         this.cluster = cluster;
     }
 
-    RatisMetadataLog log(int broker) {
+    public RatisMetadataLog log(int broker) {
         RatisMetadataLog log = logs.get(broker);
         if (log == null) {
             throw new IllegalStateException("Broker " + broker + " is not running");
@@ -124,7 +131,7 @@ final class TestQuorum implements AutoCloseable {
     }
 
     /** Delays each frame from now on. The timing counts from the next start of each broker. */
-    void slowDown(Duration frameDelay, Timing newTiming) {
+    public void slowDown(Duration frameDelay, Timing newTiming) {
         delay = frameDelay;
         timing = newTiming;
     }
@@ -153,13 +160,85 @@ final class TestQuorum implements AutoCloseable {
         return start(broker);
     }
 
-    RatisMetadataLog start(int broker) throws IOException {
+    /** Creates a cluster at a feature level, with broker 0 as its only member. */
+    public RatisMetadataLog createCluster(int featureLevel) throws Exception {
+        RatisMetadataLog first = create(0, ClusterImage.EMPTY);
+        apply(first, new MetadataCommand.CreateCluster(cluster, featureLevel));
+        apply(first, RandomCommands.newCluster().getLast());
+        admit(0);
+        return first;
+    }
+
+    /** Makes a broker a member of the cluster, which need not be running. */
+    public void admit(int broker) throws Exception {
+        Applied applied = apply(log(leader()), admission(broker));
+        assertThat(applied.result()).isInstanceOf(CommandResult.Admitted.class);
+    }
+
+    MetadataCommand.AdmitBroker admission(int broker) throws IOException {
+        RatisSettings settings = settings(broker);
+        return new MetadataCommand.AdmitBroker(
+                broker, settings.identity().directoryId(), settings.advertised(), null, FeatureLevelRange.KNOWN);
+    }
+
+    /** Starts a new broker of a cluster with observers, and returns when it has caught up. */
+    RatisMetadataLog observe(int broker) throws Exception {
+        admit(broker);
+        RatisMetadataLog log = start(broker);
+        log.latest().get(60, TimeUnit.SECONDS);
+        return log;
+    }
+
+    /** Allocates a producer id through a broker, and returns it. A command that is lost or applied twice shows in the next id. */
+    long allocate(int broker) throws Exception {
+        Applied applied = apply(log(broker), new MetadataCommand.AllocateProducerIds(0, 1));
+        return ((CommandResult.ProducerIds) applied.result()).first();
+    }
+
+    void awaitWithoutRatis(int broker) {
+        Path left = RatisProperties.observer(metaDirectory(broker));
+        await("broker " + broker + " outside the group")
+                .until(() -> raft(broker).isEmpty() && LeftGroupFile.read(left).isPresent());
+    }
+
+    /** Empty while the broker runs without Ratis. */
+    Optional<RaftNode> raft(int broker) {
+        return log(broker).node().role().raft();
+    }
+
+    /** Starts a new broker with Ratis, as the first call of a leader does. */
+    public RaftServer.Division startRaft(int broker) throws IOException {
+        return start(broker)
+                .node()
+                .role()
+                .raftFor(PeerRequestType.APPEND_ENTRIES)
+                .division();
+    }
+
+    public RaftPeer raftPeer(int broker) throws IOException {
+        return QuorumMembership.raftPeer(member(broker, QuorumMember.Role.VOTER));
+    }
+
+    RaftServer.Division division(int broker) {
+        return raft(broker).orElseThrow().division();
+    }
+
+    /** Makes these brokers the voters, and leaves no listeners. */
+    void changeVoters(int... brokers) throws IOException {
+        List<QuorumMember> voters = new ArrayList<>();
+        for (int broker : brokers) {
+            voters.add(member(broker, QuorumMember.Role.VOTER));
+        }
+        change(voters);
+    }
+
+    public RatisMetadataLog start(int broker) throws IOException {
         RatisMetadataLog log = RatisMetadataLog.open(settings(broker));
         logs.put(broker, log);
         return log;
     }
 
-    QuorumMember member(int broker, QuorumMember.Role role) throws IOException {
+    public QuorumMember member(int broker, QuorumMember.Role role) throws IOException {
         RatisSettings settings = settings(broker);
         return new QuorumMember(settings.self(), settings.advertised(), role);
     }
@@ -169,10 +248,15 @@ final class TestQuorum implements AutoCloseable {
         return new VoterPlan.Candidate(settings.self(), settings.advertised(), "", Availability.REACHABLE, true);
     }
 
-    /** Starts brokers and adds them to the group. */
+    /** Starts brokers, and makes them voters as far as the plan needs them. */
     void join(int... brokers) throws Exception {
         for (int broker : brokers) {
-            start(broker);
+            if (log(leader()).node().hasObservers()) {
+                observe(broker);
+            } else {
+                admit(broker);
+                start(broker);
+            }
         }
         reconcile();
     }
@@ -193,7 +277,7 @@ final class TestQuorum implements AutoCloseable {
                 .pollDelay(Duration.ZERO)
                 .until(() -> {
                     List<QuorumMember> members = membership.members();
-                    Optional<List<QuorumMember>> next = VoterPlan.next(members, candidates);
+                    Optional<List<QuorumMember>> next = membership.plan(members, candidates);
                     if (next.isPresent()) {
                         membership
                                 .step(members, next.get())
@@ -205,7 +289,7 @@ final class TestQuorum implements AutoCloseable {
     }
 
     /** Replaces the members. Repeats the change if an election interrupts it. */
-    void change(List<QuorumMember> to) {
+    public void change(List<QuorumMember> to) {
         await("the members " + to).pollDelay(Duration.ZERO).until(() -> {
             QuorumMembership membership = log(leader()).membership();
             List<QuorumMember> members = membership.members();
@@ -218,7 +302,7 @@ final class TestQuorum implements AutoCloseable {
     }
 
     /** Waits for a leader. */
-    int leader() {
+    public int leader() {
         return await("a leader").until(this::findLeader, Optional::isPresent).orElseThrow();
     }
 
@@ -229,7 +313,7 @@ final class TestQuorum implements AutoCloseable {
                 .findFirst();
     }
 
-    static Applied apply(RatisMetadataLog log, MetadataCommand command) throws Exception {
+    public static Applied apply(RatisMetadataLog log, MetadataCommand command) throws Exception {
         return log.submit(command).get(60, TimeUnit.SECONDS);
     }
 
@@ -237,7 +321,7 @@ final class TestQuorum implements AutoCloseable {
         return settings(broker).self();
     }
 
-    void isolate(int broker) throws IOException {
+    public void isolate(int broker) throws IOException {
         blocked.add(peer(broker));
     }
 
@@ -246,7 +330,7 @@ final class TestQuorum implements AutoCloseable {
         blocked.add(peer(from) + ">" + peer(to));
     }
 
-    void heal() {
+    public void heal() {
         blocked.clear();
     }
 
@@ -254,7 +338,7 @@ final class TestQuorum implements AutoCloseable {
      * Simulates a killed process: blocks all its frames, and copies the present contents of its directory for the next start. The old server is
      * closed in the background.
      */
-    void kill(int broker) throws IOException {
+    public void kill(int broker) throws IOException {
         RatisMetadataLog victim = log(broker);
         isolate(broker);
         logs.remove(broker);
@@ -273,8 +357,9 @@ final class TestQuorum implements AutoCloseable {
         return excluded;
     }
 
-    /** Gives a killed broker an empty directory, so that it restarts as another peer. */
+    /** Gives a killed broker an empty directory and another port, so that it restarts as another peer. */
     void replaceDirectory(int broker) {
+        ports.remove(broker);
         metaDirectories.put(broker, directory.resolve("broker-" + broker + "-new-" + ++copies));
     }
 
@@ -284,7 +369,7 @@ final class TestQuorum implements AutoCloseable {
     }
 
     /** Restarts a killed broker, as soon as its port is free. */
-    void restart(int broker) throws IOException {
+    public void restart(int broker) throws IOException {
         await("a free port")
                 .until(() -> isFree(settings(broker).peers().listen().getPort()));
         blocked.remove(peer(broker));
@@ -342,7 +427,7 @@ final class TestQuorum implements AutoCloseable {
     }
 
     /** Returns the image that all running brokers have, with everything that was committed before the call. */
-    ClusterImage awaitSameImage() throws Exception {
+    public ClusterImage awaitSameImage() throws Exception {
         long committed = log(leader()).latest().get(60, TimeUnit.SECONDS).version();
         // a command that is still under way, such as a new broker's right to vote, may follow
         return await("all images alike")

@@ -39,6 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The upgrade of a stand-alone broker to a cluster member. */
 @Timeout(300)
 class UpgradableMetadataLogTest {
+    /** An id that the random commands do not use. */
+    private static final int NEW = 100;
+
     @TempDir
     private Path directory;
 
@@ -102,19 +105,21 @@ class UpgradableMetadataLogTest {
         log.upgradeToCluster(group.settings(0));
         assertThat(log.image()).isEqualTo(before);
         assertThat(apply(log, new AllocateProducerIds(0, 1)).image().version()).isEqualTo(before.version() + 1);
-        UpgradableMetadataLog second = UpgradableMetadataLog.join(group.settings(1));
+        UpgradableMetadataLog second = UpgradableMetadataLog.join(group.settings(NEW));
         opened.add(second);
-        TestQuorum.reconcile(log.group().orElseThrow().membership(), List.of(group.candidate(0), group.candidate(1)));
+        apply(log, group.admission(NEW));
+        second.latest().get(60, TimeUnit.SECONDS);
+        TestQuorum.reconcile(log.group().orElseThrow().membership(), List.of(group.candidate(0), group.candidate(NEW)));
         assertThat(apply(second, new AllocateProducerIds(0, 1)).result()).isInstanceOf(CommandResult.ProducerIds.class);
-        assertThat(second.image().version()).isEqualTo(before.version() + 2);
+        assertThat(second.image().version()).isEqualTo(before.version() + 3);
         second.close();
-        try (UpgradableMetadataLog again = UpgradableMetadataLog.openCluster(group.settings(1))) {
+        try (UpgradableMetadataLog again = UpgradableMetadataLog.openCluster(group.settings(NEW))) {
             assertThat(again.group()
                             .orElseThrow()
                             .latest()
                             .get(60, TimeUnit.SECONDS)
                             .version())
-                    .isEqualTo(before.version() + 2);
+                    .isEqualTo(before.version() + 3);
         }
     }
 

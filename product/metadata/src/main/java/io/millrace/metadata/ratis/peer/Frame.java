@@ -1,8 +1,8 @@
 package io.millrace.metadata.ratis.peer;
 
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /**
  * A request or response between two peers, after the handshake. Big-endian.
@@ -44,11 +44,16 @@ final class Frame {
         return body;
     }
 
-    static Frame read(DataInputStream in) throws IOException {
-        int length = in.readInt();
+    /** Returns the length of a frame if it is valid. */
+    static int checkLength(int length) throws IOException {
         if (length < HEADER_BYTES || length > MAX_BYTES) {
             throw new IOException("Invalid frame length: " + length);
         }
+        return length;
+    }
+
+    static Frame read(DataInputStream in) throws IOException {
+        int length = checkLength(in.readInt());
         byte kind = in.readByte();
         long id = in.readLong();
         byte[] body = new byte[length - HEADER_BYTES];
@@ -56,10 +61,12 @@ final class Frame {
         return new Frame(kind, id, body);
     }
 
-    void write(DataOutputStream out) throws IOException {
-        out.writeInt(HEADER_BYTES + body.length);
-        out.writeByte(kind);
-        out.writeLong(id);
-        out.write(body);
+    byte[] toBytes() {
+        return ByteBuffer.allocate(Integer.BYTES + HEADER_BYTES + body.length)
+                .putInt(HEADER_BYTES + body.length)
+                .put(kind)
+                .putLong(id)
+                .put(body)
+                .array();
     }
 }

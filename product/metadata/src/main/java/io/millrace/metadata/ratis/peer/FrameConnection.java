@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class FrameConnection {
     private static final Logger LOG = LoggerFactory.getLogger(FrameConnection.class);
     private static final int MAX_QUEUED_FRAMES = 4096;
-    private static final long MAX_QUEUED_BYTES = 64 << 20;
+    static final long MAX_QUEUED_BYTES = 64 << 20;
     private static final int BUFFER_BYTES = 64 << 10;
     private static final Frame END = new Frame(Frame.FAILURE, -1, new byte[0]);
 
@@ -107,7 +107,7 @@ final class FrameConnection {
         try {
             for (Frame frame = outgoing.take(); frame != END; frame = outgoing.take()) {
                 queuedBytes.addAndGet(-frame.body().length);
-                frame.write(out);
+                out.write(frame.toBytes());
                 if (outgoing.isEmpty()) {
                     out.flush();
                 }

@@ -88,6 +88,17 @@ final class PeerLink {
                 && !current.resultNow().isClosed();
     }
 
+    /** Closes the connection until the next request. */
+    void release() {
+        lock.lock();
+        try {
+            disconnect();
+            refusedSince = OptionalLong.empty();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     void close() {
         lock.lock();
         try {

@@ -58,6 +58,13 @@ public final class PeerNetwork implements Closeable {
         }
     }
 
+    /** Sets the address of a peer unless one is known. */
+    public void addAddress(String peer, String address) {
+        if (!links.containsKey(peer)) {
+            setAddress(peer, address);
+        }
+    }
+
     /** Sets the current address of a peer. Closes a connection to another address. */
     public void updateAddress(String peer, String address) {
         withUpdatedAddress.add(peer);
@@ -84,6 +91,19 @@ public final class PeerNetwork implements Closeable {
     public boolean isConnected(String peer) {
         PeerLink link = links.get(peer);
         return link != null && link.isConnected();
+    }
+
+    /** Whether a peer has connected to this one. */
+    public boolean isConnectedFrom(String peer) {
+        return server.isConnectedFrom(peer);
+    }
+
+    /** Closes the connection to a peer, which ends its threads. The next request opens another. */
+    public void release(String peer) {
+        PeerLink link = links.get(peer);
+        if (link != null) {
+            link.release();
+        }
     }
 
     /** Sends a request. The future fails with an IOException if the peer cannot be reached, fails or does not respond in time. */

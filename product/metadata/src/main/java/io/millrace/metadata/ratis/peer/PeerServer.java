@@ -1,12 +1,16 @@
 package io.millrace.metadata.ratis.peer;
 
+import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +25,8 @@ final class PeerServer {
     private final PeerNetwork.PositionCheck positions;
     private final PeerNetwork.Handler handler;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+    private final Map<String, Integer> connectionsByPeer = new ConcurrentHashMap<>();
+    private final Executor readers = new BlockingPool("peer-read", BlockingPool.MANY_TASKS);
     private volatile @Nullable ServerSocket listener;
     private volatile boolean closed;
 
@@ -42,6 +48,10 @@ final class PeerServer {
         listener = server;
         Thread.ofPlatform().daemon().name("peers-accept").start(() -> accept(server));
         return new InetSocketAddress(server.getInetAddress(), server.getLocalPort());
+    }
+
+    boolean isConnectedFrom(String peer) {
+        return connectionsByPeer.containsKey(peer);
     }
 
     void close() {
@@ -82,7 +92,7 @@ final class PeerServer {
             Handshake other = Handshake.read(frames.in());
             respond(frames, other);
             socket.setSoTimeout(0);
-            frames.start("peer-" + other.from() + "-served", new ServedPeer(other.from(), socket, frames));
+            serve(other.from(), socket, frames);
         } catch (IOException e) {
             LOG.info("Rejected a connection from {}: {}", socket.getRemoteSocketAddress(), reason(e));
             sockets.remove(socket);
@@ -90,6 +100,17 @@ final class PeerServer {
         }
         if (closed) {
             close(socket);
+        }
+    }
+
+    /** The other peer sends no frame before it has the response to its handshake, so the buffers of the handshake are empty. */
+    private void serve(String peer, Socket socket, FrameConnection frames) {
+        connectionsByPeer.merge(peer, 1, Integer::sum);
+        if (socket instanceof SignallingSocket signalling) {
+            PooledConnection pooled = new PooledConnection(signalling, readers);
+            pooled.start(new ServedPeer(peer, socket, pooled::send));
+        } else {
+            frames.start("peer-" + peer + "-served", new ServedPeer(peer, socket, frames::send));
         }
     }
 
@@ -124,12 +145,12 @@ final class PeerServer {
     private final class ServedPeer implements FrameConnection.Receiver {
         private final String peer;
         private final Socket socket;
-        private final FrameConnection frames;
+        private final Consumer<Frame> responses;
 
-        ServedPeer(String peer, Socket socket, FrameConnection frames) {
+        ServedPeer(String peer, Socket socket, Consumer<Frame> responses) {
             this.peer = peer;
             this.socket = socket;
-            this.frames = frames;
+            this.responses = responses;
         }
 
         @Override
@@ -145,11 +166,12 @@ final class PeerServer {
             Frame frame = response != null
                     ? new Frame(Frame.RESPONSE, id, response)
                     : new Frame(Frame.FAILURE, id, String.valueOf(failure).getBytes(StandardCharsets.UTF_8));
-            var _ = frames.send(frame);
+            responses.accept(frame);
         }
 
         @Override
         public void closed(IOException cause) {
+            connectionsByPeer.computeIfPresent(peer, (id, count) -> count == 1 ? null : count - 1);
             sockets.remove(socket);
         }
     }

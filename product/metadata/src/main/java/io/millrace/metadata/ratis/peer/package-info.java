@@ -1,5 +1,5 @@
 /**
- * Requests between the members of the metadata quorum, over TCP. Each connection starts with a handshake that rejects members of other clusters and
+ * Requests between the voters and observers of the metadata quorum, over TCP. Each connection starts with a handshake that rejects members of other clusters and
  * outdated data directories.
  *
  * <pre>
@@ -7,7 +7,8 @@
  *      ==TCP==> PeerServer -> {@link io.millrace.metadata.ratis.peer.PeerNetwork.Handler} -> response on the same connection
  * </pre>
  *
- * Each end of a connection has two threads. Nothing here depends on Raft.
+ * The connecting end has two threads. The accepting end has none if it is a {@link io.millrace.metadata.ratis.peer.SignallingSocket}.
+ * Nothing here depends on Raft.
  */
 @NullMarked
 package io.millrace.metadata.ratis.peer;

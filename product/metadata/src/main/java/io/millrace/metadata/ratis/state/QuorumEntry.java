@@ -26,7 +26,7 @@ public sealed interface QuorumEntry {
      * Written by the leader at intervals, because Ratis needs regular entries (RATIS-2523), and so that all members know which entries each
      * peer has confirmed.
      *
-     * @param positions for each member, the last committed entry it has confirmed. Other peers are forgotten
+     * @param positions for each voter and observer, the last committed entry it has confirmed. Other peers are forgotten
      */
     record Heartbeat(Map<String, PeerPosition> positions) implements QuorumEntry {}
 }

@@ -17,8 +17,7 @@ import java.util.stream.Collectors;
  *       slow down each commit.
  *   <li>Voters keep their role. A voter that fails is replaced first and removed then, if there is a replacement.
  *   <li>A change adds or removes one voter, so the majorities before and after it overlap.
- *   <li>A new peer starts as a listener, and becomes a voter when it has caught up. Brokers that do not vote stay listeners: Ratis shuts down a
- *       peer that is not in the group at all.
+ *   <li>All other brokers are observers, outside the Raft group.
  * </ul>
  */
 public final class VoterPlan {
@@ -31,10 +30,10 @@ public final class VoterPlan {
      * A broker that belongs to the cluster.
      *
      * @param rack empty if unknown
-     * @param mayVote whether the broker can be a voter. Otherwise it is always a listener
+     * @param mayVote whether the broker can be a voter. Otherwise it is always an observer
      */
     public record Candidate(String peer, String address, String rack, Availability availability, boolean mayVote) {
-        private boolean isReachable() {
+        public boolean isReachable() {
             return availability == Availability.REACHABLE;
         }
 
@@ -45,7 +44,7 @@ public final class VoterPlan {
 
     /** Whether the plan can rely on a broker. */
     public enum Availability {
-        /** The broker responds. Only such brokers are added or made voters, because the change waits for them. */
+        /** The broker responds. Only such brokers are made voters, because the change waits for them. */
         REACHABLE,
         /** The broker does not respond, but has not been away for long. It keeps its role. */
         UNREACHABLE,
@@ -71,73 +70,53 @@ public final class VoterPlan {
     }
 
     private Optional<List<QuorumMember>> next() {
-        return addListener().or(this::promoteListener).or(this::removeVoter).or(this::removeListener);
+        return removeListeners().or(this::addVoter).or(this::removeVoter);
     }
 
-    private Optional<List<QuorumMember>> addListener() {
+    /** A group has listeners from the time before its feature level was raised. */
+    private Optional<List<QuorumMember>> removeListeners() {
+        List<QuorumMember> voters =
+                members.stream().filter(QuorumMember::isVoter).toList();
+        return voters.size() < members.size() ? Optional.of(voters) : Optional.empty();
+    }
+
+    private Optional<List<QuorumMember>> addVoter() {
+        if (usableVoters() >= targetVoters()) {
+            return Optional.empty();
+        }
         return candidates.values().stream()
-                .filter(Candidate::isReachable)
+                .filter(candidate -> candidate.isUsableVoter() && candidate.isReachable())
                 .filter(candidate ->
                         members.stream().noneMatch(member -> member.peer().equals(candidate.peer())))
-                .min(Comparator.comparing(Candidate::peer))
+                .min(Comparator.comparingLong(this::votersInSameRack).thenComparing(Candidate::peer))
                 .map(this::with);
     }
 
     private List<QuorumMember> with(Candidate added) {
         List<QuorumMember> more = new ArrayList<>(members);
-        more.add(new QuorumMember(added.peer(), added.address(), QuorumMember.Role.LISTENER));
+        more.add(new QuorumMember(added.peer(), added.address(), QuorumMember.Role.VOTER));
         return List.copyOf(more);
     }
 
-    private Optional<List<QuorumMember>> promoteListener() {
-        if (usableVoters() >= targetVoters()) {
-            return Optional.empty();
-        }
+    private long votersInSameRack(Candidate observer) {
         return members.stream()
-                .filter(member -> !member.isVoter() && isUsableVoter(member) && isReachable(member))
-                .min(Comparator.comparingLong(this::votersInSameRack).thenComparing(QuorumMember::peer))
-                .map(chosen -> withRole(chosen, QuorumMember.Role.VOTER));
-    }
-
-    private List<QuorumMember> withRole(QuorumMember changed, QuorumMember.Role role) {
-        return members.stream()
-                .map(member -> member.equals(changed) ? member.withRole(role) : member)
-                .toList();
-    }
-
-    private long votersInSameRack(QuorumMember listener) {
-        String rack = rack(listener);
-        return members.stream()
-                .filter(member -> member.isVoter() && isUsableVoter(member))
-                .filter(member -> !rack.isEmpty() && rack(member).equals(rack))
+                .flatMap(member -> candidate(member).stream())
+                .filter(voter -> voter.isUsableVoter()
+                        && !voter.rack().isEmpty()
+                        && voter.rack().equals(observer.rack()))
                 .count();
-    }
-
-    private String rack(QuorumMember member) {
-        return candidate(member).map(Candidate::rack).orElse("");
     }
 
     /** A voter that may no longer vote is removed at once, a lost one only after its replacement. The last usable voter is never removed. */
     private Optional<List<QuorumMember>> removeVoter() {
         boolean isReplaced = usableVoters() >= targetVoters();
         return members.stream()
-                .filter(member -> member.isVoter() && !isUsableVoter(member))
+                .filter(member -> !isUsableVoter(member))
                 .filter(member -> usableVoters() > 0 && (isReplaced || !mayVote(member)))
                 .min(Comparator.comparing(QuorumMember::peer))
-                .map(leaving -> candidate(leaving).isPresent()
-                        ? withRole(leaving, QuorumMember.Role.LISTENER)
-                        : without(leaving));
-    }
-
-    private Optional<List<QuorumMember>> removeListener() {
-        return members.stream()
-                .filter(member -> !member.isVoter() && candidate(member).isEmpty())
-                .min(Comparator.comparing(QuorumMember::peer))
-                .map(this::without);
-    }
-
-    private List<QuorumMember> without(QuorumMember leaving) {
-        return members.stream().filter(member -> !member.equals(leaving)).toList();
+                .map(leaving -> members.stream()
+                        .filter(member -> !member.equals(leaving))
+                        .toList());
     }
 
     private Optional<Candidate> candidate(QuorumMember member) {
@@ -148,18 +127,12 @@ public final class VoterPlan {
         return candidate(member).filter(Candidate::isUsableVoter).isPresent();
     }
 
-    private boolean isReachable(QuorumMember member) {
-        return candidate(member).filter(Candidate::isReachable).isPresent();
-    }
-
     private boolean mayVote(QuorumMember member) {
         return candidate(member).filter(Candidate::mayVote).isPresent();
     }
 
     private long usableVoters() {
-        return members.stream()
-                .filter(member -> member.isVoter() && isUsableVoter(member))
-                .count();
+        return members.stream().filter(this::isUsableVoter).count();
     }
 
     private int targetVoters() {

@@ -60,15 +60,29 @@ class VoterPlanTest {
         for (int brokers = 1; brokers <= expected.length; brokers++) {
             List<QuorumMember> members = planned(SINGLE, brokersUpTo(brokers));
             assertThat(voters(members)).as("voters of %d", brokers).hasSize(expected[brokers - 1]);
-            assertThat(members).hasSize(brokers);
+            assertThat(members).allMatch(QuorumMember::isVoter);
         }
     }
 
     @Test
-    void addsABrokerAsAListenerFirst() {
-        List<QuorumMember> first = VoterPlan.next(SINGLE, brokersUpTo(2)).orElseThrow();
-        assertThat(first).containsExactly(SINGLE.getFirst(), new QuorumMember("2", "host-2", Role.LISTENER));
-        assertThat(voters(VoterPlan.next(first, brokersUpTo(2)).orElseThrow())).containsExactlyInAnyOrder("1", "2");
+    void removesAllListenersBeforeItAddsAVoter() {
+        List<QuorumMember> members = List.of(
+                SINGLE.getFirst(),
+                new QuorumMember("2", "host-2", Role.LISTENER),
+                new QuorumMember("3", "host-3", Role.LISTENER));
+
+        assertThat(VoterPlan.next(members, brokersUpTo(3))).contains(SINGLE);
+    }
+
+    @Test
+    void replacesTwoLostVotersOfTwelveBrokers() {
+        List<QuorumMember> five = planned(SINGLE, brokersUpTo(12));
+        List<String> lost = List.of(five.get(0).peer(), five.get(3).peer());
+        List<Candidate> candidates = IntStream.rangeClosed(1, 12)
+                .mapToObj(id -> candidate(id, "", !lost.contains("" + id)))
+                .toList();
+
+        assertThat(voters(planned(five, candidates))).hasSize(5).doesNotContainAnyElementsOf(lost);
     }
 
     @Test
@@ -112,13 +126,13 @@ class VoterPlanTest {
     }
 
     @Test
-    void replacesALostVoterWhichReturnsAsAListener() {
+    void replacesALostVoterWhichReturnsAsAnObserver() {
         List<QuorumMember> four = planned(SINGLE, brokersUpTo(4));
         List<Candidate> oneLost = new ArrayList<>(brokers(1, 2, 4));
         oneLost.add(candidate(3, "", false));
         List<QuorumMember> replaced = planned(four, oneLost);
         assertThat(voters(replaced)).containsExactlyInAnyOrder("1", "2", "4");
-        assertThat(replaced).contains(new QuorumMember("3", "host-3", Role.LISTENER));
+        assertThat(replaced).hasSize(3);
         assertThat(planned(replaced, brokersUpTo(4))).isEqualTo(replaced);
     }
 
@@ -148,7 +162,7 @@ class VoterPlanTest {
                 new Candidate("3", "host-3", "", Availability.REACHABLE, false));
         List<QuorumMember> members = planned(three, candidates);
         assertThat(voters(members)).containsExactlyInAnyOrder("1", "2");
-        assertThat(members).contains(new QuorumMember("3", "host-3", Role.LISTENER));
+        assertThat(members).hasSize(2);
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.millrace.metadata.ratis;
+package io.millrace.metadata.ratis.listener;
 
 import java.lang.reflect.Method;
 import java.util.stream.Stream;
@@ -26,7 +26,9 @@ final class PeerRole {
             if (division.getInfo().isFollower() && isConfiguredAs(division, RaftPeerRole.LISTENER)) {
                 setRole(division, RaftPeerRole.LISTENER);
             } else if (division.getInfo().isListener()
-                    && !QuorumMembership.isChanging(division.getRaftConf())
+                    && division.getRaftConf()
+                            .getPreviousPeers(RaftPeerRole.FOLLOWER)
+                            .isEmpty()
                     && isConfiguredAs(division, RaftPeerRole.FOLLOWER)) {
                 setRole(division, RaftPeerRole.FOLLOWER);
             }

@@ -1,12 +1,13 @@
-package io.millrace.metadata.ratis;
+package io.millrace.metadata.ratis.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
-import io.millrace.metadata.RandomCommands;
+import io.millrace.metadata.ratis.QuorumMembership;
+import io.millrace.metadata.ratis.RatisMetadataLog;
+import io.millrace.metadata.ratis.TestQuorum;
 import io.millrace.metadata.ratis.state.QuorumMember;
 import io.millrace.metadata.ratis.state.QuorumMember.Role;
 import java.io.IOException;
@@ -76,7 +77,7 @@ class ListenerVotesTest {
     @Test
     void refusesACandidateOfAnEarlierTerm(@TempDir Path directory) throws IOException {
         try (TestQuorum group = new TestQuorum(directory)) {
-            RaftServer.Division listener = group.start(1).node().division();
+            RaftServer.Division listener = group.startRaft(1);
             var votes = new ListenerVotes(directory);
             assertThat(vote(votes, listener, "a", 7).getServerReply().getSuccess())
                     .isTrue();
@@ -122,10 +123,8 @@ class ListenerVotesTest {
 
     /** Creates a group with broker 1 as a listener, and asks for its promotion on a slow network. */
     private static CompletableFuture<Void> startPromotion(TestQuorum group) throws Exception {
-        RatisMetadataLog first = group.create(0, ClusterImage.EMPTY);
-        for (MetadataCommand command : RandomCommands.newCluster()) {
-            TestQuorum.apply(first, command);
-        }
+        RatisMetadataLog first = group.createCluster(FeatureLevel.ACCESS);
+        group.admit(1);
         group.start(1);
         List<QuorumMember> withListener = List.of(group.member(0, Role.VOTER), group.member(1, Role.LISTENER));
         List<QuorumMember> withVoter = List.of(group.member(0, Role.VOTER), group.member(1, Role.VOTER));

@@ -1,9 +1,9 @@
-package io.millrace.metadata.ratis;
+package io.millrace.metadata.ratis.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.millrace.metadata.ratis.state.QuorumMember;
+import io.millrace.metadata.ratis.TestQuorum;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
@@ -23,9 +23,9 @@ class PeerRoleTest {
     @Test
     void promotesAListenerWhileItsElectionTimerIsDue(@TempDir Path directory) throws Exception {
         TestQuorum group = new TestQuorum(directory);
-        RaftServer.Division division = group.start(1).node().division();
-        RaftPeer leader = QuorumMembership.raftPeer(group.member(0, QuorumMember.Role.VOTER));
-        RaftPeer self = QuorumMembership.raftPeer(group.member(1, QuorumMember.Role.VOTER));
+        RaftServer.Division division = group.startRaft(1);
+        RaftPeer leader = group.raftPeer(0);
+        RaftPeer self = group.raftPeer(1);
         FutureTask<Boolean> promotion = new FutureTask<>(() -> {
             synchronized (division) {
                 await("the election timer").atMost(Duration.ofMinutes(1)).until(() -> isTimerBlocked(self));

@@ -1,4 +1,4 @@
-package io.millrace.metadata.ratis;
+package io.millrace.metadata.ratis.listener;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

@@ -1,4 +1,4 @@
-package io.millrace.metadata.ratis;
+package io.millrace.metadata.ratis.listener;
 
 import io.millrace.metadata.local.DurableFiles;
 import java.io.IOException;
@@ -18,10 +18,15 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +60,39 @@ final class ListenerVotes {
             return null;
         } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
             throw new IOException(file + " is damaged. Remove it if this broker's metadata are not needed any more", e);
+        }
+    }
+
+    /** Whether the last vote restricts this peer. It does not once the log has an entry of its term: no other candidate of that term has one. */
+    synchronized boolean isBinding(RaftServer.Division division) {
+        return last != null && last.term() > lastEntry(division).getTerm();
+    }
+
+    /** Makes the last vote one that Ratis knows of, and deletes the file. Ratis must not be running. */
+    static void handOver(Path metaDirectory, Path group) throws IOException {
+        Path file = metaDirectory.resolve(FILE);
+        @Nullable Vote vote = read(file);
+        if (vote == null) {
+            return;
+        }
+        if (Files.isDirectory(group)) {
+            persist(vote, group);
+        }
+        Files.delete(file);
+    }
+
+    private static void persist(Vote vote, Path group) throws IOException {
+        try (RaftStorage storage = RaftStorage.newBuilder()
+                .setDirectory(group.toFile())
+                .setOption(RaftStorage.StartupOption.RECOVER)
+                .setStorageFreeSpaceMin(SizeInBytes.valueOf(0))
+                .build()) {
+            storage.initialize();
+            RaftStorageMetadataFile metadata = storage.getMetadataFile();
+            if (metadata.getMetadata().getTerm() <= vote.term()) {
+                metadata.persist(RaftStorageMetadata.valueOf(vote.term(), RaftPeerId.valueOf(vote.candidate())));
+            }
+            DurableFiles.flush(storage.getStorageDir().getCurrentDir().toPath());
         }
     }
 

@@ -1,0 +1,316 @@
+package io.millrace.metadata.ratis;
+
+import io.millrace.metadata.controller.QuorumState;
+import io.millrace.metadata.ratis.observer.MetadataFeed;
+import io.millrace.metadata.ratis.observer.ObserverContacts;
+import io.millrace.metadata.ratis.peer.HandshakeRejection;
+import io.millrace.metadata.ratis.peer.PeerNetwork;
+import io.millrace.metadata.ratis.peer.PeerPosition;
+import io.millrace.metadata.ratis.state.AppliedState;
+import io.millrace.metadata.ratis.state.AppliedStateListener;
+import io.millrace.metadata.ratis.state.QuorumMember;
+import io.millrace.metadata.ratis.state.QuorumView;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.ratis.client.impl.ClientProtoUtils;
+import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.Nullable;
+
+/** This broker among the voters and observers of the metadata quorum: its network, its role, and its requests to the leader. Thread-safe. */
+final class QuorumPeer implements Closeable {
+    /** An observer is out of contact when it has missed this many fetches. */
+    private static final int MISSED_FETCHES = 3;
+
+    private final String self;
+    private final RaftGroupId group;
+    private final Duration timeout;
+    private final Supplier<AppliedState> applied;
+    private final PeerNetwork network;
+    private final QuorumRole role;
+    private final MetadataFeed feed;
+    private final ObserverContacts observers;
+    private volatile ControllerRequestHandler controller =
+            request -> CompletableFuture.failedFuture(new IOException("This broker is still starting"));
+
+    /** @param applied the newest state that the listener has received */
+    QuorumPeer(
+            RatisSettings settings,
+            Supplier<AppliedState> applied,
+            AppliedStateListener listener,
+            DurableFileNames.Flusher flusher) {
+        self = settings.self();
+        group = RaftNode.group(settings.identity().clusterId());
+        timeout = settings.timing().call();
+        this.applied = applied;
+        feed = new MetadataFeed(this::voter, this::view, settings.timing().fetchWait());
+        network = new PeerNetwork(
+                settings.peers(),
+                new ConfirmedPositions(this::role, applied, listener),
+                new PeerRequestHandler(this::role, feed, request -> controller.handle(request)));
+        role = new QuorumRole(settings, network, applied, listener, flusher);
+        byte[] address = settings.advertised().getBytes(StandardCharsets.UTF_8);
+        observers = new ObserverContacts(
+                network,
+                feed,
+                peer -> network.call(peer, PeerRequestType.ANNOUNCE.code(), address, timeout),
+                settings.timing().fetchWait().multipliedBy(MISSED_FETCHES));
+    }
+
+    /** The position of the storage is known before the first handshake. */
+    void start() throws IOException {
+        role.start();
+        var _ = network.listen();
+        role.tick();
+    }
+
+    QuorumRole role() {
+        return role;
+    }
+
+    private Optional<MetadataFeed.Source> voter() {
+        return role.raft().filter(RaftNode::isVoter).map(Function.identity());
+    }
+
+    private Optional<RaftNode> leading() {
+        return role.raft().filter(RaftNode::isLeader);
+    }
+
+    QuorumView view() {
+        return role.view();
+    }
+
+    boolean isLeader() {
+        return leading().isPresent();
+    }
+
+    OptionalLong leaderTerm() {
+        return role.raft().map(RaftNode::leaderTerm).orElse(OptionalLong.empty());
+    }
+
+    boolean hasObservers() {
+        return applied.get().hasObservers();
+    }
+
+    RaftGroupId groupId() {
+        return group;
+    }
+
+    void tick(long nowNanos) {
+        role.tick();
+        role.raft().ifPresent(node -> node.tick(nowNanos));
+        if (hasObservers()) {
+            Map<String, String> brokers = QuorumMember.addresses(applied.get().image());
+            feed.tick(brokers.keySet(), role.leader(), nowNanos);
+            leading().ifPresent(leader -> observers.tick(brokers, leader));
+        }
+    }
+
+    /** Tells followers and observers of an entry that has been applied here. */
+    void announceCommit() {
+        role.raft().ifPresent(RaftNode::announceCommit);
+        feed.respondSoon();
+    }
+
+    /** Sends an entry to the leader. The future completes when it is ordered. If the future fails, it may have been ordered anyway. */
+    CompletableFuture<Void> submit(ByteBuffer entry, ClientId client, long call) {
+        return sendToLeader(LeaderRequest.submit(
+                timeout,
+                leader -> RaftClientRequest.newBuilder()
+                        .setClientId(client)
+                        .setServerId(leader)
+                        .setGroupId(group)
+                        .setCallId(call)
+                        .setType(RaftClientRequest.writeRequestType())
+                        .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)))
+                        .build()));
+    }
+
+    /** The future fails if there is no leader, or the leader cannot be reached or rejects the request. */
+    <R extends RaftClientRequest> CompletableFuture<Void> sendToLeader(LeaderRequest<R> request) {
+        Optional<String> leader = role.leader();
+        if (leader.isEmpty()) {
+            return noLeader();
+        }
+        R created = request.create().apply(RaftPeerId.valueOf(leader.get()));
+        CompletableFuture<RaftClientReply> reply = leader.get().equals(self)
+                ? handleLocally(request.handler(), created)
+                        .orTimeout(request.timeout().toMillis(), TimeUnit.MILLISECONDS)
+                : network.call(
+                                leader.get(),
+                                request.type().code(),
+                                request.encoder().apply(created),
+                                request.timeout())
+                        .thenCompose(QuorumPeer::decodeReply);
+        return reply.thenCompose(QuorumPeer::requireSuccess);
+    }
+
+    void setControllerRequestHandler(ControllerRequestHandler handler) {
+        controller = handler;
+    }
+
+    /** See {@link RatisMetadataLog#sendToController}. */
+    CompletableFuture<byte[]> sendToController(byte[] request) {
+        Optional<String> leader = role.leader();
+        if (leader.isEmpty()) {
+            return noLeader();
+        }
+        return leader.get().equals(self)
+                ? controller.handle(request)
+                : network.call(leader.get(), PeerRequestType.CONTROLLER.code(), request, timeout);
+    }
+
+    private static <T> CompletableFuture<T> noLeader() {
+        return CompletableFuture.failedFuture(new IOException("The metadata quorum has no leader"));
+    }
+
+    private <R> CompletableFuture<RaftClientReply> handleLocally(LeaderRequest.LocalHandler<R> handler, R request) {
+        Optional<RaftNode> node = role.raft();
+        try {
+            return node.isEmpty() ? noLeader() : handler.handle(node.get().server(), request);
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static CompletableFuture<RaftClientReply> decodeReply(byte[] bytes) {
+        try {
+            return CompletableFuture.completedFuture(
+                    ClientProtoUtils.toRaftClientReply(RaftClientReplyProto.parseFrom(bytes)));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static CompletableFuture<Void> requireSuccess(RaftClientReply reply) {
+        if (reply.isSuccess()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        @Nullable Exception failure = reply.getException();
+        return CompletableFuture.failedFuture(
+                failure != null ? failure : new IOException("Peer " + reply.getServerId() + " rejected the request"));
+    }
+
+    OptionalLong refusedSince(String peer) {
+        return network.refusedSince(peer);
+    }
+
+    boolean isConnected(String peer) {
+        if (peer.equals(self)) {
+            return true;
+        }
+        boolean isObserver = hasObservers() && !view().hasVoter(peer);
+        return isObserver ? observers.isFetching(peer) : network.isConnected(peer);
+    }
+
+    void updateAddress(String peer, String address) {
+        if (!peer.equals(self)) {
+            network.updateAddress(peer, address);
+        }
+    }
+
+    /** The last committed entry that each voter and observer has confirmed. Empty if this broker is not the leader. */
+    Optional<Map<String, PeerPosition>> confirmedPositions() {
+        return leading().map(leader -> {
+            Map<String, PeerPosition> confirmed = leader.confirmedPositions();
+            for (String peer : observerCandidates()) {
+                PeerPosition fetched =
+                        feed.lastFetch(peer).map(MetadataFeed.LastFetch::end).orElse(PeerPosition.NONE);
+                confirmed.merge(peer, fetched, PeerPosition::max);
+            }
+            return confirmed;
+        });
+    }
+
+    /** All brokers from feature level 7 on, otherwise none. */
+    private Set<String> observerCandidates() {
+        AppliedState state = applied.get();
+        return state.hasObservers() ? QuorumMember.addresses(state.image()).keySet() : Set.of();
+    }
+
+    /** See {@link QuorumMembership#quorum}. */
+    QuorumState quorum() {
+        QuorumView view = view();
+        Map<String, PeerPosition> positions = confirmedPositions().orElseGet(() -> Map.of(self, role.position()));
+        Set<String> peers = new LinkedHashSet<>();
+        view.members().forEach(member -> peers.add(member.peer()));
+        Set<Integer> registered = applied.get().image().brokers().keySet();
+        observerCandidates().stream()
+                .filter(peer -> registered.contains(RatisSettings.brokerId(peer))
+                        || feed.lastFetch(peer).isPresent())
+                .forEach(peers::add);
+        return new QuorumState(
+                view.leader().map(RatisSettings::brokerId).orElse(QuorumState.NO_LEADER),
+                view.term(),
+                Math.max(
+                        applied.get().index(),
+                        role.raft().map(RaftNode::committedIndex).orElse(-1L)),
+                peers.stream()
+                        .map(peer -> new QuorumState.Member(
+                                RatisSettings.brokerId(peer),
+                                RatisSettings.directoryId(peer),
+                                view.hasVoter(peer),
+                                positions.getOrDefault(peer, PeerPosition.NONE).index(),
+                                silentMs(peer)))
+                        .toList());
+    }
+
+    private long silentMs(String peer) {
+        if (peer.equals(self)) {
+            return 0;
+        }
+        long inGroup = leading().map(leader -> leader.silentMs(peer)).orElse(-1L);
+        return inGroup >= 0
+                ? inGroup
+                : feed.lastFetch(peer)
+                        .map(last -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - last.nanos()))
+                        .orElse(-1L);
+    }
+
+    /** Closes the files and connections. */
+    @Override
+    public void close() {
+        role.close();
+        network.close();
+    }
+
+    /** Rejects peers whose storage lacks entries they have confirmed, according to the replicated state. */
+    private record ConfirmedPositions(
+            Supplier<QuorumRole> role, Supplier<AppliedState> applied, AppliedStateListener listener)
+            implements PeerNetwork.PositionCheck {
+        @Override
+        public PeerPosition own() {
+            return role.get().positionForHandshake();
+        }
+
+        @Override
+        public PeerPosition confirmed(String peer) {
+            return applied.get().state().positions().getOrDefault(peer, PeerPosition.NONE);
+        }
+
+        @Override
+        public void rejectedBy(String peer, HandshakeRejection rejection) {
+            if (rejection.kind() == HandshakeRejection.Kind.OUTDATED) {
+                listener.failed(new IOException(rejection.message()));
+            }
+        }
+    }
+}

@@ -48,7 +48,8 @@ class VerifyCommandTest {
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
         data = directory;
-        broker = InProcessCommands.broker(data, Map.of("console.listen", "0", "metrics.listen", "0"));
+        broker = InProcessCommands.broker(
+                data, Map.of("console.listen", "0", "metrics.listen", "0", "log.verify.interval.ms", "-1"));
         commands = InProcessCommands.of(broker);
     }
 
@@ -136,6 +137,18 @@ class VerifyCommandTest {
         eventually(() -> assertThat(commands.run(ExitCode.FAILED, "doctor")).contains("viewed-0 at offsets 1 to 1"));
         assertThat(console("/api/records?from=offset&value=1&topic=viewed")).contains("offsets 1 to 1 are damaged");
         commands.run("topic purge viewed");
+    }
+
+    @Test
+    void backgroundCheckStartsWhenItIsTurnedOn() throws Exception {
+        fill("unread");
+        damageSecondRecord("unread");
+
+        commands.run("config set log.verify.interval.ms=0");
+
+        eventually(() -> assertThat(commands.run(ExitCode.FAILED, "doctor")).contains("unread-0 at offsets 1 to 1"));
+        commands.run("config set log.verify.interval.ms=-1");
+        commands.run("topic purge unread");
     }
 
     @Test

@@ -374,6 +374,7 @@ final class BrokerStartup {
                                 new ReplicationUpdates(services.replication(), logs.moves()),
                                 changed -> {
                                     logs.reconfigure(StorageSettings.cleaner(changed));
+                                    logs.checks().reconfigure(StorageSettings.check(changed));
                                     logs.expireProducersAfter(
                                             changed.longValue(BrokerConfigs.PRODUCER_ID_EXPIRATION_MS));
                                 },

@@ -334,6 +334,16 @@ final class BrokerKeyEffects {
         Function<BrokerConfig, CleanerConfig> cleaner = config -> StorageSettings.cleaner(config.values());
         add("producer.id.expiration.ms", "5", config -> store(config).producerIdExpirationMs(), 5L);
         add("log.retention.check.interval.ms", "5", config -> store(config).retentionCheckIntervalMs(), 5L);
+        addValue(
+                "log.verify.interval.ms",
+                "5",
+                values -> StorageSettings.check(values).intervalMs(),
+                5L);
+        addValue(
+                "log.verify.bytes.per.second",
+                "5",
+                values -> StorageSettings.check(values).bytesPerSecond(),
+                5L);
         add("log.cleaner.enable", "false", cleaner.andThen(CleanerConfig::threads), 0);
         add("log.cleaner.threads", "2", cleaner.andThen(CleanerConfig::threads), 2);
         add("log.cleaner.io.max.bytes.per.second", "5", cleaner.andThen(CleanerConfig::maxBytesPerSecond), 5.0);

@@ -1,7 +1,9 @@
 package io.millrace.server.settings;
 
 import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.BrokerVerifyKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.storage.CheckConfig;
 import io.millrace.storage.CleanerConfig;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStoreConfig;
@@ -48,5 +50,10 @@ public final class StorageSettings {
                         Runtime.getRuntime().maxMemory() / 4),
                 values.doubleValue(BrokerConfigs.LOG_CLEANER_IO_BUFFER_LOAD_FACTOR),
                 Math.max(1, values.longValue(BrokerConfigs.LOG_CLEANER_BACKOFF_MS)));
+    }
+
+    public static CheckConfig check(ConfigValues values) {
+        return new CheckConfig(
+                values.longValue(BrokerVerifyKeys.INTERVAL_MS), values.longValue(BrokerVerifyKeys.BYTES_PER_SECOND));
     }
 }

@@ -71,6 +71,8 @@ final class PermittedDifferences {
             "log.dir.reserve.bytes",
             "log.direct.io.enable",
             "log.preallocate.busy.enable",
+            "log.verify.bytes.per.second",
+            "log.verify.interval.ms",
             "lost.replica.replace.after.ms",
             "metrics.listen",
             "metrics.otlp.endpoint",

@@ -95,6 +95,7 @@ public final class BrokerConfigs {
                             BrokerDelegationTokenKeys.delegationTokens(),
                             BrokerClusterKeys.cluster(),
                             BrokerRepairKeys.automaticMoves(),
+                            BrokerVerifyKeys.backgroundCheck(),
                             BrokerLogKeys.topics(),
                             BrokerLogKeys.replicas(),
                             BrokerLogKeys.topicDefaults(),

@@ -45,6 +45,8 @@ class CatalogueAgainstKafkaTest {
             "log.dir.reserve.bytes",
             "log.direct.io.enable",
             "log.preallocate.busy.enable",
+            "log.verify.bytes.per.second",
+            "log.verify.interval.ms",
             "lost.replica.replace.after.ms",
             "metrics.listen",
             "metrics.otlp.endpoint",

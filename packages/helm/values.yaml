@@ -4,6 +4,9 @@ replicas: 3
 # Lets 'helm upgrade' restart the brokers although some are not ready. Set it only for an upgrade that repairs them.
 restartWhileUnready: false
 
+# A pod that is to stop first waits for at most this long until other brokers can take over ('millrace cluster safe-to-stop'). 0: it does not wait.
+stopWaitSeconds: 120
+
 image:
   repository: millrace
   # Default: the version of the chart.

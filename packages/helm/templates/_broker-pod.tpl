@@ -1,12 +1,14 @@
 {{/* The pod template of the brokers. Each change of it restarts them, so nothing here may depend on replicas. */}}
 {{- define "millrace.brokerPod" -}}
+{{- /* With --reuse-values, a release of an older chart lacks the value. */ -}}
+{{- $stopWait := ternary .Values.stopWaitSeconds 120 (hasKey .Values "stopWaitSeconds") | int -}}
 metadata:
   labels: {{- include "millrace.labels" . | nindent 4 }}
   annotations:
     checksum/config: {{ print (include "millrace.properties" .) (.Files.Glob "scripts/*").AsConfig | sha256sum }}
 spec:
   {{- include "millrace.pod" . | nindent 2 }}
-  terminationGracePeriodSeconds: 70
+  terminationGracePeriodSeconds: {{ if gt $stopWait 0 }}{{ add $stopWait 90 }}{{ else }}70{{ end }}
   topologySpreadConstraints:
     {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
     - topologyKey: {{ . }}
@@ -66,6 +68,11 @@ spec:
         exec: {command: [bash, /etc/millrace/config/ready.sh, {{ include "millrace.domain" . }}]}
         periodSeconds: 5
         timeoutSeconds: 5
+      {{- if gt $stopWait 0 }}
+      lifecycle:
+        preStop:
+          exec: {command: [bash, /etc/millrace/config/before-stop.sh, {{ quote $stopWait }}]}
+      {{- end }}
       resources: {{ toJson .Values.resources }}
       volumeMounts:
         {{- include "millrace.mounts" . | nindent 8 }}

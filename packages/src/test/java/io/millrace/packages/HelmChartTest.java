@@ -59,6 +59,9 @@ class HelmChartTest {
         assertThat(pod.start("sh", "-c", ImageTest.FIRST_RECORD).finish()).contains("hello\n");
         assertThat(chart.find("ServiceMonitor", "millrace").at("/spec/selector/matchLabels"))
                 .isEqualTo(chart.find("Service", "millrace-brokers").at("/metadata/labels"));
+        var hook = pod.start(RenderedChart.preStopHook(brokers));
+        assertThat(hook.exitCode()).isOne();
+        assertThat(hook.output()).contains("the only voter").doesNotContain("Waiting");
         broker.terminate();
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,6 +62,41 @@ class HelmTemplatesTest {
         assertThat(RenderedChart.arguments(
                         render(allReady, "--set", "replicas=2").find("Job", "millrace-drain")))
                 .endsWith("drain", "2");
+    }
+
+    @Test
+    void gracePeriodIncludesTheWaitBeforeAStop() throws Exception {
+        JsonNode waiting = brokers(render("--set", "stopWaitSeconds=600"));
+        assertThat(RenderedChart.preStopHook(waiting)).endsWith("/etc/millrace/config/before-stop.sh", "600");
+        assertThat(waiting.at("/spec/template/spec/terminationGracePeriodSeconds")
+                        .asInt())
+                .isEqualTo(690);
+        assertThat(RenderedChart.preStopHook(brokers(render("--set", "stopWaitSeconds=null"))))
+                .endsWith("120");
+        assertThat(RenderedChart.preStopHook(brokers(render("--set", "stopWaitSeconds=0"))))
+                .isEmpty();
+    }
+
+    /** The command would wait for an hour. A closed socket stands for the pod's name, which is deleted with the release. */
+    @Test
+    void waitBeforeAStopEndsWhenTheAddressOfThePodIsGone() throws Exception {
+        Path command =
+                Files.writeString(chart.resolveSibling("millrace.sh"), "#!/bin/sh\necho \"$@\"\nexec sleep 3600\n");
+        Path bin = Files.createDirectory(chart.resolveSibling("bin"));
+        ChildProcess.run("install", command.toString(), bin.resolve("millrace").toString());
+        ChildProcess hook;
+        try (var pod = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress())) {
+            hook = new ChildProcess(List.of(
+                    "env",
+                    "PATH=" + bin + ":" + System.getenv("PATH"),
+                    "HOSTNAME=millrace-2",
+                    "MILLRACE_BOOTSTRAP=" + pod.getInetAddress().getHostAddress() + ":" + pod.getLocalPort(),
+                    "bash",
+                    "helm/scripts/before-stop.sh",
+                    "3600"));
+            hook.awaitOutput("cluster safe-to-stop 2 --max-wait 3600");
+        }
+        hook.finish();
     }
 
     @Test

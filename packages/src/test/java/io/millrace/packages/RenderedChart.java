@@ -41,6 +41,10 @@ record RenderedChart(List<JsonNode> objects) {
         return words(container(workload).at("/readinessProbe/exec/command"));
     }
 
+    static String[] preStopHook(JsonNode workload) {
+        return words(container(workload).at("/lifecycle/preStop/exec/command"));
+    }
+
     private static String[] words(JsonNode array) {
         return array.valueStream().map(JsonNode::asText).toArray(String[]::new);
     }

@@ -17,6 +17,7 @@ import io.millrace.replication.partition.LeaderAndEpoch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.TopicSettings;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -80,6 +81,30 @@ class ReplicationThrottleTest {
         assertThat(LongStream.of(100, 100, 101, 105, 105, 105)
                         .mapToObj(highWatermark -> backlog.isReducedBy(twoRecords, highWatermark)))
                 .containsExactly(true, true, true, false, false, true);
+    }
+
+    @Test
+    void endsAWaitSoonAfterTheLimitHasChanged() {
+        VirtualTime time = new VirtualTime();
+        ByteRate rate = new ByteRate();
+        rate.limit(1);
+        List<Integer> resumed = new ArrayList<>();
+        for (int bytes : List.of(5, 50)) {
+            rate.take(bytes, 0);
+            rate.whenReady(
+                    0,
+                    (delayMs, task) -> {
+                        var _ = time.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+                    },
+                    () -> resumed.add(bytes));
+        }
+        time.run(4_900);
+        assertThat(resumed).isEmpty();
+        time.run(200);
+        assertThat(resumed).containsExactly(5);
+        rate.limit(1_000);
+        time.run(1_000);
+        assertThat(resumed).containsExactly(5, 50);
     }
 
     @Test

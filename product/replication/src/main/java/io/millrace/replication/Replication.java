@@ -14,6 +14,7 @@ import io.millrace.replication.follower.ReplicationEnvironment;
 import io.millrace.replication.partition.FollowerFetch;
 import io.millrace.replication.partition.FollowerPosition;
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.repair.DamageRepairs;
 import io.millrace.replication.throttle.ReplicationThrottle;
 import java.util.Collection;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     private final long lagMaxNanos;
     private final IsrUpdates isrUpdates;
     private final ReplicaFetchers fetchers;
+    private final DamageRepairs repairs;
     private final ReplicationThrottle throttle = new ReplicationThrottle();
     /** Partitions that this broker leads and that have followers. */
     private final Map<ReplicaId, Partition> ledPartitions = new ConcurrentHashMap<>();
@@ -65,6 +68,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         this.lagMaxNanos = TimeUnit.MILLISECONDS.toNanos(config.lagTimeMaxMs());
         this.isrUpdates =
                 new IsrUpdates(environment, () -> new AlterPartitions(replicas.brokerId(), brokerEpoch(), List.of()));
+        this.repairs = new DamageRepairs(replicas.brokerId(), this::partition, environment);
         this.fetchers = new ReplicaFetchers(
                 environment,
                 config,
@@ -76,6 +80,15 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     private long brokerEpoch() {
         BrokerRegistration self = image.brokers().get(replicas.brokerId());
         return self == null ? -1 : self.epoch();
+    }
+
+    private @Nullable Partition partition(Uuid topicId, int index) {
+        TopicReplicas topic = replicas.topic(topicId);
+        return topic == null ? null : topic.partition(index);
+    }
+
+    public DamageRepairs repairs() {
+        return repairs;
     }
 
     public Replicas replicas() {
@@ -258,5 +271,6 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     public void close() {
         closed = true;
         fetchers.close();
+        repairs.close();
     }
 }

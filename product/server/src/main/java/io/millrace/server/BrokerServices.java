@@ -63,6 +63,7 @@ public record BrokerServices(
         MetadataLog metadata = components.metadata();
         metadata.subscribe(components.replicas());
         metadata.subscribe(replication);
+        replication.repairs().start(components.logs());
         metadata.subscribe(new GroupCoordinatorElections(components.brokerId(), components.groups()));
         metadata.subscribe(new ShardElections(components.brokerId(), Topic.TRANSACTION_STATE_TOPIC_NAME, transactions));
     }

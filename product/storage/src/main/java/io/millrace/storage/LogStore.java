@@ -44,6 +44,9 @@ public interface LogStore extends AutoCloseable {
     /** Finds and lists damage. */
     LogChecks checks();
 
+    /** Replaces damage. */
+    LogRepairs repairs();
+
     /** Returns the number of damaged ranges that were found since the start. */
     long corruptBatches();
 

@@ -1,6 +1,7 @@
 package io.millrace.broker.api;
 
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.RepairState;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.protocol.Errors;
@@ -17,7 +18,8 @@ public final class DamagedReads {
 
     /** Whether another replica may have the records. */
     public static boolean mayBeRepaired(Partition partition) {
-        return partition.leaderAndEpoch().image().replicas().size() > 1;
+        RepairState state = partition.repairState();
+        return state == RepairState.REPAIRING || state == RepairState.WAITING_FOR_REPLICA;
     }
 
     /** Returns the error for a failed read. */

@@ -1,9 +1,7 @@
 package io.millrace.monitoring.activity;
 
-import io.millrace.broker.api.DamagedReads;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.RepairState;
 import io.millrace.storage.CheckProgress;
 import io.millrace.storage.LogDamage;
 import io.millrace.storage.LogStore;
@@ -47,11 +45,8 @@ public record BrokerDamage(LogStore logs, Replicas replicas) {
         return partition == null
                 ? Stream.empty()
                 : ranges.stream()
-                        .map(range -> DamageRow.of(replicas.brokerId(), log.topicPartition(), range, state(partition)));
-    }
-
-    private static RepairState state(Partition partition) {
-        return DamagedReads.mayBeRepaired(partition) ? RepairState.REPAIRING : RepairState.NO_INTACT_COPY;
+                        .map(range -> DamageRow.of(
+                                replicas.brokerId(), log.topicPartition(), range, partition.repairState()));
     }
 
     /** Has a place checked, at the rate that the log store grants clients. Returns the damage of its partition. */

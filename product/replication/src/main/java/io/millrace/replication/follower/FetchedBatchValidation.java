@@ -42,4 +42,24 @@ final class FetchedBatchValidation {
         }
         return first < 0 ? records.slice(at, 0) : records.slice(first, at - first);
     }
+
+    /** Whether checked batches have an offset or a leader epoch that does not continue the follower's log. */
+    static boolean hasUnusualHeader(
+            ByteBuffer batches, long fetchOffset, boolean mayHaveGaps, int lastEpoch, int leaderEpoch) {
+        long nextOffset = fetchOffset;
+        int minEpoch = lastEpoch;
+        for (int at = batches.position(); at < batches.limit(); at += RecordBatchFormat.sizeInBytes(batches, at)) {
+            long offset = RecordBatchFormat.baseOffset(batches, at);
+            int epoch = RecordBatchFormat.leaderEpoch(batches, at);
+            if (offset < nextOffset
+                    || (offset > nextOffset && !mayHaveGaps)
+                    || epoch < minEpoch
+                    || epoch > leaderEpoch) {
+                return true;
+            }
+            nextOffset = RecordBatchFormat.lastOffset(batches, at) + 1;
+            minEpoch = epoch;
+        }
+        return false;
+    }
 }

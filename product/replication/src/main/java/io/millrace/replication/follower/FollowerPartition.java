@@ -36,6 +36,9 @@ final class FollowerPartition {
     /** Offset that the last request named. */
     private volatile long fetchOffset = NOT_FETCHED;
 
+    /** The last fetch offset from which the leader was asked to check its log. */
+    private volatile long checkedOffset = NOT_FETCHED;
+
     private volatile boolean writing;
     private volatile boolean throttled;
     private final AtomicInteger failures = new AtomicInteger();
@@ -63,6 +66,9 @@ final class FollowerPartition {
          *     {@link FollowerPartition#throttlingEnded}
          */
         boolean throttle(FollowerPartition partition, ByteBuffer batches, long highWatermark);
+
+        /** Asks the leader to check its log from an offset on. Completes when it has, and at once below feature level 7. */
+        CompletableFuture<Void> checkAtLeader(FollowerPartition partition, long offset);
 
         /** Pauses the partition, for longer the more often it has failed in a row. */
         void retryLater(FollowerPartition partition, int earlierFailures);
@@ -162,7 +168,11 @@ final class FollowerPartition {
                         "{}: the leader sent corrupt records; fetching again. {}",
                         partition.id(),
                         corrupt.getMessage());
-                retryLater("corrupt records");
+                checkAtLeader(() -> retryLater("corrupt records"));
+                return;
+            }
+            if (checkedOffset != fetchOffset && isImplausible(batches)) {
+                checkAtLeader(() -> fetcher.fetch(this));
                 return;
             }
         }
@@ -183,6 +193,33 @@ final class FollowerPartition {
             partition.followHighWatermark(leaderEpoch, response.highWatermark());
         }
         advanceLogStart(response.logStartOffset());
+    }
+
+    /** Base offset and leader epoch lie outside the checksum. Only the leader can tell whether unusual values are damage. */
+    private boolean isImplausible(ByteBuffer batches) {
+        PartitionLog log = log();
+        boolean mayStartWithinBatch = batches.hasRemaining() && fetchOffset == log.logStartOffset();
+        long expected =
+                mayStartWithinBatch ? Math.min(fetchOffset, RecordBatchFormat.baseOffset(batches, 0)) : fetchOffset;
+        return FetchedBatchValidation.hasUnusualHeader(
+                batches,
+                expected,
+                log.config().cleanup().compacts(),
+                log.latestEpoch().orElse(-1),
+                leaderEpoch);
+    }
+
+    private void checkAtLeader(Runnable next) {
+        long offset = fetchOffset;
+        fetcher.pause(this);
+        var _ = fetcher.checkAtLeader(this, offset).whenComplete((_, failure) -> {
+            if (failure == null) {
+                checkedOffset = offset;
+                next.run();
+            } else {
+                retryLater(failure.toString());
+            }
+        });
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.millrace.replication.follower;
 
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.throttle.ByteRate;
 import io.millrace.replication.throttle.ReplicationThrottle;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
@@ -190,6 +192,18 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
                 start(partition);
             }
         });
+    }
+
+    /** The leader checks what it copies, so the copy itself is not needed. */
+    @Override
+    public CompletableFuture<Void> checkAtLeader(FollowerPartition partition, long offset) {
+        if (environment.metadata().image().featureLevel() < FeatureLevel.SELF_REPAIR) {
+            return CompletableFuture.completedFuture(null);
+        }
+        TopicIdPartition id = partition.partition().id();
+        return new CopyRequest(id.topicId(), id.partition(), offset, Long.MAX_VALUE)
+                .send(environment.leaders(), replicaState.get().replicaId(), leaderId)
+                .thenRun(() -> {});
     }
 
     /** False if the partition has got another leader epoch or fetcher since. */

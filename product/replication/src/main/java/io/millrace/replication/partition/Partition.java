@@ -42,6 +42,7 @@ public final class Partition implements LogListener {
     private final DelayedDeleteRecords deletions = new DelayedDeleteRecords();
     private final PartitionTraffic traffic = new PartitionTraffic();
     private volatile TopicSettings settings;
+    private volatile RepairState repairState = RepairState.REPAIRING;
 
     public Partition(TopicIdPartition id, LogStore logs, LeaderAndEpoch leaderAndEpoch, TopicSettings settings) {
         this.id = id;
@@ -64,6 +65,15 @@ public final class Partition implements LogListener {
     /** Counts what clients write and read. */
     public PartitionTraffic traffic() {
         return traffic;
+    }
+
+    /** The state of the repair of this replica. Has a meaning only while the log is damaged. */
+    public RepairState repairState() {
+        return leaderAndEpoch().image().replicas().size() == 1 ? RepairState.NO_INTACT_COPY : repairState;
+    }
+
+    public void repairState(RepairState state) {
+        repairState = state;
     }
 
     public TopicSettings settings() {

@@ -14,6 +14,7 @@ import io.millrace.replication.validation.TestBatches;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -87,6 +88,31 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
         assertThat(log.batches()).isEmpty();
     }
 
+    @Test
+    void asksTheLeaderToCheckABatchWithAWrongChecksum() {
+        respond(records(0, 3));
+        PartitionData damaged = records(3, 2);
+        ((MemoryRecords) damaged.records()).buffer().put(RecordBatchFormat.MAX_TIMESTAMP, (byte) 1);
+        respond(damaged);
+        assertThat(log.end().offset()).isEqualTo(3);
+        assertThat(calls).endsWith("pause", "check 3", "retryLater");
+    }
+
+    @Test
+    void appendsAnUnusualHeaderOnlyAfterTheLeaderHasCheckedIt() {
+        respond(records(0, 3));
+        PartitionData unusual = records(3, 2);
+        RecordBatchFormat.assign(((MemoryRecords) unusual.records()).buffer(), 0, 3, 3);
+        respond(unusual);
+        assertThat(log.end().offset()).isEqualTo(3);
+        assertThat(calls).endsWith("pause", "check 3", "fetch");
+
+        respond(unusual);
+        assertThat(log.end().offset()).isEqualTo(5);
+        respond(records(69, 2));
+        assertThat(calls).endsWith("pause", "check 5", "fetch");
+    }
+
     private void respond(PartitionData response) {
         follower.position();
         FetchResponseAppends appends = newAppends();
@@ -139,5 +165,11 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
     @Override
     public void retryLater(FollowerPartition partition, int earlierFailures) {
         calls.add("retryLater");
+    }
+
+    @Override
+    public CompletableFuture<Void> checkAtLeader(FollowerPartition partition, long offset) {
+        calls.add("check " + offset);
+        return CompletableFuture.completedFuture(null);
     }
 }

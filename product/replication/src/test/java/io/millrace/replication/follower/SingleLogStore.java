@@ -5,6 +5,7 @@ import io.millrace.storage.CleanerConfig;
 import io.millrace.storage.KeptLogs;
 import io.millrace.storage.LogChecks;
 import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogRepairs;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.PartitionLog;
 import java.nio.file.Path;
@@ -90,5 +91,10 @@ public record SingleLogStore(PartitionLog log) implements LogStore {
     @Override
     public void close() {
         // tests use the log after a restart of its broker
+    }
+
+    @Override
+    public LogRepairs repairs() {
+        throw new UnsupportedOperationException();
     }
 }

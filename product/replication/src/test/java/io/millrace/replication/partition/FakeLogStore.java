@@ -5,6 +5,7 @@ import io.millrace.storage.CleanerConfig;
 import io.millrace.storage.KeptLogs;
 import io.millrace.storage.LogChecks;
 import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogRepairs;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.PartitionLog;
 import java.nio.file.Path;
@@ -104,4 +105,9 @@ public final class FakeLogStore implements LogStore {
 
     @Override
     public void close() {}
+
+    @Override
+    public LogRepairs repairs() {
+        throw new UnsupportedOperationException();
+    }
 }

@@ -12,6 +12,7 @@ import io.millrace.storage.log.Volume;
 import io.millrace.storage.maintenance.MaintenanceTask;
 import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.producer.ProducerStates;
+import io.millrace.storage.recovery.IncompleteProducers;
 import io.millrace.storage.recovery.RecoveredLog;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentWriter;
@@ -34,6 +35,9 @@ public final class LogWriter {
     /** With less than this behind the last producer snapshot, a stop writes none: the next start reads the batches instead. */
     private static final int MIN_FINAL_SNAPSHOT_BYTES = 256 * 1024;
 
+    private static final long REPAIR_PAUSE_MS = 10_000;
+
+    private final long openedMs;
     private final LogTasks tasks;
     private final LogDirWorkers directory;
     private final Volume volume;
@@ -55,7 +59,8 @@ public final class LogWriter {
         this.producers = recovered.producers();
         this.appends = new AppendGroup(volume, recovered);
         this.active = new ActiveSegment(this, directory, flush, active);
-        this.producersExpiredMs = volume.nowMs();
+        this.openedMs = volume.nowMs();
+        this.producersExpiredMs = openedMs;
     }
 
     /** The queue of everything that uses this writer. Safe for any thread. */
@@ -94,6 +99,12 @@ public final class LogWriter {
                     "leader epoch " + task.append().leaderEpoch() + " is older than " + state.leaderEpoch());
             return true;
         }
+        if (awaitsCompleteProducers(task)) {
+            task.refuse(
+                    Errors.KAFKA_STORAGE_ERROR,
+                    "the sequences of producers are unknown until damaged records are repaired");
+            return true;
+        }
         AppendOutcome outcome = AppendCheck.check(task, config, producers, appends.nextOffset());
         if (outcome != null) {
             task.complete(outcome);
@@ -121,6 +132,14 @@ public final class LogWriter {
             write();
         }
         return true;
+    }
+
+    /** A retry of a damaged batch would be appended again. After a pause for the repair or a new leader, availability counts more. */
+    private boolean awaitsCompleteProducers(AppendTask task) {
+        return state.incompleteProducersFrom() != IncompleteProducers.NONE
+                && task.append().origin() == Origin.CLIENT
+                && RecordBatchFormat.producerId(task.batches(), task.start()) >= 0
+                && Math.abs(volume.nowMs() - openedMs) < REPAIR_PAUSE_MS;
     }
 
     /** A follower's log starts where the first batch from the leader does. */
@@ -275,6 +294,14 @@ public final class LogWriter {
             deleted = dropSegmentsBefore(offset);
         }
         directory.maintenance().put(new MaintenanceTask.AdvanceStart(state, deleted, done));
+    }
+
+    /** Starts a new segment if this one is the active one. */
+    public void rollBehind(long segmentBaseOffset) throws IOException {
+        write();
+        if (state.end().segmentBaseOffset() == segmentBaseOffset && appends.nextOffset() > segmentBaseOffset) {
+            roll(appends.nextOffset());
+        }
     }
 
     private void roll(long baseOffset) throws IOException {

@@ -194,6 +194,15 @@ public final class LogCleaner {
         }
     }
 
+    /** Keeps compaction away from a log until {@link #release}. Returns false if the log is being compacted or held. */
+    public synchronized boolean hold(TopicIdPartition log) {
+        return inProgress.add(log);
+    }
+
+    public synchronized void release(TopicIdPartition log) {
+        inProgress.remove(log);
+    }
+
     synchronized void finished(CleanerRun run) {
         inProgress.remove(run.log().partition());
     }

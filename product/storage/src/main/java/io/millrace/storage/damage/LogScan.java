@@ -317,6 +317,9 @@ final class LogScan {
         scan.found().forEach(range -> damagedFrom.add(range.firstOffset()));
         if (now.equals(before)) {
             if (!now.isEmpty()) {
+                context.damaged().refresh(partition); // recovery records damage without listing it
+            }
+            if (!now.isEmpty()) {
                 context.damaged().refresh(partition); // recovery records damage without reporting it
             }
             return true;

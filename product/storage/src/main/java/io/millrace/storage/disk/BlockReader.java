@@ -48,6 +48,11 @@ public final class BlockReader extends FileChannel {
         this.window = new byte[(int) Math.min(WINDOW_BYTES, Math.ceilDiv(size, BLOCK_BYTES) * BLOCK_BYTES)];
     }
 
+    /** Takes over a file that is read through the page cache. */
+    public static BlockReader cached(FileChannel file) throws IOException {
+        return new BlockReader(file, ByteBuffer.allocate(WINDOW_BYTES));
+    }
+
     public static ByteBuffer newTransferBuffer() {
         return alignedBuffer(WINDOW_BYTES);
     }

@@ -129,6 +129,13 @@ public final class CleanedOffsets {
         return true;
     }
 
+    /** Records durably that a log gets the batches of a replica that is compacted differently, up to an offset. It is compacted from its start again. */
+    public synchronized void merging(LogState log, long to) throws IOException {
+        if (log.refusal() == null) {
+            put(log.partition(), new Progress(0, Math.max(to, of(log.partition()).changedTo)));
+        }
+    }
+
     /** Records durably that a log was truncated. Must be called before new records follow. */
     public synchronized void truncateTo(TopicIdPartition log, long end) throws IOException {
         Progress before = of(log);

@@ -45,6 +45,16 @@ public record LeaderEpochs(List<Start> starts) {
         return new LeaderEpochs(List.copyOf(all));
     }
 
+    /** Returns these epochs with one that starts at an offset, where they have an older one. */
+    public LeaderEpochs startingEarlier(int epoch, long offset) {
+        List<Start> all = new ArrayList<>(truncatedTo(offset).starts);
+        all.add(new Start(epoch, offset));
+        starts.stream()
+                .filter(start -> start.epoch() > epoch && start.offset() > offset)
+                .forEach(all::add);
+        return new LeaderEpochs(List.copyOf(all));
+    }
+
     /** Returns the epoch of the record at an offset. */
     public Optional<Integer> epochAt(long offset) {
         for (Start start : starts.reversed()) {

@@ -35,6 +35,7 @@ public final class LogState {
     private volatile boolean newDirectory;
     private volatile UnstableTransactions.View unstable = UnstableTransactions.View.NONE;
     private volatile long committed;
+    private volatile long incompleteProducersFrom = Long.MAX_VALUE;
     private final CachedTail cachedTail;
     private volatile int leaderEpoch = -1;
     private final AtomicReference<@Nullable Refusal> refusal = new AtomicReference<>();
@@ -121,6 +122,15 @@ public final class LogState {
 
     public void committed(long offset) {
         committed = offset;
+    }
+
+    /** The offset of the first damage that the producers were loaded across. {@link Long#MAX_VALUE} without one. */
+    public long incompleteProducersFrom() {
+        return incompleteProducersFrom;
+    }
+
+    public void incompleteProducersFrom(long offset) {
+        incompleteProducersFrom = offset;
     }
 
     /** The oldest leader epoch whose appends are accepted. */

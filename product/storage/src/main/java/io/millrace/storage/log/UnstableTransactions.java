@@ -25,6 +25,11 @@ public final class UnstableTransactions {
         open.put(first.offset(), first);
     }
 
+    /** Keeps the last stable offset at a position for good. No open transaction may start before it. */
+    public void holdAt(LogPosition position) {
+        open.put(Long.MIN_VALUE, position);
+    }
+
     public void ended(long firstOffset, long markerOffset) {
         LogPosition first = open.remove(firstOffset);
         if (first != null) {

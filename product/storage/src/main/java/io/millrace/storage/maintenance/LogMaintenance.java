@@ -8,6 +8,7 @@ import io.millrace.storage.log.LeaderEpochs;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.PartitionMetadata;
 import io.millrace.storage.log.Volume;
+import io.millrace.storage.recovery.DamagedFiles;
 import io.millrace.storage.recovery.LogTruncationFiles;
 import io.millrace.storage.recovery.ProducerLoader;
 import io.millrace.storage.recovery.SegmentSwap;
@@ -84,6 +85,11 @@ public final class LogMaintenance implements Worker.Step {
     /** Deletes the renamed directory of a log whose deletion the last run did not complete. Safe for any thread. */
     public void deleteRenamed(Path path) {
         put(new MaintenanceTask.Run(() -> deletes.add(path, volume.nowMs())));
+    }
+
+    /** Deletes a damaged file that an earlier run has kept, when its time is over or the volume needs the space. Safe for any thread. */
+    public void deleteWhenDue(DamagedFiles.Kept file) {
+        put(new MaintenanceTask.Run(() -> deletes.add(file.path(), file.untilMs())));
     }
 
     /** Stops the thread after it has done everything queued before. */
@@ -336,7 +342,8 @@ public final class LogMaintenance implements Worker.Step {
 
     private void replaceSegments(MaintenanceTask.ReplaceSegments replace) throws IOException {
         try {
-            SegmentSwap.run(disk, replace.replaced, replace.by);
+            SegmentSwap.run(disk, replace.replaced, replace.by, volume.nowMs())
+                    .ifPresent(kept -> deletes.add(kept.path(), kept.untilMs()));
             long atMs = volume.nowMs() + replace.log.config().fileDeleteDelayMs();
             for (Segment segment : replace.replaced.subList(1, replace.replaced.size())) {
                 deletes.add(segment, atMs);

@@ -164,6 +164,11 @@ public final class LogDirMoves implements LogOperations, Worker.Step {
         return start(new LogTruncation(log, offset, true));
     }
 
+    @Override
+    public CompletableFuture<LogPosition> reload(RelocatableLog log) {
+        return start(new LogTruncation(log, LogTruncation.RELOAD, false));
+    }
+
     private CompletableFuture<LogPosition> start(LogTruncation truncation) {
         put(() -> startWhenPossible(truncation));
         return truncation.done();

@@ -14,6 +14,9 @@ public interface LogOperations {
     /** See {@link PartitionLog#restart}. */
     CompletableFuture<LogPosition> restart(RelocatableLog log, long offset);
 
+    /** See {@link RelocatableLog#reload}. */
+    CompletableFuture<LogPosition> reload(RelocatableLog log);
+
     /** Cancels the move of a log. Completes when neither a move nor a truncation of the log is in progress. */
     CompletableFuture<Void> cancel(RelocatableLog log);
 }

@@ -33,6 +33,9 @@ import org.slf4j.LoggerFactory;
 public final class LogTruncation {
     private static final Logger LOG = LoggerFactory.getLogger(LogTruncation.class);
 
+    /** The offset of a truncation that removes nothing, and only opens the log again. */
+    public static final long RELOAD = Long.MIN_VALUE;
+
     private final RelocatableLog log;
     private final long offset;
     private final boolean deletesAll;
@@ -102,8 +105,10 @@ public final class LogTruncation {
         LogState state = before.state();
         Disk disk = before.volume().disk();
         try {
-            Point target =
-                    deletesAll ? LogTruncationFiles.emptyAt(offset) : LogTruncationFiles.truncatedTo(state, offset);
+            Point target = deletesAll
+                    ? LogTruncationFiles.emptyAt(offset)
+                    : LogTruncationFiles.truncatedTo(
+                            disk, state, offset == RELOAD ? state.end().offset() : offset);
             if (!disk.exists(state.path())) {
                 if (offset == 0) {
                     return CompletableFuture.completedFuture(target);
@@ -144,7 +149,10 @@ public final class LogTruncation {
     }
 
     private void complete(SegmentedLog before, SegmentedLog after) {
-        if (!after.equals(before)) {
+        if (offset == RELOAD) {
+            log.relocated(after);
+            before.giveUpFrom(LogTruncationFiles.emptyAt(0).recoveryPoint());
+        } else if (!after.equals(before)) {
             log.truncated(after);
             before.giveUpFrom(LogTruncationFiles.emptyAt(0).recoveryPoint());
             LOG.info(

@@ -302,6 +302,11 @@ public final class RelocatableLog implements PartitionLog {
         return operations.restart(this, offset);
     }
 
+    /** Opens the log again, so that producers and transactions are loaded from its batches. Appends wait meanwhile. */
+    public CompletableFuture<Void> reload() {
+        return operations.reload(this).thenRun(() -> {});
+    }
+
     @Override
     public long sizeInBytes() {
         return location.log.sizeInBytes();

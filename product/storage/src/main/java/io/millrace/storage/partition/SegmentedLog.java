@@ -81,6 +81,7 @@ public final class SegmentedLog {
     private static SegmentedLog open(LogDirWorkers directory, RecoveredLog recovered) {
         Volume volume = directory.volume();
         LogState state = recovered.state();
+        recovered.damagedFiles().forEach(directory.maintenance()::deleteWhenDue);
         LogFlush flush = new LogFlush(volume.disk(), state);
         SegmentWriter active = null;
         if (!state.segments().isEmpty()) {
@@ -337,6 +338,21 @@ public final class SegmentedLog {
             log.checkpoint(snapshotBytes);
             return log;
         });
+    }
+
+    /** Finishes a segment if it is the active one, and completes when the recovery point on disk lies behind it. */
+    public CompletableFuture<Void> checkpointBehind(long segmentBaseOffset) {
+        return withWriter(log -> {
+                    log.rollBehind(segmentBaseOffset);
+                    return log;
+                })
+                .thenCompose(_ -> settle())
+                .thenCompose(_ -> withWriter(log -> {
+                    log.finishCheckpoint();
+                    return log;
+                }))
+                .thenCompose(_ -> advanceStart(0)) // changes nothing, and completes with the next checkpoint
+                .thenRun(() -> {});
     }
 
     /** Replaces segments by a compacted one. See {@link LogWriter#replace}. */

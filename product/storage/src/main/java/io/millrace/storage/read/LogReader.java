@@ -113,10 +113,11 @@ public final class LogReader {
      */
     private static LogPosition limitBeforeDamage(Segment segment, long offset, LogPosition limit) {
         LogDamage next = segment.damage().reaching(offset);
-        if (next == null || next.firstOffset() >= limit.offset()) {
+        if (next == null || next.firstOffset() > limit.offset()) {
             return limit;
         }
-        if (next.firstOffset() <= offset || next.position() == 0) {
+        // A lookup of a limit at the start of the damage has found the batch behind it.
+        if (next.firstOffset() < limit.offset() && (next.firstOffset() <= offset || next.position() == 0)) {
             throw SegmentDamage.error(next);
         }
         return new LogPosition(next.firstOffset(), segment.baseOffset(), next.position());

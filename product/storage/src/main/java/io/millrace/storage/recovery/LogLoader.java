@@ -2,9 +2,11 @@ package io.millrace.storage.recovery;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogDamage;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.log.Checkpoint;
+import io.millrace.storage.log.DamageReports;
 import io.millrace.storage.log.LeaderEpochs;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.PartitionMetadata;
@@ -13,6 +15,7 @@ import io.millrace.storage.log.Volume;
 import io.millrace.storage.recovery.ProducerLoader.IndexGap;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentDamage;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.segment.SegmentRecovery;
 import io.millrace.storage.segment.SegmentRecovery.Recovered;
@@ -32,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Recovers a log from its files. Everything before the recovery point is trusted. Behind it every batch is checked, and the log
- * ends before the first one that is incomplete or damaged. Used once, by the thread that opens the log.
+ * ends at the first write that a crash has interrupted. Damage before intact batches stays, see {@link DamageBehindRecoveryPoint}. Used once, by the thread that opens the log.
  */
 public final class LogLoader {
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
@@ -46,6 +49,12 @@ public final class LogLoader {
     private final Set<Long> transactionIndexes = new TreeSet<>();
     private IndexGap gap = IndexGap.NONE;
     private LeaderEpochs epochs = LeaderEpochs.NONE;
+    private List<DamagedFiles.Kept> damagedFiles = List.of();
+    private long markedIncomplete = IncompleteProducers.NONE;
+
+    /** The first offset of the batch that recovery has checked last. */
+    private long previousBatch = -1;
+
     private long startOffset;
     private long endOffset;
     private long committed;
@@ -83,7 +92,8 @@ public final class LogLoader {
         LogLoader loader = new LogLoader(volume, partition, config, path);
         NavigableSet<Long> snapshots = loader.load(point);
         ProducerLoader producers = loader.producers();
-        producers.load(snapshots, loader.gap);
+        producers.load(snapshots, loader.gap, loader.markedIncomplete);
+        loader.reportDamage();
         if (loader.mayHaveUnflushedNames()) {
             PartitionMetadata.flush(loader.disk, path);
             loader.disk.syncDirectory(path);
@@ -91,6 +101,14 @@ public final class LogLoader {
             loader.disk.syncDirectory(path); // else the files could be back when the log has grown to their offsets
         }
         return loader.recovered(producers);
+    }
+
+    /** Lets the checks of the store list the damage that loading has met. */
+    private void reportDamage() {
+        for (LogDamage range : SegmentList.of(segments).damageFrom(startOffset)) {
+            var _ = volume.suspect(
+                    partition, range.firstOffset(), range.lastOffset(), DamageReports.Evidence.FAILED_READ);
+        }
     }
 
     /** Whether the last process may have been killed before it flushed the names of the log's newest files. */
@@ -114,7 +132,9 @@ public final class LogLoader {
         state.epochs(epochs);
         state.recoveryPoint(recoveryPoint);
         state.committed(Math.min(committed, endOffset));
-        return new RecoveredLog(state, producers.producers(), producers.unstable(), producers.replayedBytes());
+        state.incompleteProducersFrom(producers.incompleteFrom());
+        return new RecoveredLog(
+                state, producers.producers(), producers.unstable(), producers.replayedBytes(), damagedFiles);
     }
 
     /** Loads segments and epochs, and returns the offsets of the producer snapshots. */
@@ -126,6 +146,8 @@ public final class LogLoader {
             SegmentName.offsetOf(name, SegmentName.TXN_INDEX).ifPresent(transactionIndexes::add);
         }
         deleteStrayFiles(names, bases);
+        damagedFiles = DamagedFiles.among(path, names);
+        markedIncomplete = IncompleteProducers.offsetIn(names);
         recoveryPoint = point.recoveryPoint();
         committed = point.committed();
         epochs = point.epochs();
@@ -187,6 +209,11 @@ public final class LogLoader {
         long checkedFrom = known ? recoveryPoint.offset() : base;
         gap = gap.from(checkedFrom);
         epochs = epochs.truncatedTo(checkedFrom); // the checked batches contain the later ones
+        List<LogDamage> damage = new DamageBehindRecoveryPoint(
+                        disk, segment, known ? recoveryPoint.position() : 0, checkedFrom, recoveryPoint.offset())
+                .find(next, next == null || mayHaveGapBefore(next));
+        segment.damage(new SegmentDamage(damage));
+        gap = damage.isEmpty() ? gap : gap.withMarkers();
         Recovered recovered = SegmentRecovery.recover(
                 disk,
                 segment,
@@ -220,6 +247,13 @@ public final class LogLoader {
         if (RecordBatchFormat.isControl(batch.header(), batch.headerIndex())) {
             gap = gap.withMarkers();
         }
+        // The epoch lies outside the checksum. If only one batch has a higher one, it is damaged, and must not hide
+        // later epochs.
+        if (previousBatch >= 0 && epochs.latest().orElse(-1) > batch.leaderEpoch()) {
+            LeaderEpochs earlier = epochs.truncatedTo(previousBatch);
+            epochs = earlier.latest().orElse(0) <= batch.leaderEpoch() ? earlier : epochs;
+        }
+        previousBatch = batch.baseOffset();
         if (epochs.isNew(batch.leaderEpoch())) {
             epochs = epochs.with(batch.leaderEpoch(), batch.baseOffset());
         }

@@ -56,13 +56,17 @@ public final class LogTruncationFiles {
     }
 
     /** Returns the entry of a log that is truncated to an offset, or to the start of the batch that contains the offset. */
-    public static Point truncatedTo(LogState log, long offset) throws IOException {
+    public static Point truncatedTo(Disk disk, LogState log, long offset) throws IOException {
         SegmentList segments = log.segments();
         int index = segments.floor(offset);
         if (index < 0) {
             return emptyAt(offset).committedTo(Math.min(log.committed(), offset));
         }
-        LogPosition end = endIn(segments.get(index), offset);
+        LogPosition end = endIn(
+                disk,
+                segments.get(index),
+                offset,
+                segments.endOf(index, log.end().offset()));
         return new Point(
                 Math.min(log.startOffset(), end.offset()),
                 end,
@@ -71,18 +75,26 @@ public final class LogTruncationFiles {
                 log.epochs().truncatedTo(end.offset()));
     }
 
-    private static LogPosition endIn(Segment segment, long offset) throws IOException {
+    /** Damage before the offset stays, so that it is repaired: the log must not end earlier than its leader expects. */
+    private static LogPosition endIn(Disk disk, Segment segment, long offset, long endOffset) throws IOException {
         long base = segment.baseOffset();
-        int size = segment.sizeInBytes();
-        int position = segment.positionOf(offset, size);
-        if (position < 0) {
-            return new LogPosition(offset, base, size);
+        int exact = offset >= endOffset ? segment.sizeInBytes() : IntactBatches.exactPosition(segment, offset);
+        if (exact >= 0) {
+            return new LogPosition(offset, base, exact);
         }
-        long behind = segment.log().using(channel -> {
-            BatchCursor batch = new BatchCursor(channel, position, size, 0);
-            return batch.next() ? batch.baseOffset() : offset;
-        });
-        return new LogPosition(Math.min(behind, offset), base, position);
+        int intactEnd = 0;
+        long nextOffset = base;
+        try (IntactBatches batches = IntactBatches.from(disk, segment, base, endOffset)) {
+            while (nextOffset < offset && batches.next()) {
+                BatchCursor batch = batches.batch();
+                if (batch.lastOffset() >= offset) {
+                    return new LogPosition(Math.min(batch.baseOffset(), offset), base, batch.position());
+                }
+                intactEnd = batch.endPosition();
+                nextOffset = batch.lastOffset() + 1;
+            }
+        }
+        return new LogPosition(offset, base, nextOffset < offset ? segment.sizeInBytes() : intactEnd);
     }
 
     /** Decides on truncations: from now on they are completed, even after a crash. */

@@ -1,12 +1,14 @@
 package io.millrace.storage.recovery;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.storage.LogDamage;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.disk.CheckedFile;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.UnstableTransactions;
 import io.millrace.storage.log.Volume;
+import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.producer.TransactionChange;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +47,11 @@ public final class ProducerLoader {
     private final UnstableTransactions unstable = new UnstableTransactions();
     private long replayedBytes;
     private boolean deletedSnapshots;
+
+    /** The first offset of the first damage that a replay has passed, and the last stable offset before it. */
+    private long incompleteFrom = IncompleteProducers.NONE;
+
+    private long stableBeforeDamage;
 
     ProducerLoader(Volume volume, Path path, List<Segment> segments, long endOffset) {
         this(
@@ -81,7 +89,7 @@ public final class ProducerLoader {
         } else {
             ProducerStates producers =
                     new ProducerStates(volume.config().producers().perLogMax());
-            ProducerLoader loader = new ProducerLoader(volume, path, deleted, Long.MAX_VALUE, producers);
+            ProducerLoader loader = new ProducerLoader(volume, path, deleted, firstBaseOffset, producers);
             long first = deleted.getFirst().baseOffset();
             NavigableSet<Long> older = snapshots(disk.list(path)).subSet(first, true, firstBaseOffset, false);
             loader.replay(loader.readNewestSnapshot(older, first), Long.MAX_VALUE);
@@ -129,6 +137,25 @@ public final class ProducerLoader {
         });
     }
 
+    /** Returns the producers of an open log as they were before an offset. Changes no file. */
+    public static List<ActiveProducer> producersAt(Volume volume, LogState log, long offset) throws IOException {
+        List<Segment> segments = log.segments().all();
+        ProducerStates producers =
+                new ProducerStates(volume.config().producers().perLogMax());
+        ProducerLoader loader =
+                new ProducerLoader(volume, log.path(), segments, log.end().offset(), producers);
+        long first = segments.getFirst().baseOffset();
+        long reliable = Math.max(first, Math.min(offset, log.incompleteProducersFrom()));
+        long from = loader.readNewestSnapshot(
+                snapshots(volume.disk().list(log.path())).subSet(first, true, reliable, true), first);
+        for (int i = log.segments().floor(from);
+                i < segments.size() && segments.get(i).baseOffset() < offset;
+                i++) {
+            loader.replay(i, from, offset, Long.MAX_VALUE);
+        }
+        return producers.active();
+    }
+
     /** Returns the offsets of the snapshots among a log's files. */
     static NavigableSet<Long> snapshots(List<String> names) {
         TreeSet<Long> snapshots = new TreeSet<>();
@@ -144,6 +171,11 @@ public final class ProducerLoader {
 
     UnstableTransactions unstable() {
         return unstable;
+    }
+
+    /** See {@link LogState#incompleteProducersFrom}. */
+    long incompleteFrom() {
+        return incompleteFrom;
     }
 
     /** Bytes that were read behind the snapshot. */
@@ -171,21 +203,32 @@ public final class ProducerLoader {
 
     /**
      * Loads the producers from the newest usable snapshot on. A snapshot older than the first segment is useless: batches behind
-     * it are deleted.
+     * it are deleted. If the batches are damaged, consumers of committed records stay before the damage: a lost marker may be an abort.
+     *
+     * @param markedIncomplete see {@link IncompleteProducers}
      */
-    void load(NavigableSet<Long> snapshots, IndexGap gap) throws IOException {
+    void load(NavigableSet<Long> snapshots, IndexGap unflushed, long markedIncomplete) throws IOException {
         if (segments.isEmpty()) {
             deleteSnapshots(snapshots);
             return;
         }
+        IndexGap gap = markedIncomplete == IncompleteProducers.NONE
+                ? unflushed
+                : unflushed.from(markedIncomplete).withMarkers();
         long from = segments.getFirst().baseOffset();
         deleteSnapshots(snapshots.headSet(from, false));
-        deleteSnapshots(snapshots.tailSet(endOffset, false));
+        deleteSnapshots(snapshots.tailSet(Math.min(endOffset, Math.max(from, markedIncomplete)), false));
         truncateIndexes(gap.fromOffset());
         long newest = gap.hasMarkers() ? Math.max(from, Math.min(gap.fromOffset(), endOffset)) : endOffset;
         replay(readNewestSnapshot(snapshots.subSet(from, true, newest, true), from), gap.fromOffset());
         for (long open : producers.openTransactions()) {
             unstable.begun(locate(open));
+        }
+        if (incompleteFrom != IncompleteProducers.NONE) {
+            IncompleteProducers.mark(disk, path, incompleteFrom);
+            unstable.holdAt(locate(stableBeforeDamage));
+        } else if (markedIncomplete != IncompleteProducers.NONE) {
+            IncompleteProducers.clear(disk, path);
         }
         producers.expire(volume.nowMs(), volume.producerIdExpirationMs());
     }
@@ -217,25 +260,22 @@ public final class ProducerLoader {
 
     private void truncateIndexes(long fromOffset) throws IOException {
         for (int i = 0; i < segments.size(); i++) {
-            if (endOf(i) > fromOffset) {
+            if (endOf(i) > fromOffset || (i + 1 == segments.size() && fromOffset < Long.MAX_VALUE)) {
                 segments.get(i).transactions().truncateTo(disk, fromOffset);
             }
         }
     }
 
     private long endOf(int index) {
-        return index + 1 < segments.size() ? segments.get(index + 1).baseOffset() : Long.MAX_VALUE;
+        return index + 1 < segments.size() ? segments.get(index + 1).baseOffset() : endOffset;
     }
 
     private void replay(long from, long indexFrom) throws IOException {
         boolean newNames = false;
         for (int i = 0; i < segments.size(); i++) {
-            Segment segment = segments.get(i);
-            int position = endOf(i) <= from || from >= endOffset ? -1 : segment.positionOf(from, segment.sizeInBytes());
-            if (position >= 0) {
-                replayedBytes += segment.sizeInBytes() - position;
-                segment.log().using(channel -> replay(segment, position, channel, from, indexFrom));
-                TransactionIndex index = segment.transactions();
+            if (endOf(i) > Math.max(from, segments.get(i).baseOffset())) {
+                replay(i, from, Long.MAX_VALUE, indexFrom);
+                TransactionIndex index = segments.get(i).transactions();
                 index.force();
                 newNames |= index.takeNewName();
                 index.close();
@@ -246,16 +286,41 @@ public final class ProducerLoader {
         }
     }
 
-    private BatchCursor replay(Segment segment, int position, FileChannel channel, long from, long indexFrom)
-            throws IOException {
-        BatchCursor cursor = new BatchCursor(channel, position, segment.sizeInBytes(), BatchCursor.SCAN_BYTES);
-        while (cursor.next()) {
-            AbortedTransaction aborted = cursor.baseOffset() >= from ? apply(cursor) : null;
-            if (aborted != null && aborted.lastOffset() >= indexFrom) {
-                segment.transactions().add(disk, aborted);
+    /** Applies the intact batches of one segment between two offsets, and records its damage. */
+    private void replay(int index, long from, long to, long indexFrom) throws IOException {
+        Segment segment = segments.get(index);
+        try (IntactBatches batches = IntactBatches.from(disk, segment, from, endOf(index))) {
+            while (batches.next() && batches.batch().baseOffset() < to) {
+                BatchCursor batch = batches.batch();
+                if (batch.baseOffset() >= from) {
+                    passDamage(segment.damage().reaching(from), batches.found(), from, batch.baseOffset());
+                    replayedBytes += batch.sizeInBytes();
+                    AbortedTransaction aborted = apply(batch);
+                    if (aborted != null && aborted.lastOffset() >= indexFrom) {
+                        segment.transactions().add(disk, aborted);
+                    }
+                }
             }
+            if (!batches.found().isEmpty() && to == Long.MAX_VALUE) {
+                segment.damage(segment.damage().with(batches.found()));
+            }
+            passDamage(segment.damage().reaching(from), List.of(), from, endOf(index));
         }
-        return cursor;
+    }
+
+    /** Notes the first damage between two offsets, before the batches behind it are applied. */
+    private void passDamage(@Nullable LogDamage known, List<LogDamage> found, long from, long to) {
+        if (incompleteFrom != IncompleteProducers.NONE || (known == null && found.isEmpty())) {
+            return;
+        }
+        incompleteFrom = Stream.concat(Stream.ofNullable(known), found.stream())
+                .filter(range -> range.lastOffset() >= from && range.firstOffset() < to)
+                .mapToLong(range -> Math.max(from, range.firstOffset()))
+                .min()
+                .orElse(IncompleteProducers.NONE);
+        stableBeforeDamage = Math.min(
+                incompleteFrom,
+                producers.openTransactions().stream().findFirst().orElse(incompleteFrom));
     }
 
     /** Applies a batch to the producers. Returns the transaction that it aborts. */
@@ -277,10 +342,24 @@ public final class ProducerLoader {
     private LogPosition locate(long offset) throws IOException {
         for (Segment segment : segments.reversed()) {
             if (segment.baseOffset() <= offset) {
-                int position = segment.positionOf(offset, segment.sizeInBytes());
-                return new LogPosition(offset, segment.baseOffset(), Math.max(0, position));
+                return new LogPosition(offset, segment.baseOffset(), positionOf(segment, offset));
             }
         }
         return new LogPosition(offset, -1, -1);
+    }
+
+    private int positionOf(Segment segment, long offset) throws IOException {
+        int exact = IntactBatches.exactPosition(segment, offset);
+        if (exact >= 0) {
+            return exact;
+        }
+        int position = 0;
+        try (IntactBatches batches =
+                IntactBatches.from(disk, segment, segment.baseOffset(), endOf(segments.indexOf(segment)))) {
+            while (batches.next() && batches.batch().lastOffset() < offset) {
+                position = batches.batch().endPosition();
+            }
+        }
+        return position;
     }
 }

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces segments by the compacted segment that was made from them, so that a crash leaves either the old files or the new
+ * Replaces segments by the compacted or repaired segment that was made from them, so that a crash leaves either the old files or the new
  * ones:
  *
  * <ol>
@@ -56,15 +56,24 @@ public final class SegmentSwap {
         FORMAT.write(disk, by.directory().resolve(PREPARED), contents.flip());
     }
 
-    /** Replaces the files of the first segment. The caller deletes those of the others, and then calls {@link #finish}. */
-    public static void run(Disk disk, List<Segment> replaced, Segment by) throws IOException {
+    /**
+     * Replaces the files of the first segment. The caller deletes those of the others, and then calls {@link #finish}.
+     *
+     * @return the replaced file if it is damaged, and therefore kept
+     */
+    public static Optional<DamagedFiles.Kept> run(Disk disk, List<Segment> replaced, Segment by, long nowMs)
+            throws IOException {
         disk.rename(by.directory().resolve(PREPARED), by.directory().resolve(FILE));
         disk.syncDirectory(by.directory());
         replaced.getFirst().retire();
+        Optional<DamagedFiles.Kept> kept = replaced.getFirst().damage().isEmpty()
+                ? Optional.empty()
+                : Optional.of(DamagedFiles.keep(disk, replaced.getFirst(), nowMs));
         by.replaceOriginal();
         if (by.transactions().isEmpty()) {
             disk.delete(SegmentName.path(by.directory(), by.baseOffset(), SegmentName.TXN_INDEX));
         }
+        return kept;
     }
 
     public static void finish(Disk disk, Path log) throws IOException {

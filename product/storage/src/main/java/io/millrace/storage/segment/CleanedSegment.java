@@ -8,9 +8,10 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 
-/** Writes a compacted segment and its indexes beside the segments that it will replace. Used by one thread. */
+/** Writes a compacted or repaired segment and its indexes beside the segments that it will replace. Used by one thread. */
 public final class CleanedSegment {
     /** Suffixes of its files. The transaction index exists only if it has entries. */
     public static final List<String> SUFFIXES =
@@ -86,6 +87,16 @@ public final class CleanedSegment {
                         ? SegmentIndexes.NO_TIMESTAMP
                         : RecordBatchFormat.maxTimestamp(header, 0),
                 indexIntervalBytes);
+    }
+
+    /** Appends bytes that no check takes for a batch or for preallocated space. They stand for damage that a repair has left. */
+    public void appendInvalid(int bytes) throws IOException {
+        byte[] invalid = new byte[Math.min(bytes, BUFFER_BYTES)];
+        Arrays.fill(invalid, (byte) -1);
+        for (int left = bytes; left > 0; left -= invalid.length) {
+            output.write(invalid, 0, Math.min(left, invalid.length));
+        }
+        indexes.indexNextBatch();
     }
 
     private void writeHeader(ByteBuffer header, int position) throws IOException {

@@ -1,15 +1,19 @@
 package io.millrace.storage.segment;
 
+import io.millrace.storage.LogDamage;
 import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.segment.SegmentIndexes.OffsetEntry;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Recovers the segment that was active when the broker stopped, so that appends can continue. Checks the batches behind the recovery
  * point, truncates the file before the first invalid one, removes index entries that may be wrong, and adds missing ones.
+ * Ranges that are marked as damage of the segment are skipped and stay.
  */
 public final class SegmentRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentRecovery.class);
@@ -73,19 +77,16 @@ public final class SegmentRecovery {
             return recoverBehindRecoveryPoint(observer);
         }
         int from = last != null && keepIndexes(last) ? indexed : 0;
-        int end = scan(from, observer);
-        if (end < trusted.bytes()) {
+        boolean isIntact = indexFlushedPart(from);
+        if (!isIntact) {
             LOG.error(
-                    "{} has no valid batch at position {}, although it was flushed. Keeping the records after the damaged part",
-                    segment.log().path(),
-                    end);
-            nextOffset = trusted.nextOffset();
+                    "{} has an invalid batch although it was flushed. Keeping the records after the damaged part",
+                    segment.log().path());
             segment.indexes().indexNextBatch();
-            end = scan(trusted.bytes(), observer);
-            segment.markCheckedFrom(trusted.bytes());
-        } else {
-            segment.markCheckedFrom(from);
         }
+        nextOffset = Math.max(segment.baseOffset(), trusted.nextOffset());
+        int end = scan(trusted.bytes(), fileSize, observer);
+        segment.markCheckedFrom(isIntact ? from : trusted.bytes());
         if (end < fileSize && !isPreallocatedFrom(end)) {
             LOG.warn(
                     "Truncated {} from {} to {} bytes: there is no valid batch at offset {}",
@@ -107,8 +108,8 @@ public final class SegmentRecovery {
         segment.indexes().resumeAfterGap(trusted.latest());
         segment.markCheckedFrom(trusted.bytes());
         int end = trusted.bytes();
-        if (end < fileSize) {
-            end = scan(end, observer);
+        if (end < fileSize || !segment.damage().isEmpty()) {
+            end = scan(end, fileSize, observer);
             truncateFile(end);
         }
         segment.resizeTo(end);
@@ -119,12 +120,34 @@ public final class SegmentRecovery {
         return segment.log().using(channel -> PreallocatedTail.startsAt(channel, position));
     }
 
-    private int scan(int from, Observer observer) throws IOException {
-        return segment.log().using(channel -> scan(channel, from, observer));
+    /** Returns false if damage before the recovery point has ended that. */
+    private boolean indexFlushedPart(int from) throws IOException {
+        try {
+            return scan(from, trusted.bytes(), _ -> {}) >= trusted.bytes();
+        } catch (IOException e) {
+            requireUnreadable(e);
+            return false;
+        }
     }
 
-    private int scan(FileChannel channel, int from, Observer observer) throws IOException {
-        BatchCursor cursor = new BatchCursor(channel, from, fileSize, chunkBytes(from));
+    /** A flushed part that cannot be read is damage of this log, which a check finds. Any other failure ends the recovery. */
+    private void requireUnreadable(IOException failure) throws IOException {
+        if (DiskFault.mayPass(failure) || failure instanceof NoSuchFileException) {
+            throw failure;
+        }
+        LOG.warn("Cannot read a flushed part of {}: {}", segment.log().path(), failure.getMessage());
+    }
+
+    private int scan(int from, int limit, Observer observer) throws IOException {
+        int end = segment.log().using(channel -> scan(channel, from, limit, observer));
+        for (LogDamage range : segment.damage().ranges()) {
+            nextOffset = range.endPosition() <= end ? Math.max(nextOffset, range.lastOffset() + 1) : nextOffset;
+        }
+        return end;
+    }
+
+    private int scan(FileChannel channel, int from, int limit, Observer observer) throws IOException {
+        BatchCursor cursor = segment.batches(channel, from, limit, chunkBytes(from));
         while (cursor.next() && isValid(cursor)) {
             nextOffset = cursor.lastOffset() + 1;
             segment.indexes()
@@ -172,6 +195,20 @@ public final class SegmentRecovery {
 
     /** Whether the last index entries match their batches. Otherwise empties the indexes. */
     private boolean keepIndexes(OffsetEntry last) throws IOException {
+        boolean matches = false;
+        try {
+            matches = matchesBatches(last);
+        } catch (IOException e) {
+            requireUnreadable(e);
+        }
+        if (!matches) {
+            LOG.warn("The index of {} is damaged. Rebuilding it", segment.log().path());
+            segment.indexes().truncateTo(disk, 0, 0);
+        }
+        return matches;
+    }
+
+    private boolean matchesBatches(OffsetEntry last) throws IOException {
         MaxTimestamp latest = segment.indexes().latest();
         boolean matches = segment.log().using(channel -> {
             BatchCursor cursor = new BatchCursor(channel, last.position(), fileSize, 0);
@@ -179,11 +216,6 @@ public final class SegmentRecovery {
                     && cursor.lastOffset() == last.lastOffset()
                     && cursor.maxTimestamp() <= latest.timestampMs();
         });
-        matches = matches && segment.matchesBatches(latest, last.position());
-        if (!matches) {
-            LOG.warn("The index of {} is damaged. Rebuilding it", segment.log().path());
-            segment.indexes().truncateTo(disk, 0, 0);
-        }
-        return matches;
+        return matches && segment.matchesBatches(latest, last.position());
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.storage.FlushTimes;
 import io.millrace.storage.KeptLogs;
 import io.millrace.storage.LogChecks;
 import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogRepairs;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
@@ -26,6 +27,7 @@ import io.millrace.storage.move.LogDirMoves;
 import io.millrace.storage.move.LogDirRequests;
 import io.millrace.storage.partition.RelocatableLog;
 import io.millrace.storage.partition.SegmentedLog;
+import io.millrace.storage.repair.LogRepairer;
 import io.millrace.storage.retention.RetentionSweep;
 import io.millrace.storage.work.Workers;
 import java.io.IOException;
@@ -180,6 +182,11 @@ public final class DiskLogStore implements LogStore {
     @Override
     public LogChecks checks() {
         return checker;
+    }
+
+    @Override
+    public LogRepairs repairs() {
+        return new LogRepairer(logs, checker, cleaner);
     }
 
     @Override

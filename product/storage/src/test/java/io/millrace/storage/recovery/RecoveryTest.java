@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.storage.Batches;
 import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogDamage;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.SimStore;
 import io.millrace.storage.TestConfigs;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.apache.kafka.common.TopicIdPartition;
@@ -115,9 +117,9 @@ class RecoveryTest {
 
         try (TestStore store = new TestStore(data)) {
             PartitionLog again = store.store().open(successor, CONFIG).join();
-            assertThat(again.end().offset()).isEqualTo(2);
+            assertThat(again.damage()).extracting(LogDamage::firstOffset).containsExactly(2L);
             assertThat(again.logStartOffset()).isZero();
-            assertThat(TestStore.values(again, 0)).containsExactly("value 0", "value 1");
+            assertThat(TestStore.values(again, 3)).containsExactly("value 3", "value 4");
         }
     }
 
@@ -145,13 +147,13 @@ class RecoveryTest {
     }
 
     @Test
-    void truncatesAtADamagedBatchBehindTheRecoveryPoint() throws Exception {
+    void truncatesAtALostSectorBehindTheRecoveryPoint() throws Exception {
         deleteCheckpoint();
         long base = bases().getLast();
         Path log = file(base, SegmentName.LOG);
         byte[] bytes = Files.readAllBytes(log);
         int size = ByteBuffer.wrap(bytes).getInt(8) + 12;
-        bytes[size + size / 2] ^= 1;
+        Arrays.fill(bytes, size + size / 2, Math.ceilDiv(2 * size, 512) * 512, (byte) 0);
         Files.write(log, bytes);
 
         assertLogHas(written.subList(0, (int) base + 1));

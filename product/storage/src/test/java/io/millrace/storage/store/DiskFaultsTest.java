@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -331,7 +332,7 @@ class DiskFaultsTest {
         int size = (int) log.sizeInBytes() / 3;
         Path file = SimStore.file(log, 0, SegmentName.LOG);
         sim.append(log, Batches.batch(3, "v3"));
-        sim.restart();
+        sim.restart(config -> config.withConfigs(_ -> Optional.of(LogConfig.DEFAULTS)));
         sim.disk().flipBit(file, size + 16, 0); // magic of the second batch
         PartitionLog again = sim.log(0, LogConfig.DEFAULTS);
 

@@ -27,7 +27,8 @@ public final class RecordApis {
         Replicas replicas = replication.replicas();
         return List.of(
                 new ProduceHandler(replicas, image, verifier),
-                new FetchHandler(replication, sessions, image, responseBytesMax),
+                new CopyHandler(
+                        new FetchHandler(replication, sessions, image, responseBytesMax), replication.repairs()),
                 new ListOffsetsHandler(replicas),
                 new OffsetForLeaderEpochHandler(replicas),
                 new DeleteRecordsHandler(replicas),

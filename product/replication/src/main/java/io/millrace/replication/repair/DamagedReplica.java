@@ -1,0 +1,182 @@
+package io.millrace.replication.repair;
+
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.replication.follower.CopyRequest;
+import io.millrace.replication.follower.ReplicationEnvironment;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.RepairState;
+import io.millrace.storage.LogRepairs;
+import io.millrace.storage.LogStore;
+import io.millrace.storage.PartitionLog;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** The repair of one replica on this broker, until it has no damage and the controller knows that. Runs one round at a time. */
+final class DamagedReplica {
+    private static final Logger LOG = LoggerFactory.getLogger(DamagedReplica.class);
+
+    private final Partition partition;
+    private final TopicIdPartition id;
+    private final Services services;
+    private final AtomicBoolean reporting = new AtomicBoolean();
+
+    private volatile boolean needsCheck;
+    private volatile RepairState state = RepairState.REPAIRING;
+
+    /** What all repairs of a broker share. */
+    record Services(int brokerId, LogStore logs, ReplicationEnvironment environment, RepairEvents events) {}
+
+    /** @param needsCheck whether the damage was found by an earlier run of the broker, so that its place is unknown */
+    DamagedReplica(Partition partition, Services services, boolean needsCheck) {
+        this.partition = partition;
+        this.id = partition.id();
+        this.services = services;
+        this.needsCheck = needsCheck;
+    }
+
+    Partition partition() {
+        return partition;
+    }
+
+    boolean isDamaged() {
+        PartitionLog log = partition.logIfOpen();
+        return log == null || !log.damage().isEmpty();
+    }
+
+    boolean isDone() {
+        return !isDamaged() && !reporting.get() && !image().isDamaged(services.brokerId());
+    }
+
+    private PartitionImage image() {
+        return partition.leaderAndEpoch().image();
+    }
+
+    /** Asks the other replicas until the damage is gone or all were asked. */
+    CompletableFuture<RepairRound> runRound() {
+        return partition.log().thenCompose(_ -> findDamage()).thenCompose(_ -> {
+            if (isDamaged()) {
+                report(true);
+            }
+            RepairRound round =
+                    new RepairRound(services.environment().metadata().image(), image(), services.brokerId());
+            return ask(round).thenCompose(_ -> end(round)).thenApply(_ -> round);
+        });
+    }
+
+    private CompletableFuture<Void> findDamage() {
+        return needsCheck
+                ? services.logs().checks().check(id, 0, Long.MAX_VALUE).thenRun(() -> needsCheck = false)
+                : CompletableFuture.completedFuture(null);
+    }
+
+    private CompletableFuture<Void> ask(RepairRound round) {
+        RepairRound.Attempt attempt = isDamaged() ? round.next() : null;
+        if (attempt == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        LogRepairs.Source source = (from, end) -> new CopyRequest(id.topicId(), id.partition(), from, end)
+                .send(services.environment().leaders(), services.brokerId(), attempt.brokerId());
+        return services.logs()
+                .repairs()
+                .repair(id, source, attempt.mayMerge())
+                .handle((outcome, failure) -> {
+                    if (outcome != null) {
+                        services.events().repaired(id, outcome.replaced(), attempt.brokerId());
+                        round.answered(attempt, outcome.needsMerge());
+                    } else {
+                        LOG.atLevel(state == RepairState.REPAIRING ? Level.INFO : Level.DEBUG)
+                                .log(
+                                        "{}: cannot repair from broker {} now: {}",
+                                        id.topicPartition(),
+                                        attempt.brokerId(),
+                                        String.valueOf(failure));
+                        round.failed(attempt);
+                    }
+                    return round;
+                })
+                .thenCompose(this::ask);
+    }
+
+    private CompletableFuture<Void> end(RepairRound round) {
+        if (!isDamaged()) {
+            enter(RepairState.REPAIRING);
+            return services.logs().repairs().finish(id).thenRun(() -> report(isDamaged()));
+        }
+        if (round.state() != state) {
+            enter(round.state());
+            LOG.warn("{}: damaged records cannot be repaired: {}", id.topicPartition(), obstacle(round));
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private void enter(RepairState next) {
+        state = next;
+        partition.repairState(next);
+    }
+
+    private String obstacle(RepairRound round) {
+        return switch (round.state()) {
+            case NO_INTACT_COPY ->
+                "no replica has an intact copy. 'millrace topic give-up " + id.topic() + "' shows the offsets";
+            case NEEDS_FEATURE_LEVEL ->
+                "the brokers " + round.undecided() + " may have an intact copy, but repairs need feature level "
+                        + FeatureLevel.SELF_REPAIR + ". 'millrace cluster upgrade' shows how to raise it";
+            case WAITING_FOR_REPLICA, REPAIRING ->
+                "the brokers " + round.undecided()
+                        + " may have an intact copy, but it could not be copied. Start them, or see the log of broker "
+                        + services.brokerId();
+        };
+    }
+
+    /** Runs a last round, and gives up the damage within these offsets that remains. */
+    CompletableFuture<List<LogRepairs.Offsets>> giveUp(LogRepairs.Offsets offsets, boolean force) {
+        return runRound().thenCompose(round -> {
+            if (!isDamaged()) {
+                return CompletableFuture.completedFuture(List.of());
+            }
+            if (!force && !round.undecided().isEmpty()) {
+                throw new PolicyViolationException("Nothing of " + id.topicPartition() + " was given up: "
+                        + obstacle(round) + ". --force gives up the offsets nevertheless.");
+            }
+            return services.logs()
+                    .repairs()
+                    .giveUp(id, offsets.first(), offsets.last())
+                    .thenCompose(outcome -> {
+                        services.events().gaveUp(id, outcome.replaced());
+                        return end(round).thenApply(_ -> outcome.replaced());
+                    });
+        });
+    }
+
+    /** Tells the controller, without waiting for it. The next round repeats a report that has failed. */
+    void report(boolean damaged) {
+        MetadataLog metadata = services.environment().metadata();
+        BrokerRegistration self = metadata.image().brokers().get(services.brokerId());
+        boolean matters = !damaged || image().replicas().size() > 1;
+        if (self == null
+                || !matters
+                || metadata.image().featureLevel() < FeatureLevel.SELF_REPAIR
+                || image().isDamaged(self.id()) == damaged
+                || !reporting.compareAndSet(false, true)) {
+            return;
+        }
+        var _ = metadata.submit(new MetadataCommand.ReportDamage(
+                        self.id(), self.epoch(), id.topicId(), id.partition(), damaged))
+                .whenComplete((_, failure) -> {
+                    reporting.set(false);
+                    if (failure != null) {
+                        LOG.debug("{}: cannot report to the controller; retrying", id.topicPartition(), failure);
+                    }
+                });
+    }
+}

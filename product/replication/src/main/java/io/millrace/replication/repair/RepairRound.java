@@ -1,0 +1,78 @@
+package io.millrace.replication.repair;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.replication.partition.RepairState;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which replica a damaged one asks next. A round asks each replica once for the damaged ranges alone. After that it merges with
+ * those whose compacted logs differ there, which reads a whole log. Pure; used by one thread at a time.
+ */
+final class RepairRound {
+    private final Deque<Attempt> attempts = new ArrayDeque<>();
+    private final Set<Integer> undecided = new TreeSet<>();
+    private final boolean mayAsk;
+
+    record Attempt(int brokerId, boolean mayMerge) {}
+
+    RepairRound(ClusterImage image, PartitionImage partition, int self) {
+        mayAsk = image.featureLevel() >= FeatureLevel.SELF_REPAIR;
+        List<Integer> others = partition.replicas().stream()
+                .filter(id -> id != self)
+                .sorted(Comparator.<Integer, Boolean>comparing(partition::isDamaged)
+                        .thenComparing(id -> !partition.inSync().contains(id)))
+                .toList();
+        for (int id : others) {
+            // A fenced broker may still answer. One that was removed from the cluster does not come back with its
+            // records.
+            if (!image.brokers().containsKey(id)) {
+                continue;
+            }
+            if (mayAsk) {
+                attempts.add(new Attempt(id, false));
+            } else {
+                undecided.add(id);
+            }
+        }
+    }
+
+    /** Returns null at the end of the round. */
+    @Nullable
+    Attempt next() {
+        return attempts.poll();
+    }
+
+    /** @param needsMerge whether the replica has damaged offsets that this attempt could not use */
+    void answered(Attempt attempt, boolean needsMerge) {
+        if (needsMerge && attempt.mayMerge()) {
+            undecided.add(attempt.brokerId());
+        } else if (needsMerge) {
+            attempts.add(new Attempt(attempt.brokerId(), true));
+        }
+    }
+
+    void failed(Attempt attempt) {
+        undecided.add(attempt.brokerId());
+    }
+
+    /** The replicas that may have offsets which are still damaged. */
+    Set<Integer> undecided() {
+        return undecided;
+    }
+
+    /** The state of a replica that is still damaged at the end of the round. */
+    RepairState state() {
+        if (undecided.isEmpty()) {
+            return RepairState.NO_INTACT_COPY;
+        }
+        return mayAsk ? RepairState.WAITING_FOR_REPLICA : RepairState.NEEDS_FEATURE_LEVEL;
+    }
+}

@@ -1,0 +1,48 @@
+package io.millrace.storage;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicIdPartition;
+
+/**
+ * Replaces the damaged parts of open logs. The work runs on threads of the store. The caller runs one repair of a log at a time. A
+ * failure leaves the log readable, and the operation can be repeated.
+ */
+public interface LogRepairs {
+    /** Reads and checks up to a megabyte for another replica, or one larger batch. Damage that it meets is recorded. */
+    CompletableFuture<LogCopy> copy(TopicIdPartition partition, long fromOffset, long endOffset);
+
+    /**
+     * Replaces as much damage as possible by the batches of another replica.
+     *
+     * @param mayMerge whether to compare the whole log with the source if compaction has made the two different at the damage
+     */
+    CompletableFuture<Outcome> repair(TopicIdPartition partition, Source source, boolean mayMerge);
+
+    /** Replaces the damaged ranges that lie within these offsets by batches without records. */
+    CompletableFuture<Outcome> giveUp(TopicIdPartition partition, long firstOffset, long lastOffset);
+
+    /** Rebuilds producers and transactions if they were loaded across damage. To be called when a log has no damage any more. */
+    CompletableFuture<Void> finish(TopicIdPartition partition);
+
+    /** The result of {@link #copy} on another replica. */
+    interface Source {
+        CompletableFuture<LogCopy> read(long fromOffset, long endOffset);
+    }
+
+    /**
+     * The result of a repair.
+     *
+     * @param replaced the offsets that are no longer damaged
+     * @param needsMerge whether the source has more of the damaged offsets, which only a merge can use
+     */
+    record Outcome(List<Offsets> replaced, boolean needsMerge) {}
+
+    /** Offsets from the first to the last one. */
+    record Offsets(long first, long last) {
+        @Override
+        public String toString() {
+            return first == last ? Long.toString(first) : first + " to " + last;
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.millrace.storage.recovery;
+
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentName;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps the files of damaged segments after their repair, as {@code BASE-OFFSET.TIME.damaged} in the log's directory. They are
+ * never read again, and serve the search for the cause.
+ */
+public final class DamagedFiles {
+    private static final long KEPT_MS = Duration.ofDays(7).toMillis();
+    private static final int KEPT_MAX = 3;
+    private static final String SUFFIX = ".damaged";
+    private static final Pattern NAME = Pattern.compile("\\d{20}\\.(\\d{1,18})\\" + SUFFIX);
+
+    private DamagedFiles() {}
+
+    /** A kept file, and the time at which it is to be deleted. */
+    public record Kept(Path path, long untilMs) {}
+
+    /** Returns the kept files among the names in a log's directory, the newest first. */
+    static List<Kept> among(Path log, List<String> names) {
+        return names.stream()
+                .filter(name -> name.endsWith(SUFFIX))
+                .map(NAME::matcher)
+                .filter(Matcher::matches)
+                .map(name -> new Kept(log.resolve(name.group()), Long.parseLong(name.group(1)) + KEPT_MS))
+                .sorted(Comparator.comparingLong(Kept::untilMs).reversed())
+                .toList();
+    }
+
+    /** Renames the file of a retired segment, and deletes the oldest kept files above the limit. */
+    static Kept keep(Disk disk, Segment damaged, long nowMs) throws IOException {
+        Path log = damaged.directory();
+        for (Kept old : among(log, disk.list(log)).stream().skip(KEPT_MAX - 1).toList()) {
+            disk.delete(old.path());
+        }
+        Path kept = SegmentName.path(log, damaged.baseOffset(), "." + nowMs + SUFFIX);
+        disk.rename(damaged.log().path(), kept);
+        disk.syncDirectory(log);
+        return new Kept(kept, nowMs + KEPT_MS);
+    }
+}

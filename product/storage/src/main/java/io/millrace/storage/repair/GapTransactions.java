@@ -1,0 +1,90 @@
+package io.millrace.storage.repair;
+
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.TransactionMarker;
+import io.millrace.storage.LogDamage;
+import io.millrace.storage.log.LogState;
+import io.millrace.storage.log.SegmentList;
+import io.millrace.storage.partition.SegmentedLog;
+import io.millrace.storage.producer.ActiveProducer;
+import io.millrace.storage.read.LogReader;
+import io.millrace.storage.recovery.IntactBatches;
+import io.millrace.storage.recovery.ProducerLoader;
+import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.BatchCursor;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reads from a log what {@link GapBatches} needs to know about the transactions that are open at a damaged range. */
+final class GapTransactions {
+    private GapTransactions() {}
+
+    /** @param present the producers at the end of the log */
+    static GapBatches gapFor(SegmentedLog log, LogDamage range, List<ActiveProducer> present) throws IOException {
+        LogState state = log.state();
+        boolean isIndexReliable = state.incompleteProducersFrom() > range.lastOffset();
+        List<ActiveProducer> open = ProducerLoader.producersAt(log.volume(), state, range.firstOffset()).stream()
+                .filter(producer -> producer.transactionStart() >= 0)
+                .toList();
+        Map<Long, GapBatches.Sequel> sequels = new HashMap<>();
+        for (ActiveProducer producer : open) {
+            if (present.stream().anyMatch(now -> now.transactionStart() == producer.transactionStart())) {
+                sequels.put(producer.producerId(), GapBatches.Sequel.STILL_OPEN);
+            }
+        }
+        findNextMarkers(
+                log,
+                range.lastOffset() + 1,
+                open.stream().map(ActiveProducer::producerId).collect(Collectors.toSet()),
+                sequels);
+        List<AbortedTransaction> aborted =
+                LogReader.abortedTransactions(state.segments(), range.firstOffset(), range.lastOffset() + 1);
+        List<GapBatches.Open> transactions = open.stream()
+                .map(producer -> new GapBatches.Open(
+                        producer,
+                        aborted.stream()
+                                .filter(each -> each.producerId() == producer.producerId()
+                                        && each.firstOffset() < range.firstOffset())
+                                .mapToLong(AbortedTransaction::lastOffset)
+                                .findFirst()
+                                .orElse(-1),
+                        sequels.getOrDefault(producer.producerId(), GapBatches.Sequel.NO_MARKER)))
+                .toList();
+        return new GapBatches(
+                range,
+                state.epochs(),
+                transactions,
+                isIndexReliable,
+                log.volume().nowMs());
+    }
+
+    private static void findNextMarkers(
+            SegmentedLog log, long from, Set<Long> producers, Map<Long, GapBatches.Sequel> found) throws IOException {
+        SegmentList segments = log.state().segments();
+        for (int i = segments.floor(from); i < segments.size() && found.size() < producers.size(); i++) {
+            try (var batches = IntactBatches.from(
+                    log.volume().disk(),
+                    segments.get(i),
+                    from,
+                    segments.endOf(i, log.end().offset()))) {
+                while (found.size() < producers.size() && batches.next()) {
+                    BatchCursor batch = batches.batch();
+                    long producerId = RecordBatchFormat.producerId(batch.header(), batch.headerIndex());
+                    TransactionMarker marker = batch.baseOffset() >= from
+                                    && producers.contains(producerId)
+                                    && RecordBatchFormat.isControl(batch.header(), batch.headerIndex())
+                            ? TransactionMarker.read(batch.batch(), 0)
+                            : null;
+                    if (marker != null) {
+                        found.putIfAbsent(
+                                producerId, marker.commit() ? GapBatches.Sequel.COMMIT : GapBatches.Sequel.ABORT);
+                    }
+                }
+            }
+        }
+    }
+}

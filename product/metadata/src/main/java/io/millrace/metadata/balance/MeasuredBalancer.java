@@ -73,6 +73,9 @@ final class MeasuredBalancer {
         int stepsBefore = placement.steps().size();
         double before = deviation(outlier);
         List<Integer> partners = new ArrayList<>(placement.participants());
+        // One large partition can put all other brokers far below the average. Small differences between them are
+        // noise.
+        partners.removeIf(partner -> Math.abs(before - deviation(partner)) <= 2 * metric.tolerance(0));
         partners.sort(Comparator.comparingDouble(broker -> Math.signum(before) * deviation(broker)));
         for (int partner : partners) {
             new Pair(before > 0 ? outlier : partner, before > 0 ? partner : outlier, outlier, taker).level();

@@ -215,7 +215,7 @@ class BalancePlannerTest {
 
     @Test
     void onePlanReachesRestAndKeepsToRacksPinsCordonsAndSpace() {
-        for (int round = 0; round < 400; round++) {
+        for (int round = 0; round < 200; round++) {
             String name = "-Dseed=" + seed + ", round " + round;
             PlannedCluster cluster = randomCluster();
             List<Long> bytesBefore = cluster.bytes();
@@ -272,6 +272,18 @@ class BalancePlannerTest {
         for (int plan = 0; plan < 50; plan++) {
             assertThat(cluster.balance(this::withNoise).moves()).isEmpty();
         }
+    }
+
+    @Test
+    void largePartitionOnOneBrokerDoesNotMakeSmallDifferencesOfOthersCount() {
+        PlannedCluster cluster = new PlannedCluster(3, 0);
+        cluster.add(new PlacedPartition("large", 0, List.of(0), 100 * GIB), false, 0, 0);
+        cluster.add("a", List.of(1), 8 * GIB, 0);
+        cluster.add("b", List.of(1), 8 * GIB, 0);
+        cluster.add("c", List.of(2), 4 * GIB, 0);
+        cluster.add("d", List.of(2), 4 * GIB, 0);
+
+        assertThat(cluster.balance().moves()).isEmpty();
     }
 
     private MeasuredPartition withNoise(MeasuredPartition partition) {

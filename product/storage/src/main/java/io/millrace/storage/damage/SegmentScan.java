@@ -46,7 +46,7 @@ final class SegmentScan implements AutoCloseable {
         this.file = opener.open(segment.log().path());
         try {
             BatchCursor before = intactBatchBefore(fromOffset);
-            IndexChecks checks = open == null || before != null
+            IndexChecks checks = open == null || before != null || !segment.hasFinalNames()
                     ? null
                     : new IndexChecks(
                             opener, new SegmentFiles(segment.directory(), segment.baseOffset()), finished, open);

@@ -42,6 +42,7 @@ public final class Segment {
     private volatile boolean sealed;
     private volatile SegmentDamage damage = SegmentDamage.NONE;
     private final boolean cleaned;
+    private volatile boolean renamed;
 
     /** @param sealed whether the segment is finished: nothing more is written to it */
     public Segment(OpenFiles files, Path directory, long baseOffset, int size, boolean sealed, int indexIntervalBytes) {
@@ -84,6 +85,12 @@ public final class Segment {
         if (!transactions.isEmpty()) {
             transactions.file().rename(SegmentName.path(directory, baseOffset, SegmentName.TXN_INDEX));
         }
+        renamed = true;
+    }
+
+    /** Whether the files with its names are its own. They are those of the original segment until {@link #replaceOriginal}. */
+    public boolean hasFinalNames() {
+        return !cleaned || renamed;
     }
 
     public long baseOffset() {

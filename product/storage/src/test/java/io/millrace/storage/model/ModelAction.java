@@ -1,5 +1,10 @@
 package io.millrace.storage.model;
 
+import io.millrace.storage.LogChecks;
+import java.util.Optional;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.util.List;
 
@@ -45,8 +50,17 @@ interface ModelAction {
             new Weighted(4, "tick", run -> run.store().tick()),
             new Weighted(12, "move a log", new MoveLogAction()),
             new Weighted(6, "damage an index", new DamageIndexAction()),
+            new Weighted(12, "verify", ModelAction::verify),
             new Weighted(4, "write-back starts or ends", run -> run.disk().congested(run.random.nextInt(3) == 0)),
             new Weighted(12, "append steadily", ModelAction::appendSteadily));
+
+    /** No history may look like damage to the check, and the indexes that it rebuilds must be right. */
+    private static void verify(ModelRun run) {
+        LogChecks checks = run.store().checks();
+        checks.verify(run.random.nextLong(), Optional.empty(), Long.MAX_VALUE);
+        run.runWorkers();
+        assertThat(checks.damage()).isEmpty();
+    }
 
     /** Each append gets a write and a flush of its own. */
     private static void appendSteadily(ModelRun run) {

@@ -57,6 +57,11 @@ final class LogScan {
     private boolean foundNew;
     private @Nullable String failure;
     private long bytes;
+    private long bytesBeforeSegment;
+
+    /** Bytes of a log that was not open, which are read again after it is. */
+    private long repeatedBytes;
+
     private int rebuiltIndexes;
 
     /** The first offsets of the damaged ranges. A segment may be scanned twice. */
@@ -107,7 +112,7 @@ final class LogScan {
     }
 
     long bytes() {
-        return bytes;
+        return bytes - repeatedBytes;
     }
 
     int damagedRanges() {
@@ -143,6 +148,7 @@ final class LogScan {
 
     private void advance() throws IOException {
         if (segment == null) {
+            bytesBeforeSegment = bytes;
             startSegment();
         }
         Target log = target;
@@ -157,6 +163,7 @@ final class LogScan {
                         .isPresent();
         SegmentedLog open = log.open();
         if (open == null && seemsWrong) {
+            repeatedBytes += bytes - bytesBeforeSegment;
             closeSegment();
             open();
         } else if (open != null && !hasSegment(scan.segment())) {

@@ -115,10 +115,17 @@ public final class BlockReader extends FileChannel {
     private boolean tryRead(long start, int bytes) throws IOException {
         transfer.clear().limit(bytes);
         try {
+            long end = Math.min(size, file.size()); // a log gives its preallocated space back at any time
             while (transfer.hasRemaining()
-                    && start + transfer.position() < size
+                    && start + transfer.position() < end
                     && file.read(transfer, start + transfer.position()) > 0) {
-                // a read can return fewer bytes
+                // A direct read cannot continue within a block. It has ended at a bad sector or at the end of the file.
+                if (transfer.position() % BLOCK_BYTES != 0) {
+                    end = Math.min(end, file.size());
+                    if (start + transfer.position() < end) {
+                        return false;
+                    }
+                }
             }
         } catch (IOException e) {
             if (DiskFault.mayPass(e)) {

@@ -131,7 +131,7 @@ class DamageSearchTest {
             channel.truncate(5L * BATCH_BYTES);
         }
 
-        store.verify();
+        assertThat(store.verify().bytes()).isEqualTo(17L * BATCH_BYTES);
 
         PartitionLog log = sim.log(0, CONFIG);
         assertThat(log.damage()).containsExactly(new LogDamage(8, 1280, 1280, 13, 15, LogDamage.Cause.MISSING));

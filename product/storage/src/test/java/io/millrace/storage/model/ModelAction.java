@@ -1,12 +1,11 @@
 package io.millrace.storage.model;
 
-import io.millrace.storage.LogChecks;
-import java.util.Optional;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.storage.LogChecks;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A random action on a store in a {@link ModelRun}. To add one, append it to {@link #ALL}. It takes random numbers from

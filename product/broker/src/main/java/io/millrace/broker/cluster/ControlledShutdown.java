@@ -41,6 +41,7 @@ final class ControlledShutdown {
     void run() {
         try {
             transferPartitions();
+            awaitChangeOfVoters();
             transferController();
             awaitSingleVoter();
         } catch (IOException e) {
@@ -60,6 +61,16 @@ final class ControlledShutdown {
                         + " anyway");
                 return;
             }
+        }
+    }
+
+    /** The controller cannot hand over during a change, and the voter that it is adding may be its only successor. */
+    private void awaitChangeOfVoters() throws IOException {
+        long startNanos = System.nanoTime();
+        while (membership.isLeader()
+                && membership.isChanging()
+                && System.nanoTime() - startNanos < CONTROLLER_MAX.toNanos()) {
+            StartupWait.sleep(CHECK_INTERVAL.toMillis());
         }
     }
 

@@ -3,18 +3,30 @@ package io.millrace.broker.cluster;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerState;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.codec.ControllerRequestCodec;
 import io.millrace.metadata.controller.QuorumState;
 import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.ratis.RatisMetadataLog;
+import io.millrace.metadata.ratis.RatisSettings;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
+import io.millrace.metadata.ratis.state.QuorumMember;
+import io.millrace.metadata.ratis.state.VoterPlan;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
 /** One broker of a cluster of several. It serves clients when the active controller has unfenced it. */
 final class MemberMode implements ClusterMode {
+    /** The longest wait to become a voter. */
+    private static final Duration VOTER_MAX = Duration.ofSeconds(10);
+
+    private static final long VOTER_CHECK_MS = 20;
+
     private final NodeSettings settings;
     private final NodeIdentity identity;
     private final UpgradableMetadataLog metadata;
@@ -60,9 +72,37 @@ final class MemberMode implements ClusterMode {
                         DiskProbe.writer(settings.durable()),
                         settings.controller().sessionNanos()),
                 refuseClients);
+        awaitBecomingVoter();
         StartupWait.await(
                 tasks.heartbeats().serve(incarnation),
                 "Waiting for the controller to unfence this broker, which must have all cluster metadata first");
+    }
+
+    /** A cluster whose third broker is ready should survive the loss of one, and a new voter needs a moment to start Ratis. */
+    private void awaitBecomingVoter() throws IOException {
+        long startNanos = System.nanoTime();
+        while (isBecomingVoter() && System.nanoTime() - startNanos < VOTER_MAX.toNanos()) {
+            StartupWait.sleep(VOTER_CHECK_MS);
+        }
+    }
+
+    /** False for one of two brokers, which becomes a voter only after it is unfenced. */
+    private boolean isBecomingVoter() {
+        ClusterImage image = metadata.image();
+        List<Integer> eligible = image.members().values().stream()
+                .filter(broker -> broker.mayVote() && image.brokers().containsKey(broker.id()))
+                .map(ClusterMember::id)
+                .toList();
+        if (eligible.size() <= 2 || !eligible.contains(identity.brokerId())) {
+            return false;
+        }
+        List<String> voters = quorum.membership().members().stream()
+                .filter(QuorumMember::isVoter)
+                .map(QuorumMember::peer)
+                .toList();
+        return voters.contains(RatisSettings.peerId(identity))
+                ? quorum.membership().isChanging()
+                : voters.size() < VoterPlan.voters(eligible.size());
     }
 
     /** Completes when another process has registered with this broker's id. */

@@ -1,10 +1,10 @@
 package io.millrace.metadata.ratis;
 
+import io.millrace.metadata.ratis.observer.LeaderAnnouncement;
 import io.millrace.metadata.ratis.observer.MetadataFeed;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
@@ -51,7 +51,7 @@ final class PeerRequestHandler implements PeerNetwork.Handler {
                 case CONTROLLER -> controller.handle(body);
                 case FETCH -> feed.fetch(from, body);
                 case ANNOUNCE -> {
-                    role.get().announced(from, new String(body, StandardCharsets.UTF_8));
+                    role.get().announced(from, LeaderAnnouncement.decode(body));
                     yield CompletableFuture.completedFuture(new byte[0]);
                 }
                 default -> role.get().raftFor(type).handle(type, body);

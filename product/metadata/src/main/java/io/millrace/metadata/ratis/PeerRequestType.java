@@ -15,7 +15,7 @@ enum PeerRequestType {
     CONTROLLER(8),
     /** An observer's request for committed entries. From feature level 7 on, as is the next. */
     FETCH(9),
-    /** The leader's request that an observer fetches from it. The body is its address, in UTF-8. */
+    /** The leader's request that an observer fetches from it. */
     ANNOUNCE(10);
 
     private final byte code;

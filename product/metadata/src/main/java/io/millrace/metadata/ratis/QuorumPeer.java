@@ -1,6 +1,7 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.controller.QuorumState;
+import io.millrace.metadata.ratis.observer.LeaderAnnouncement;
 import io.millrace.metadata.ratis.observer.MetadataFeed;
 import io.millrace.metadata.ratis.observer.ObserverContacts;
 import io.millrace.metadata.ratis.peer.HandshakeRejection;
@@ -13,7 +14,6 @@ import io.millrace.metadata.ratis.state.QuorumView;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -67,11 +67,11 @@ final class QuorumPeer implements Closeable {
                 new ConfirmedPositions(this::role, applied, listener),
                 new PeerRequestHandler(this::role, feed, request -> controller.handle(request)));
         role = new QuorumRole(settings, network, applied, listener, flusher);
-        byte[] address = settings.advertised().getBytes(StandardCharsets.UTF_8);
+
         observers = new ObserverContacts(
                 network,
                 feed,
-                peer -> network.call(peer, PeerRequestType.ANNOUNCE.code(), address, timeout),
+                peer -> announce(peer, settings.advertised()),
                 settings.timing().fetchWait().multipliedBy(MISSED_FETCHES));
     }
 
@@ -80,6 +80,17 @@ final class QuorumPeer implements Closeable {
         role.start();
         var _ = network.listen();
         role.tick();
+    }
+
+    private CompletableFuture<byte[]> announce(String peer, String address) {
+        OptionalLong term = leaderTerm();
+        return term.isEmpty()
+                ? noLeader()
+                : network.call(
+                        peer,
+                        PeerRequestType.ANNOUNCE.code(),
+                        new LeaderAnnouncement(term.getAsLong(), address).encode(),
+                        timeout);
     }
 
     QuorumRole role() {

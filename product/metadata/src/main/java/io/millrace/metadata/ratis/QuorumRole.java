@@ -1,6 +1,7 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.ratis.listener.ListenerSupport;
+import io.millrace.metadata.ratis.observer.LeaderAnnouncement;
 import io.millrace.metadata.ratis.observer.LeftGroupFile;
 import io.millrace.metadata.ratis.observer.MetadataObserver;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
@@ -195,9 +196,9 @@ final class QuorumRole implements Closeable {
     }
 
     /** Handles the announcement of a leader. */
-    void announced(String leader, String address) {
-        network.updateAddress(leader, address);
-        observer.announced(leader);
+    void announced(String leader, LeaderAnnouncement announcement) {
+        network.updateAddress(leader, announcement.address());
+        observer.announced(leader, announcement.term());
         if (!observer.isRunning()) {
             isAnnounced = true;
             tick();

@@ -162,7 +162,12 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
         List<QuorumMember> members = new ArrayList<>();
         add(members, configuration.getCurrentPeers(RaftPeerRole.FOLLOWER), QuorumMember.Role.VOTER);
         add(members, configuration.getCurrentPeers(RaftPeerRole.LISTENER), QuorumMember.Role.LISTENER);
-        return new QuorumView(leader(), division.getInfo().getCurrentTerm(), members, isJoint(configuration));
+        boolean isAdding = appenders.running().stream()
+                .anyMatch(appender ->
+                        configuration.getPeer(appender.getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                                == null);
+        return new QuorumView(
+                leader(), division.getInfo().getCurrentTerm(), members, isAdding || isJoint(configuration));
     }
 
     private static boolean isJoint(RaftConfiguration configuration) {

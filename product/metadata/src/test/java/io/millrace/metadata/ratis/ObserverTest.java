@@ -26,6 +26,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -155,6 +157,32 @@ class ObserverTest {
         group.allocate(leader);
         await().until(() -> group.log(3).image().nextProducerId() == 2);
         assertThat(group.log(first).image().nextProducerId()).isEqualTo(1);
+    }
+
+    /** A listener of the image blocks the observer's thread, as a stalled disk does. */
+    @Test
+    void learnsOfANewLeaderWhileItCannotApplyEntries() throws Exception {
+        group.join(1);
+        RatisMetadataLog observer = group.observe(2);
+        CompletableFuture<Void> blocked = new CompletableFuture<>();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        observer.subscribe((before, after, delta) -> {
+            if (after.nextProducerId() > 0) {
+                blocked.complete(null);
+                released.join();
+            }
+        });
+        try {
+            group.allocate(0);
+            blocked.get(60, TimeUnit.SECONDS);
+            int next = 1 - group.leader();
+
+            group.changeVoters(next);
+
+            await().until(() -> observer.membership().leader().equals(Optional.of(group.peer(next))));
+        } finally {
+            released.complete(null);
+        }
     }
 
     @Test

@@ -95,7 +95,15 @@ public final class MetadataObserver {
      * Handles the announcement of a leader. An observer that has metadata changes its source only if it has a connection to the leader, so that
      * a leader that it cannot reach does not keep it from the other voters. The leader repeats the announcement.
      */
-    public void announced(String leader) {
+    public void announced(String leader, long term) {
+        QuorumView known = view;
+        if (term < known.term()) {
+            return;
+        }
+        if (known.leader().isPresent() && term > known.term()) {
+            // the thread may be waiting for a disk, and the broker's heartbeats must reach the new controller
+            view = new QuorumView(Optional.of(leader), term, known.members(), known.changing());
+        }
         if (network.isConnected(leader) || applied.index() < 0) {
             announced.set(leader);
             if (!leader.equals(source)) {

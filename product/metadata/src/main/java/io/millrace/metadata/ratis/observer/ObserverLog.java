@@ -147,8 +147,7 @@ public final class ObserverLog {
         return CorruptMetadataException.at(
                 file,
                 position,
-                "a record is damaged. Remove this broker with 'millrace cluster remove',"
-                        + " and start it with --join. It keeps its replicas");
+                "a record is damaged. Remove this broker with 'millrace cluster remove', and let it join again with an empty data directory");
     }
 
     /** Replaces everything by a snapshot. Returns when that is durable. */

@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param leader peer id; empty if the broker has no contact with a leader
  * @param members voters first
- * @param changing whether the members are the result of a change that is not complete
+ * @param changing whether the members are the result of a change that is not complete, or the leader is bringing a new one up to date
  */
 public record QuorumView(Optional<String> leader, long term, List<QuorumMember> members, boolean changing) {
     /** The view of a broker that knows nothing of the group. */

@@ -62,7 +62,8 @@ public final class VoterPlan {
         return new VoterPlan(members, candidates).next();
     }
 
-    static int voters(int brokers) {
+    /** The number of voters among this many brokers that may vote. */
+    public static int voters(int brokers) {
         if (brokers >= MAX_VOTERS) {
             return MAX_VOTERS;
         }

@@ -68,6 +68,8 @@ final class Simulation {
     private final LogChecker logs;
     private final TransactionalWorkload transactions;
     private final GroupWorkload group;
+    private final DamageInjector damage;
+    private final boolean hasDamage;
     private final List<PartitionProducer> producers = new ArrayList<>();
     private final List<PartitionConsumer> consumers = new ArrayList<>();
 
@@ -83,6 +85,8 @@ final class Simulation {
         cluster = new Cluster(timeline, trace, plan.brokers(), bug);
         logs = new LogChecker(
                 cluster, WorkloadTopics.PLAIN, plan.partitions(), records, (broker, batches, position) -> {});
+        damage = new DamageInjector(cluster);
+        hasDamage = bug == PlantedBug.NONE && seed % 2 == 1;
         group = new GroupWorkload(cluster, plan.partitions(), violations);
         transactions = new TransactionalWorkload(cluster, plan.jobs(), records);
     }
@@ -109,11 +113,15 @@ final class Simulation {
         startClients();
         FaultInjector faults = new FaultInjector(cluster, records, plan.isDurableOnDisk());
         timeline.after(Timeline.SECONDS, faults::start);
+        if (hasDamage) {
+            timeline.after(Timeline.SECONDS, damage::start);
+        }
         long end = timeline.nowNanos() + plan.faultsNanos();
         while (timeline.nowNanos() < end) {
             step();
         }
         faults.repairAll();
+        damage.stop();
         producers.forEach(PartitionProducer::stop);
         transactions.stop();
         await("all replicas are in sync, and all records are written and read", this::hasRecovered);
@@ -165,6 +173,7 @@ final class Simulation {
                 .filter(consumer -> !hasReadAll(consumer))
                 .forEach(consumer -> problems.add(consumer + " has not read all records"));
         problems.addAll(transactions.unfinished());
+        problems.addAll(damage.unrepaired());
         group.unassignedPartitions().forEach(partition -> problems.add("partition " + partition + " has no owner"));
         cluster.hosts().forEach(host -> problems.add("broker " + host.id() + " has " + describeLogs(host)));
         return String.join("; ", problems);
@@ -267,7 +276,8 @@ final class Simulation {
                 && cluster.quorum().latest().topics().values().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .allMatch(Simulation::isInSync)
-                && consumers.stream().allMatch(this::hasReadAll);
+                && consumers.stream().allMatch(this::hasReadAll)
+                && damage.unrepaired().isEmpty();
     }
 
     /** Sizes are left out: they only cause moves that keep the counts even. */

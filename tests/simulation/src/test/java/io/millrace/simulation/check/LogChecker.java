@@ -12,6 +12,7 @@ import io.millrace.storage.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -153,20 +154,26 @@ public final class LogChecker {
                     before.highWatermark,
                     highWatermark);
         }
-        ByteBuffer batches = read(before.log, before.highWatermark, partition.highWatermark());
-        if (!batches.hasRemaining()) {
+        checkCommitted(replica, partition, before.log, before.highWatermark, highWatermark);
+        List<ReadRecord> known = records.committed(replica.partition());
+        if (known.size() < highWatermark) { // damage or a failed disk has ended the read
+            checkCommitted(replica, partition, before.log, known.size(), highWatermark);
             records.onUnreadable(replica.partition(), highWatermark);
-        }
-        long logStartOffset = logStartOffsets.getOrDefault(replica.partition(), 0L);
-        for (ReadRecord record : SimulatedRecords.read(MemoryRecords.readableRecords(batches), before.highWatermark)) {
-            if (record.offset() < highWatermark && record.offset() >= logStartOffset) {
-                records.onCommit(replica.partition(), replica.host(), record);
-            }
         }
         before.highWatermark = highWatermark;
     }
 
-    /** Reads whole batches; none if the disk has failed. */
+    private void checkCommitted(Replica replica, Partition partition, PartitionLog log, long from, long highWatermark) {
+        ByteBuffer batches = read(log, from, partition.highWatermark());
+        long logStartOffset = logStartOffsets.getOrDefault(replica.partition(), 0L);
+        for (ReadRecord record : SimulatedRecords.read(MemoryRecords.readableRecords(batches), from)) {
+            if (record.offset() < highWatermark && record.offset() >= logStartOffset) {
+                records.onCommit(replica.partition(), replica.host(), record);
+            }
+        }
+    }
+
+    /** Reads whole batches up to the first damage; none if the disk has failed. */
     private static ByteBuffer read(PartitionLog log, long fromOffset, LogPosition to) {
         ByteBuffer all = ByteBuffer.allocate(2 * MAX_SEGMENT_BYTES);
         long offset = Math.max(fromOffset, log.logStartOffset());
@@ -208,6 +215,8 @@ public final class LogChecker {
         } catch (ApiException | IOException diskFailure) {
             return null;
         }
-        return into.duplicate().flip().position(start);
+        ByteBuffer intact = SimulatedRecords.intact(into.duplicate().flip().position(start));
+        into.position(intact.limit());
+        return intact.hasRemaining() ? intact : null;
     }
 }

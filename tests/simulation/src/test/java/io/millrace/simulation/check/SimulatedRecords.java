@@ -1,5 +1,6 @@
 package io.millrace.simulation.check;
 
+import io.millrace.protocol.RecordBatchFormat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -77,5 +78,21 @@ public final class SimulatedRecords {
         }
         ByteBuffer value = Objects.requireNonNull(record.value());
         return StandardCharsets.UTF_8.decode(value.duplicate()).toString();
+    }
+
+    /** Returns the complete batches before the first damaged one, as a client that checks them gets them. */
+    public static ByteBuffer intact(ByteBuffer batches) {
+        int at = batches.position();
+        while (batches.limit() - at >= RecordBatchFormat.HEADER_SIZE) {
+            int size = RecordBatchFormat.sizeInBytes(batches, at);
+            if (size < RecordBatchFormat.HEADER_SIZE
+                    || size > batches.limit() - at
+                    || RecordBatchFormat.magic(batches, at) != RecordBatchFormat.MAGIC_V2
+                    || RecordBatchFormat.computeCrc(batches, at) != RecordBatchFormat.crc(batches, at)) {
+                break;
+            }
+            at += size;
+        }
+        return batches.duplicate().limit(at);
     }
 }

@@ -8,6 +8,7 @@ import io.millrace.simulation.check.RecordChecker.DeletedRecords;
 import io.millrace.simulation.check.SimulatedRecords;
 import io.millrace.simulation.check.SimulatedRecords.ReadRecord;
 import io.millrace.simulation.runtime.Timeline;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -115,6 +116,13 @@ public final class PartitionConsumer {
         }
         checker.onHighWatermark(partition, leader, data.highWatermark());
         checker.onLogStartOffset(partition, leader, deleted, data.logStartOffset());
+        ByteBuffer bytes = ((MemoryRecords) data.records()).buffer();
+        ByteBuffer intact = SimulatedRecords.intact(bytes);
+        if (bytes.hasRemaining() && !intact.hasRemaining()) {
+            fetchLater();
+            return;
+        }
+        data.setRecords(MemoryRecords.readableRecords(intact.slice()));
         if (committedValues != null) {
             ReadCommittedFilter.committedValues(data, offset).forEach(committedValues);
         }

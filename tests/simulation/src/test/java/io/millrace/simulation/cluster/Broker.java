@@ -27,6 +27,7 @@ import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
 import io.millrace.simulation.runtime.SimulatedProcess;
 import io.millrace.simulation.runtime.Timeline;
+import io.millrace.storage.LogStore;
 import io.millrace.storage.PartitionLog;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -106,6 +107,10 @@ public final class Broker {
 
     SimulatedMetadataLog metadata() {
         return metadata;
+    }
+
+    public LogStore logs() {
+        return components.logs();
     }
 
     public Replicas replicas() {

@@ -206,6 +206,10 @@ public final class BrokerComponents {
                 process.blocking());
     }
 
+    LogStore logs() {
+        return logs;
+    }
+
     Replicas replicas() {
         return replicas;
     }

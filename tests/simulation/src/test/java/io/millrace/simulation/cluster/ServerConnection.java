@@ -6,6 +6,7 @@ import io.millrace.protocol.RequestHeader;
 import io.millrace.protocol.ResponseFrame;
 import io.millrace.simulation.runtime.Pipe;
 import io.millrace.simulation.runtime.SimulatedEventLoop;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -60,7 +61,11 @@ final class ServerConnection {
                 ? body
                 : ErrorMapping.response(header.key(), header.apiVersion(), request.body(), failure);
         if (message != null && !broker.process().hasEnded()) {
-            response.frame = Frames.encodeResponse(new ResponseFrame(header, message));
+            try {
+                response.frame = Frames.encodeResponse(new ResponseFrame(header, message));
+            } catch (UncheckedIOException unreadable) {
+                return; // a real broker closes the connection. Here the request times out
+            }
             sendCompleted();
         }
     }

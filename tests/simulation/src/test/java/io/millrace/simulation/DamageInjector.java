@@ -1,0 +1,233 @@
+package io.millrace.simulation;
+
+import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.replication.partition.Partition;
+import io.millrace.simulation.cluster.Broker;
+import io.millrace.simulation.cluster.Cluster;
+import io.millrace.simulation.cluster.SimulatedHost;
+import io.millrace.simulation.runtime.Timeline;
+import io.millrace.storage.CheckConfig;
+import io.millrace.storage.PartitionLog;
+import io.millrace.storage.disk.Disk;
+import io.millrace.storage.log.LogState;
+import io.millrace.storage.log.SegmentList;
+import io.millrace.storage.partition.RelocatableLog;
+import io.millrace.storage.partition.SegmentedLog;
+import io.millrace.storage.recovery.IntactBatches;
+import io.millrace.storage.segment.BatchCursor;
+import io.millrace.storage.segment.Segment;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+
+/**
+ * Flips bits of committed batches and makes sectors unreadable, on any replica of any topic. Each offset is damaged on one replica at
+ * most, so that all records can be repaired.
+ */
+final class DamageInjector {
+    private static final CheckConfig FREQUENT_CHECKS = new CheckConfig(4_000, 1 << 20);
+
+    private static final int BATCH_RECORDS_MAX = 8;
+
+    private final Cluster cluster;
+    private final Timeline timeline;
+    private final Random random;
+    private final Map<TopicIdPartition, BitSet> damagedOffsets = new LinkedHashMap<>();
+    private boolean ended;
+
+    private record Batch(int position, int size, long baseOffset, long lastOffset) {}
+
+    DamageInjector(Cluster cluster) {
+        this.cluster = cluster;
+        timeline = cluster.timeline();
+        random = timeline.random();
+    }
+
+    /** Damages a replica if one is suitable, and schedules the next attempt. Keeps the background check of new brokers on. */
+    void start() {
+        brokers().forEach(broker -> broker.logs().checks().reconfigure(FREQUENT_CHECKS));
+        if (!ended) {
+            try {
+                damage(cluster.hosts().get(random.nextInt(cluster.hosts().size())));
+            } catch (IOException e) {
+                cluster.trace().add("no damage is added: %s", e);
+            }
+        }
+        timeline.after(timeline.between(20 * Timeline.MILLIS, 500 * Timeline.MILLIS), this::start);
+    }
+
+    void stop() {
+        ended = true;
+    }
+
+    private Stream<Broker> brokers() {
+        return cluster.hosts().stream().map(SimulatedHost::broker).filter(Objects::nonNull);
+    }
+
+    private void damage(SimulatedHost host) throws IOException {
+        Broker broker = host.broker();
+        List<TopicImage> topics = cluster.quorum().latest().topics().values().stream()
+                .sorted(Comparator.comparing(TopicImage::name))
+                .toList();
+        TopicImage topic = topics.get(random.nextInt(topics.size()));
+        int index = random.nextInt(topic.partitions().size());
+        Partition partition = broker == null ? null : broker.replicas().partition(topic.name(), index);
+        if (partition == null
+                || !(partition.logIfOpen() instanceof RelocatableLog log)
+                || log.current().state().segments().isEmpty()) {
+            return;
+        }
+        LogState state = log.current().state();
+        SegmentList segments = state.segments();
+        int chosen = random.nextInt(segments.size());
+        Segment segment = segments.get(chosen);
+        long safeEnd = safeEnd(partition.id(), topic.partitions().get(index), state);
+        BitSet damaged = damagedOffsets.computeIfAbsent(partition.id(), _ -> new BitSet());
+        long end = segments.endOf(chosen, Long.MAX_VALUE);
+        if (end <= Math.min(safeEnd, state.recoveryPoint().segmentBaseOffset())
+                && segment.sizeInBytes() > 0
+                && random.nextBoolean()) {
+            // The checks read in blocks that are larger than these segments.
+            if (take(damaged, segment.baseOffset(), end)) {
+                cluster.trace()
+                        .add(
+                                "a sector of %s on broker %d becomes unreadable",
+                                segment.log().path(), host.id());
+                host.disk().makeUnreadable(segment.log().path(), random.nextInt(segment.sizeInBytes()));
+            }
+            return;
+        }
+        List<Batch> batches = batches(segment).stream()
+                .filter(batch -> batch.lastOffset() < safeEnd)
+                .toList();
+        if (!batches.isEmpty()) {
+            flip(host, segment, batches.get(random.nextInt(batches.size())), damaged);
+        }
+    }
+
+    /**
+     * Returns the end of the offsets that two or more replicas have, and that a durable batch follows. A damaged last batch cannot be told
+     * from an interrupted write.
+     */
+    private long safeEnd(TopicIdPartition id, PartitionImage image, LogState own) {
+        long end = Math.min(own.committed(), own.durable().offset()) - BATCH_RECORDS_MAX;
+        int copies = 0;
+        for (int replica : image.replicas()) {
+            Broker broker = cluster.hosts().get(replica).broker();
+            PartitionLog log = broker == null ? null : broker.logs().opened(id).orElse(null);
+            if (log instanceof RelocatableLog other && image.inSync().contains(replica)) {
+                end = Math.min(end, other.durableEnd().offset());
+                copies++;
+            }
+        }
+        return copies >= 2 ? end : 0;
+    }
+
+    /** Base offset and leader epoch stay: no client could notice a change of them before the broker does. */
+    private void flip(SimulatedHost host, Segment segment, Batch batch, BitSet damaged) throws IOException {
+        int at = timeline.oneIn(5)
+                ? RecordBatchFormat.LENGTH + random.nextInt(Integer.BYTES)
+                : random.nextInt(RecordBatchFormat.MAGIC, batch.size());
+        if (take(damaged, batch.baseOffset(), batch.lastOffset() + 1)) {
+            cluster.trace()
+                    .add(
+                            "byte %d of the batch at offset %d in %s on broker %d changes",
+                            at, batch.baseOffset(), segment.log().path(), host.id());
+            host.disk().flipBit(segment.log().path(), batch.position() + at, random.nextInt(Byte.SIZE));
+        }
+    }
+
+    private static boolean take(BitSet damaged, long from, long to) {
+        boolean isFree = damaged.get((int) from, (int) to).isEmpty();
+        if (isFree) {
+            damaged.set((int) from, (int) to);
+        }
+        return isFree;
+    }
+
+    /** Returns the batches before the first damage. */
+    private static List<Batch> batches(Segment segment) throws IOException {
+        return segment.log().using(file -> {
+            List<Batch> batches = new ArrayList<>();
+            BatchCursor cursor = new BatchCursor(file, 0, segment.sizeInBytes(), BatchCursor.SCAN_BYTES);
+            while (cursor.next() && cursor.hasValidChecksum()) {
+                batches.add(
+                        new Batch(cursor.position(), cursor.sizeInBytes(), cursor.baseOffset(), cursor.lastOffset()));
+            }
+            return batches;
+        });
+    }
+
+    /** Describes the replicas that are still damaged, or differ from another one. Reads the files, so that it makes no broker notice damage. */
+    List<String> unrepaired() {
+        List<String> problems = new ArrayList<>();
+        for (TopicIdPartition id : damagedOffsets.keySet()) {
+            List<SegmentedLog> logs = brokers()
+                    .flatMap(broker -> broker.logs().opened(id).stream())
+                    .map(log -> ((RelocatableLog) log).current())
+                    .toList();
+            long start =
+                    logs.stream().mapToLong(SegmentedLog::logStartOffset).max().orElse(0);
+            long end = logs.stream().mapToLong(SegmentedLog::committed).min().orElse(0);
+            try {
+                Set<List<ByteBuffer>> contents = new HashSet<>();
+                for (SegmentedLog log : logs) {
+                    List<ByteBuffer> batches = contents(log.volume().disk(), log.state(), start, end);
+                    contents.add(log.config().cleanup().compacts() ? List.of() : batches);
+                }
+                if (contents.size() > 1) {
+                    problems.add("the replicas of " + id + " differ");
+                }
+            } catch (IOException e) {
+                problems.add(id + " is damaged: " + e.getMessage());
+            }
+            if (!cluster.quorum()
+                    .latest()
+                    .topic(id.topicId())
+                    .orElseThrow()
+                    .partitions()
+                    .get(id.partition())
+                    .recovery()
+                    .damaged()
+                    .isEmpty()) {
+                problems.add(id + " has a replica that is reported as damaged");
+            }
+        }
+        return problems;
+    }
+
+    private static List<ByteBuffer> contents(Disk disk, LogState log, long start, long end) throws IOException {
+        List<ByteBuffer> contents = new ArrayList<>();
+        SegmentList segments = log.segments();
+        for (int i = 0; i < segments.size(); i++) {
+            try (var batches = IntactBatches.from(
+                    disk, segments.get(i), 0, segments.endOf(i, log.end().offset()))) {
+                while (batches.next()) {
+                    BatchCursor batch = batches.batch();
+                    if (batch.baseOffset() >= start && batch.lastOffset() < end) {
+                        contents.add(ByteBuffer.allocate(batch.sizeInBytes())
+                                .put(batch.batch())
+                                .flip());
+                    }
+                }
+                if (batches.found().stream().anyMatch(range -> range.lastOffset() >= log.startOffset())) {
+                    throw new IOException(batches.found().toString());
+                }
+            }
+        }
+        return contents;
+    }
+}

@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import io.millrace.monitoring.metrics.BrokerMetrics;
+import io.millrace.monitoring.api.GiveUpHandler;
 import io.millrace.broker.access.AccessGuard;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.LocalRequests;
@@ -173,7 +175,7 @@ final class BrokerStartup {
         sweepDeletedTopics(metadata, storage, activity);
         HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);
         Optional<InetSocketAddress> metricsAddress =
-                monitoring.startMetrics(metadata.node(), aborter, shares, pushedMetrics);
+                monitoring.startMetrics(metadata.node(), new BrokerMetrics.Counts(aborter::abortedCount, services.replication().repairs().events()), shares, pushedMetrics);
         return new Started(
                 metadata.node(),
                 network.listeners().addresses(),
@@ -416,7 +418,7 @@ final class BrokerStartup {
                 settings.deleteTopics(),
                 activity.local().history()::addForTopic);
         RequestDispatcher dispatcher = new RequestDispatcher(MaintenanceHandler.before(
-                ActivityHandler.before(guarded, activity, metadata.log()::image),
+                GiveUpHandler.before(ActivityHandler.before(guarded, activity, metadata.log()::image), services.replication(), activity.local().history()),
                 metadata.log(),
                 activity.local().history()));
         brokers.local().serve(dispatcher);

@@ -102,7 +102,7 @@ final class MonitoringSetup {
 
     /** Returns the address of the metrics endpoint, if there is one. */
     Optional<InetSocketAddress> startMetrics(
-            ClusterNode node, HangingTransactionAborter aborter, ShareGroups shares, PushedMetrics pushed)
+            ClusterNode node, BrokerMetrics.Counts counts, ShareGroups shares, PushedMetrics pushed)
             throws IOException {
         Optional<OtlpSettings> otlp = OtlpSettings.of(config.values());
         if (config.metrics().isEmpty() && otlp.isEmpty()) {
@@ -113,7 +113,7 @@ final class MonitoringSetup {
                 broker.logs(),
                 activity.local(),
                 network,
-                aborter::abortedCount,
+                counts,
                 new BrokerMetrics.Clients(
                         groups, new ConsumerLag(leaders), shares.requests().partitions(), pushed),
                 node::quorum);

@@ -42,7 +42,7 @@ public interface LogRepairs {
     record Offsets(long first, long last) {
         @Override
         public String toString() {
-            return first == last ? Long.toString(first) : first + " to " + last;
+            return first + " to " + last;
         }
     }
 }

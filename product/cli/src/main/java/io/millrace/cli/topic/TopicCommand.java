@@ -21,7 +21,8 @@ import picocli.CommandLine.Command;
             TopicDeleteCommand.class,
             TopicDeletedCommand.class,
             TopicUndeleteCommand.class,
-            TopicPurgeCommand.class
+            TopicPurgeCommand.class,
+TopicGiveUpCommand.class
         },
         footer = """
             Examples:

@@ -1,5 +1,6 @@
 package io.millrace.monitoring.metrics;
 
+import io.millrace.replication.repair.RepairEvents;
 import io.millrace.broker.share.SharePartitions;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
@@ -28,12 +29,11 @@ public final class BrokerMetrics {
     private final LogStore logs;
     private final Replicas replicas;
     private final NetworkServer network;
-    private final LongSupplier hungTransactions;
+    private final Counts counts;
     private final BrokerActivity activity;
     private final List<MetricsSource> others;
 
     /**
-     * @param hungTransactions number of hanging transactions aborted since startup
      * @param clients what is reported about clients
      * @param quorum asks for the state of the metadata quorum
      */
@@ -42,15 +42,14 @@ public final class BrokerMetrics {
             LogStore logs,
             BrokerActivity activity,
             NetworkServer network,
-            LongSupplier hungTransactions,
-            Clients clients,
+            Counts counts, Clients clients,
             Supplier<CompletableFuture<QuorumState>> quorum) {
         this.metadata = health.metadata();
         this.logs = logs;
         this.replicas = health.replicas();
         this.activity = activity;
         this.network = network;
-        this.hungTransactions = hungTransactions;
+        this.counts = counts;
         LeadershipMetrics leadership = new LeadershipMetrics(replicas.brokerId());
         metadata.subscribe(leadership);
         this.others = List.of(
@@ -74,18 +73,25 @@ public final class BrokerMetrics {
      */
     public record Clients(CoordinatedGroups groups, ConsumerLag lag, SharePartitions shares, PushedMetrics pushed) {}
 
-    public List<MetricFamily> collect() {
+    /**
+ * What the background work of this broker has done since startup.
+ *
+ * @param hungTransactions number of hanging transactions that were aborted
+ */
+public record Counts(LongSupplier hungTransactions, RepairEvents repairs) {}
+
+public List<MetricFamily> collect() {
         MetricFamilies metrics = new MetricFamilies();
         List<Directory> directories = logs.directories();
         addDirectories(metrics, directories);
         addPartitions(metrics, metadata.image());
         addSizes(metrics, directories);
-        new DamageMetrics(activity.damage()).addTo(metrics);
+        new DamageMetrics(activity.damage(), counts.repairs()).addTo(metrics);
         metrics.counter(
                         "millrace_hung_transactions_total",
                         "Hanging transactions that were aborted: open for too long and unknown to every transaction"
                                 + " coordinator.")
-                .sample(hungTransactions.getAsLong());
+                .sample(counts.hungTransactions().getAsLong());
         metrics.gauge("millrace_connections", "Open client connections.").sample(network.connectionCount());
         metrics.counter("millrace_network_received_bytes_total", "Bytes received from clients.")
                 .sample(network.traffic().receivedBytes());

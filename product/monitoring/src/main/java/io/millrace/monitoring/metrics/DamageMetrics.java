@@ -1,12 +1,13 @@
 package io.millrace.monitoring.metrics;
 
+import io.millrace.replication.repair.RepairEvents;
 import io.millrace.monitoring.activity.BrokerDamage;
 import io.millrace.monitoring.activity.DamageRow;
 import io.millrace.storage.LogChecks;
 import java.util.List;
 
 /** The damaged records of this broker, and the work of its checks. */
-record DamageMetrics(BrokerDamage damage) implements MetricsSource {
+record DamageMetrics(BrokerDamage damage, RepairEvents repairs) implements MetricsSource {
     /** Each range is a series of its own. */
     private static final int NAMED_MAX = 100;
 
@@ -34,7 +35,10 @@ record DamageMetrics(BrokerDamage damage) implements MetricsSource {
                         Long.toString(row.lastOffset()),
                         "state",
                         row.state()));
-        LogChecks checks = damage.logs().checks();
+        metrics.counter("millrace_repaired_ranges_total", "Damaged ranges that were replaced by a copy from another replica.").sample(repairs.repairs());
+metrics.counter("millrace_damage_handovers_total", "Leaderships that this broker has handed over because of damage.").sample(repairs.handovers());
+metrics.counter("millrace_given_up_offsets_total", "Damaged offsets that an operator has given up.").sample(repairs.givenUpOffsets());
+LogChecks checks = damage.logs().checks();
         metrics.counter("millrace_log_verified_bytes_total", "Bytes of segments that were checked for damage.")
                 .sample(checks.checkedBytes());
         metrics.gauge(

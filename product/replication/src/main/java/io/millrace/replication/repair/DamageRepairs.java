@@ -143,13 +143,7 @@ public final class DamageRepairs implements MetadataLog.ImageListener {
      * @param force whether to do so although a replica that may be intact does not answer
      * @return the offsets that were given up
      */
-    public CompletableFuture<List<LogRepairs.Offsets>> giveUp(
-            Uuid topicId, int index, LogRepairs.Offsets offsets, boolean force) {
-        Partition partition = partitions.find(topicId, index);
-        if (partition == null) {
-            return CompletableFuture.failedFuture(
-                    new InvalidRequestException("Broker " + brokerId + " has no replica of partition " + index + "."));
-        }
+    public CompletableFuture<List<LogRepairs.Offsets>> giveUp(Partition partition, LogRepairs.Offsets offsets, boolean force) {
         return inTurn(() -> repairOf(partition, false).giveUp(offsets, force));
     }
 

@@ -1,15 +1,12 @@
 package io.millrace.cli;
 
-import io.millrace.monitoring.api.GiveUpHandler;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.millrace.cli.InProcessCommands.eventually;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.command.ExitCode;
+import io.millrace.monitoring.api.GiveUpHandler;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -25,12 +22,15 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -171,24 +171,27 @@ class VerifyCommandTest {
     }
 
     @Test
-void givesUpOnlyTheDamagedOffsets() throws Exception {
-fill("lost");
-assertThat(commands.run("topic give-up lost --execute")).contains("No damaged records are known");
-damageSecondRecord("lost");
-commands.run(ExitCode.FAILED, "cluster verify --topic lost");
+    void givesUpOnlyTheDamagedOffsets() throws Exception {
+        fill("lost");
+        assertThat(commands.run("topic give-up lost --execute")).contains("No damaged records are known");
+        damageSecondRecord("lost");
+        commands.run(ExitCode.FAILED, "cluster verify --topic lost");
 
-assertThat(commands.run("topic give-up lost")).containsPattern("0 +1 +1 +0 +no intact copy").contains("add --execute");
-commands.run(ExitCode.USAGE, "topic give-up lost --partition 1");
-commands.run(ExitCode.NOT_FOUND, "topic give-up nothing");
-assertThat(commands.run("topic give-up lost --partition 0 --execute --json")).contains("\"firstOffset\":1,\"lastOffset\":1,\"broker\":0,\"state\":\"given_up\"");
+        assertThat(commands.run("topic give-up lost"))
+                .containsPattern("0 +1 +1 +0 +no intact copy")
+                .contains("add --execute");
+        commands.run(ExitCode.USAGE, "topic give-up lost --partition 1");
+        commands.run(ExitCode.NOT_FOUND, "topic give-up nothing");
+        assertThat(commands.run("topic give-up lost --partition 0 --execute --json"))
+                .contains("\"firstOffset\":1,\"lastOffset\":1,\"broker\":0,\"state\":\"given_up\"");
 
-assertThat(commands.run("consume lost --until-end")).isEqualTo("first\nthird\n");
-commands.run("cluster verify --topic lost");
-assertThat(commands.run("cluster changes")).contains("damaged offsets 1 to 1 given up on broker 0");
-assertThat(monitoring("/metrics").body()).contains("millrace_given_up_offsets_total 1");
-}
+        assertThat(commands.run("consume lost --until-end")).isEqualTo("first\nthird\n");
+        commands.run("cluster verify --topic lost");
+        assertThat(commands.run("cluster changes")).contains("damaged offsets 1 to 1 given up on broker 0");
+        assertThat(monitoring("/metrics").body()).contains("millrace_given_up_offsets_total 1");
+    }
 
-@Test
+    @Test
     void rejectsAnUnknownTopicAndAnInvalidRate() {
         commands.run(ExitCode.NOT_FOUND, "cluster verify --topic nothing");
         commands.run(ExitCode.USAGE, "cluster verify --throttle 0");
@@ -208,8 +211,13 @@ assertThat(monitoring("/metrics").body()).contains("millrace_given_up_offsets_to
 
             eventually(() -> assertThat(InProcessCommands.of(guarded).run(ExitCode.FAILED, "cluster verify"))
                     .containsIgnoringCase("alter"));
-var giveUp = new AlterConfigOp(new ConfigEntry(GiveUpHandler.KEY, "t:0:1:1:true"), AlterConfigOp.OpType.SET);
-assertThatThrownBy(() -> admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, "0"), List.of(giveUp))).all().get()).hasMessageContaining("needs the operation ALTER on");
+            var giveUp =
+                    new AlterConfigOp(new ConfigEntry(GiveUpHandler.KEY, "t:0:1:1:true"), AlterConfigOp.OpType.SET);
+            assertThatThrownBy(() -> admin.incrementalAlterConfigs(
+                                    Map.of(new ConfigResource(ConfigResource.Type.BROKER, "0"), List.of(giveUp)))
+                            .all()
+                            .get())
+                    .hasMessageContaining("needs the operation ALTER on");
         }
     }
 }

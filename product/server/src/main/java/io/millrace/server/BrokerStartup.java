@@ -1,7 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.monitoring.metrics.BrokerMetrics;
-import io.millrace.monitoring.api.GiveUpHandler;
 import io.millrace.broker.access.AccessGuard;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.LocalRequests;
@@ -35,8 +33,10 @@ import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.local.LogDirIds;
 import io.millrace.monitoring.activity.ClusterActivity;
 import io.millrace.monitoring.api.ActivityHandler;
+import io.millrace.monitoring.api.GiveUpHandler;
 import io.millrace.monitoring.api.MaintenanceHandler;
 import io.millrace.monitoring.lag.LeaderLogs;
+import io.millrace.monitoring.metrics.BrokerMetrics;
 import io.millrace.monitoring.telemetry.PushedMetrics;
 import io.millrace.network.NetworkConfig;
 import io.millrace.network.NetworkServer;
@@ -174,8 +174,12 @@ final class BrokerStartup {
         RequestDispatcher dispatcher = serve(network, metadata, storage, brokers, services, shares, activity);
         sweepDeletedTopics(metadata, storage, activity);
         HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);
-        Optional<InetSocketAddress> metricsAddress =
-                monitoring.startMetrics(metadata.node(), new BrokerMetrics.Counts(aborter::abortedCount, services.replication().repairs().events()), shares, pushedMetrics);
+        Optional<InetSocketAddress> metricsAddress = monitoring.startMetrics(
+                metadata.node(),
+                new BrokerMetrics.Counts(
+                        aborter::abortedCount, services.replication().repairs().events()),
+                shares,
+                pushedMetrics);
         return new Started(
                 metadata.node(),
                 network.listeners().addresses(),
@@ -418,7 +422,10 @@ final class BrokerStartup {
                 settings.deleteTopics(),
                 activity.local().history()::addForTopic);
         RequestDispatcher dispatcher = new RequestDispatcher(MaintenanceHandler.before(
-                GiveUpHandler.before(ActivityHandler.before(guarded, activity, metadata.log()::image), services.replication(), activity.local().history()),
+                GiveUpHandler.before(
+                        ActivityHandler.before(guarded, activity, metadata.log()::image),
+                        services.replication(),
+                        activity.local().history()),
                 metadata.log(),
                 activity.local().history()));
         brokers.local().serve(dispatcher);

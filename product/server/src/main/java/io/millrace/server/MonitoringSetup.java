@@ -4,7 +4,6 @@ import io.millrace.broker.cluster.ClusterNode;
 import io.millrace.broker.cluster.LogDirStatus;
 import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.broker.topics.DeletedTopicRetention;
-import io.millrace.broker.verification.HangingTransactionAborter;
 import io.millrace.metadata.config.KeysWithoutEffect;
 import io.millrace.monitoring.activity.ActivityRows;
 import io.millrace.monitoring.activity.ActivityRows.BrokerRow;

@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
             TopicDeletedCommand.class,
             TopicUndeleteCommand.class,
             TopicPurgeCommand.class,
-TopicGiveUpCommand.class
+            TopicGiveUpCommand.class
         },
         footer = """
             Examples:

@@ -1,32 +1,33 @@
 package io.millrace.cli.topic;
 
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.errors.ResourceNotFoundException;
-import org.apache.kafka.common.errors.PolicyViolationException;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
-import io.millrace.cli.command.ExitCode;
-import org.apache.kafka.common.config.ConfigResource;
-import java.util.Comparator;
-import io.millrace.cli.command.CliException;
-import java.util.ArrayList;
-import org.apache.kafka.clients.admin.AlterConfigOp;
 import io.millrace.cli.command.AdminCommand;
-import org.apache.kafka.clients.admin.Admin;
-import io.millrace.monitoring.activity.ActivityReport;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.monitoring.api.GiveUpHandler;
-import io.millrace.monitoring.activity.DamageRow;
 import io.millrace.monitoring.activity.ActivityQuery.Subject;
+import io.millrace.monitoring.activity.ActivityReport;
+import io.millrace.monitoring.activity.DamageRow;
+import io.millrace.monitoring.api.GiveUpHandler;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import io.millrace.cli.output.Table;
+
 /** {@code millrace topic give-up}. */
 @Command(
         name = "give-up",
@@ -47,7 +48,8 @@ final class TopicGiveUpCommand extends AdminCommand {
     String topic = "";
 
     @Option(names = "--partition", paramLabel = "N", description = "Only this partition. Default: all.")
-    @Nullable Integer partition;
+    @Nullable
+    Integer partition;
 
     @Option(names = "--execute", description = "Give up the offsets. Without it nothing changes.")
     boolean execute;
@@ -57,9 +59,16 @@ final class TopicGiveUpCommand extends AdminCommand {
 
     @Override
     protected void run(Admin admin) {
-        TopicDescription description = await(admin.describeTopics(List.of(topic)).topicNameValues().get(topic), UnknownTopicOrPartitionException.class, CliException.topicNotFound(topic));
-        if (partition != null && (partition < 0 || partition >= description.partitions().size())) {
-            throw new CliException(ExitCode.USAGE, "Topic " + topic + " has no partition " + partition + ". Its last one is " + (description.partitions().size() - 1) + '.');
+        TopicDescription description = await(
+                admin.describeTopics(List.of(topic)).topicNameValues().get(topic),
+                UnknownTopicOrPartitionException.class,
+                CliException.topicNotFound(topic));
+        if (partition != null
+                && (partition < 0 || partition >= description.partitions().size())) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "Topic " + topic + " has no partition " + partition + ". Its last one is "
+                            + (description.partitions().size() - 1) + '.');
         }
         ActivityReport<DamageRow> report = ActivityClient.read(admin, Subject.DAMAGE, topic, DamageRow.class);
         List<DamageRow> rows = selected(report);
@@ -76,12 +85,23 @@ final class TopicGiveUpCommand extends AdminCommand {
                 print(table.text());
             }
         }
-        printResult(summary(rows.isEmpty(), report.missingBrokers()), "topic", topic, "executed", execute, "ranges", ranges, "missingBrokers", report.missingBrokers());
+        printResult(
+                summary(rows.isEmpty(), report.missingBrokers()),
+                "topic",
+                topic,
+                "executed",
+                execute,
+                "ranges",
+                ranges,
+                "missingBrokers",
+                report.missingBrokers());
     }
 
     private List<DamageRow> selected(ActivityReport<DamageRow> report) {
-        return report.rows().stream().filter(row -> partition == null || row.partition() == partition)
-                .sorted(Comparator.comparingInt(DamageRow::partition).thenComparingLong(DamageRow::firstOffset)).toList();
+        return report.rows().stream()
+                .filter(row -> partition == null || row.partition() == partition)
+                .sorted(Comparator.comparingInt(DamageRow::partition).thenComparingLong(DamageRow::firstOffset))
+                .toList();
     }
 
     private static Map<String, Object> fields(DamageRow row, String state) {
@@ -96,29 +116,46 @@ final class TopicGiveUpCommand extends AdminCommand {
 
     private String giveUp(Admin admin, DamageRow row) {
         var broker = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(row.broker()));
-        String value = GiveUpHandler.value(new TopicPartition(topic, row.partition()), row.firstOffset(), row.lastOffset(), force);
+        String value = GiveUpHandler.value(
+                new TopicPartition(topic, row.partition()), row.firstOffset(), row.lastOffset(), force);
         try {
-            await(admin.incrementalAlterConfigs(Map.of(broker, List.of(new AlterConfigOp(new ConfigEntry(GiveUpHandler.KEY, value), AlterConfigOp.OpType.SET)))).all());
+            await(admin.incrementalAlterConfigs(Map.of(
+                            broker,
+                            List.of(new AlterConfigOp(
+                                    new ConfigEntry(GiveUpHandler.KEY, value), AlterConfigOp.OpType.SET))))
+                    .all());
             return "given_up";
         } catch (PolicyViolationException refused) {
             throw new CliException(ExitCode.FAILED, String.valueOf(refused.getMessage()), refused);
         } catch (ResourceNotFoundException none) {
-            if (selected(ActivityClient.read(admin, Subject.DAMAGE, topic, DamageRow.class)).stream().anyMatch(now -> overlap(now, row))) {
-                throw new CliException(ExitCode.FAILED, "The damage of partition " + row.partition() + " reaches beyond the offsets " + row.firstOffset() + " to " + row.lastOffset() + ". Run the command again.", none);
+            if (selected(ActivityClient.read(admin, Subject.DAMAGE, topic, DamageRow.class)).stream()
+                    .anyMatch(now -> overlap(now, row))) {
+                throw new CliException(
+                        ExitCode.FAILED,
+                        "The damage of partition " + row.partition() + " reaches beyond the offsets "
+                                + row.firstOffset() + " to " + row.lastOffset() + ". Run the command again.",
+                        none);
             }
             return "copied_from_replica";
         }
     }
 
     private static boolean overlap(DamageRow one, DamageRow other) {
-        return one.broker() == other.broker() && one.partition() == other.partition() && one.firstOffset() <= other.lastOffset() && other.firstOffset() <= one.lastOffset();
+        return one.broker() == other.broker()
+                && one.partition() == other.partition()
+                && one.firstOffset() <= other.lastOffset()
+                && other.firstOffset() <= one.lastOffset();
     }
 
     private String summary(boolean isUndamaged, List<Integer> missingBrokers) {
         String missing = missingBrokers.isEmpty() ? "" : " The brokers " + missingBrokers + " did not answer.";
         if (isUndamaged) {
-            return "No damaged records are known. 'millrace cluster verify --topic " + topic + "' looks for some." + missing;
+            return "No damaged records are known. 'millrace cluster verify --topic " + topic + "' looks for some."
+                    + missing;
         }
-        return (execute ? "Consumers continue behind these offsets." : "Nothing was changed. To lose the records at these offsets for good, add --execute.") + missing;
+        return (execute
+                        ? "Consumers continue behind these offsets."
+                        : "Nothing was changed. To lose the records at these offsets for good, add --execute.")
+                + missing;
     }
 }

@@ -1,39 +1,38 @@
 package io.millrace.monitoring.api;
 
-import org.apache.kafka.common.errors.AuthorizationException;
-import io.millrace.replication.partition.Partition;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import io.millrace.replication.TopicReplicas;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.errors.ResourceNotFoundException;
-import io.millrace.broker.api.RequestContext;
-import io.millrace.replication.Replication;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import java.util.regex.Matcher;
-import java.util.List;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import io.millrace.broker.api.ForwardingHandler;
-import org.apache.kafka.common.config.ConfigResource;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
-import io.millrace.monitoring.activity.ChangeHistory;
-import io.millrace.broker.audit.AuditedChanges;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ApiKeys;
 import io.millrace.broker.api.ApiHandler;
-import org.apache.kafka.common.requests.ApiError;
+import io.millrace.broker.api.ForwardingHandler;
+import io.millrace.broker.api.RequestContext;
+import io.millrace.broker.audit.AuditedChanges;
 import io.millrace.monitoring.activity.ActivityQuery;
-import org.apache.kafka.common.acl.AclOperation;
-import io.millrace.replication.repair.DamageRepairs;
-import io.millrace.storage.LogRepairs;
 import io.millrace.monitoring.activity.ActivityRows.ChangeRow;
+import io.millrace.monitoring.activity.ChangeHistory;
+import io.millrace.replication.Replication;
+import io.millrace.replication.partition.Partition;
+import io.millrace.storage.LogRepairs;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Gives up damaged offsets of this broker's replica, and passes on all other IncrementalAlterConfigs requests. The request sets
  * {@link #KEY} of this broker, so that a client sends it here. It fails with RESOURCE_NOT_FOUND if no damaged range lies within its offsets,
@@ -43,7 +42,8 @@ public final class GiveUpHandler<Q extends ApiMessage> extends ForwardingHandler
     /** No configuration key can have this name. */
     public static final String KEY = ActivityQuery.PREFIX + "give-up";
 
-    private static final Pattern VALUE = Pattern.compile("([^:]{1,249}):(\\d{1,9}):(\\d{1,18}):(\\d{1,18}):(true|false)");
+    private static final Pattern VALUE =
+            Pattern.compile("([^:]{1,249}):(\\d{1,9}):(\\d{1,18}):(\\d{1,18}):(true|false)");
 
     private final Replication replication;
     private final ChangeHistory history;
@@ -55,10 +55,17 @@ public final class GiveUpHandler<Q extends ApiMessage> extends ForwardingHandler
     }
 
     /** Adds giving up to the handlers of a broker, and its repairs to the history of changes. */
-    public static List<ApiHandler<?>> before(List<ApiHandler<?>> handlers, Replication replication, ChangeHistory history) {
-        replication.repairs().events().listen((topic, change) -> history.add(new ChangeRow(System.currentTimeMillis(), "topic", topic, change, "", "", "")));
+    public static List<ApiHandler<?>> before(
+            List<ApiHandler<?>> handlers, Replication replication, ChangeHistory history) {
+        replication
+                .repairs()
+                .events()
+                .listen((topic, change) ->
+                        history.add(new ChangeRow(System.currentTimeMillis(), "topic", topic, change, "", "", "")));
         return handlers.stream()
-                .<ApiHandler<?>>map(handler -> handler.key() == ApiKeys.INCREMENTAL_ALTER_CONFIGS ? new GiveUpHandler<>(handler, replication, history) : handler)
+                .<ApiHandler<?>>map(handler -> handler.key() == ApiKeys.INCREMENTAL_ALTER_CONFIGS
+                        ? new GiveUpHandler<>(handler, replication, history)
+                        : handler)
                 .toList();
     }
 
@@ -70,9 +77,14 @@ public final class GiveUpHandler<Q extends ApiMessage> extends ForwardingHandler
     @Override
     public CompletionStage<? extends @Nullable ApiMessage> handle(RequestContext context, Q request) {
         var alter = (IncrementalAlterConfigsRequestData) request;
-        AlterConfigsResource resource = alter.resources().size() == 1 ? alter.resources().iterator().next() : null;
-        if (resource == null || alter.validateOnly() || resource.resourceType() != ConfigResource.Type.BROKER.id()
-                || !resource.resourceName().equals(Integer.toString(replication.replicas().brokerId())) || resource.configs().size() != 1) {
+        AlterConfigsResource resource =
+                alter.resources().size() == 1 ? alter.resources().iterator().next() : null;
+        if (resource == null
+                || alter.validateOnly()
+                || resource.resourceType() != ConfigResource.Type.BROKER.id()
+                || !resource.resourceName()
+                        .equals(Integer.toString(replication.replicas().brokerId()))
+                || resource.configs().size() != 1) {
             return handler.handle(context, request);
         }
         AlterableConfig config = resource.configs().iterator().next();
@@ -87,28 +99,46 @@ public final class GiveUpHandler<Q extends ApiMessage> extends ForwardingHandler
                 .handle((_, failure) -> {
                     ApiError error = failure == null ? ApiError.NONE : ApiError.fromThrowable(failure);
                     if (!(error.exception() instanceof AuthorizationException)) { // a denial has a line of its own
-AuditedChanges.log(context, "GiveUpOffsets", "offsets " + offsets + " of partition " + partition, error.error()); }
-                    return new IncrementalAlterConfigsResponseData().setResponses(List.of(new AlterConfigsResourceResponse()
-                            .setResourceType(resource.resourceType()).setResourceName(resource.resourceName())
-                            .setErrorCode(error.error().code()).setErrorMessage(error.message())));
+                        AuditedChanges.log(
+                                context,
+                                "GiveUpOffsets",
+                                "offsets " + offsets + " of partition " + partition,
+                                error.error());
+                    }
+                    return new IncrementalAlterConfigsResponseData()
+                            .setResponses(List.of(new AlterConfigsResourceResponse()
+                                    .setResourceType(resource.resourceType())
+                                    .setResourceName(resource.resourceName())
+                                    .setErrorCode(error.error().code())
+                                    .setErrorMessage(error.message())));
                 });
     }
 
-    private CompletableFuture<Void> giveUp(RequestContext context, TopicPartition partition, LogRepairs.Offsets offsets, boolean force) {
+    private CompletableFuture<Void> giveUp(
+            RequestContext context, TopicPartition partition, LogRepairs.Offsets offsets, boolean force) {
         context.access().requireOnCluster(AclOperation.ALTER);
         if (!context.access().permits(AclOperation.DELETE, ResourceType.TOPIC, partition.topic())) {
             throw new TopicAuthorizationException(context.principal() + " needs the operation DELETE on the topic.");
         }
         Partition replica = replication.replicas().partition(partition.topic(), partition.partition());
-if (replica == null) { throw new UnknownTopicOrPartitionException("This broker has no replica of " + partition + "."); }
+        if (replica == null) {
+            throw new UnknownTopicOrPartitionException("This broker has no replica of " + partition + ".");
+        }
         return replication.repairs().giveUp(replica, offsets, force).thenAccept(ranges -> {
             if (ranges.isEmpty()) {
-                throw new ResourceNotFoundException("No damaged range of " + partition + " lies within the offsets " + offsets + ".");
+                throw new ResourceNotFoundException(
+                        "No damaged range of " + partition + " lies within the offsets " + offsets + ".");
             }
             String reason = force ? "forced" : "no replica has an intact copy";
-            ranges.forEach(range -> history.add(new ChangeRow(context.nowMs(), "topic", partition.topic(),
-                    "partition " + partition.partition() + ": damaged offsets " + range + " given up on broker " + replication.replicas().brokerId() + ": " + reason,
-                    context.principal().toString(), context.clientId(), context.clientAddress().getHostAddress())));
+            ranges.forEach(range -> history.add(new ChangeRow(
+                    context.nowMs(),
+                    "topic",
+                    partition.topic(),
+                    "partition " + partition.partition() + ": damaged offsets " + range + " given up on broker "
+                            + replication.replicas().brokerId() + ": " + reason,
+                    context.principal().toString(),
+                    context.clientId(),
+                    context.clientAddress().getHostAddress())));
         });
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.replication.repair.RepairEvents;
 import io.millrace.broker.share.SharePartitions;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
@@ -12,6 +11,7 @@ import io.millrace.monitoring.lag.CoordinatedGroups;
 import io.millrace.monitoring.telemetry.PushedMetrics;
 import io.millrace.network.NetworkServer;
 import io.millrace.replication.Replicas;
+import io.millrace.replication.repair.RepairEvents;
 import io.millrace.storage.FlushTimes;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStore.Directory;
@@ -42,7 +42,8 @@ public final class BrokerMetrics {
             LogStore logs,
             BrokerActivity activity,
             NetworkServer network,
-            Counts counts, Clients clients,
+            Counts counts,
+            Clients clients,
             Supplier<CompletableFuture<QuorumState>> quorum) {
         this.metadata = health.metadata();
         this.logs = logs;
@@ -74,13 +75,13 @@ public final class BrokerMetrics {
     public record Clients(CoordinatedGroups groups, ConsumerLag lag, SharePartitions shares, PushedMetrics pushed) {}
 
     /**
- * What the background work of this broker has done since startup.
- *
- * @param hungTransactions number of hanging transactions that were aborted
- */
-public record Counts(LongSupplier hungTransactions, RepairEvents repairs) {}
+     * What the background work of this broker has done since startup.
+     *
+     * @param hungTransactions number of hanging transactions that were aborted
+     */
+    public record Counts(LongSupplier hungTransactions, RepairEvents repairs) {}
 
-public List<MetricFamily> collect() {
+    public List<MetricFamily> collect() {
         MetricFamilies metrics = new MetricFamilies();
         List<Directory> directories = logs.directories();
         addDirectories(metrics, directories);

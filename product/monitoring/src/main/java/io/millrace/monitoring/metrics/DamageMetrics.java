@@ -1,8 +1,8 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.replication.repair.RepairEvents;
 import io.millrace.monitoring.activity.BrokerDamage;
 import io.millrace.monitoring.activity.DamageRow;
+import io.millrace.replication.repair.RepairEvents;
 import io.millrace.storage.LogChecks;
 import java.util.List;
 
@@ -35,10 +35,17 @@ record DamageMetrics(BrokerDamage damage, RepairEvents repairs) implements Metri
                         Long.toString(row.lastOffset()),
                         "state",
                         row.state()));
-        metrics.counter("millrace_repaired_ranges_total", "Damaged ranges that were replaced by a copy from another replica.").sample(repairs.repairs());
-metrics.counter("millrace_damage_handovers_total", "Leaderships that this broker has handed over because of damage.").sample(repairs.handovers());
-metrics.counter("millrace_given_up_offsets_total", "Damaged offsets that an operator has given up.").sample(repairs.givenUpOffsets());
-LogChecks checks = damage.logs().checks();
+        metrics.counter(
+                        "millrace_repaired_ranges_total",
+                        "Damaged ranges that were replaced by a copy from another replica.")
+                .sample(repairs.repairs());
+        metrics.counter(
+                        "millrace_damage_handovers_total",
+                        "Leaderships that this broker has handed over because of damage.")
+                .sample(repairs.handovers());
+        metrics.counter("millrace_given_up_offsets_total", "Damaged offsets that an operator has given up.")
+                .sample(repairs.givenUpOffsets());
+        LogChecks checks = damage.logs().checks();
         metrics.counter("millrace_log_verified_bytes_total", "Bytes of segments that were checked for damage.")
                 .sample(checks.checkedBytes());
         metrics.gauge(

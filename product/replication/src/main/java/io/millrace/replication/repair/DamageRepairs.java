@@ -143,7 +143,8 @@ public final class DamageRepairs implements MetadataLog.ImageListener {
      * @param force whether to do so although a replica that may be intact does not answer
      * @return the offsets that were given up
      */
-    public CompletableFuture<List<LogRepairs.Offsets>> giveUp(Partition partition, LogRepairs.Offsets offsets, boolean force) {
+    public CompletableFuture<List<LogRepairs.Offsets>> giveUp(
+            Partition partition, LogRepairs.Offsets offsets, boolean force) {
         return inTurn(() -> repairOf(partition, false).giveUp(offsets, force));
     }
 

@@ -1,33 +1,36 @@
 package io.millrace.compat.cluster;
 
-import org.junit.jupiter.api.TestInstance;
-import io.millrace.compat.StartedCluster;
-import java.nio.file.StandardOpenOption;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.List;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import io.millrace.compat.JavaClients;
-import java.util.stream.IntStream;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.channels.FileChannel;
-import java.nio.ByteBuffer;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.ArrayList;
-import org.junit.jupiter.api.AfterAll;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
-import org.junit.jupiter.api.Test;
+import io.millrace.compat.JavaClients;
+import io.millrace.compat.StartedCluster;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
 /** Changes bytes in the segments of three running brokers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DamagedRecordsIT {
-    private static final List<String> VALUES = IntStream.range(0, 10).mapToObj(i -> "amount=" + i + "000").toList();
+    private static final List<String> VALUES =
+            IntStream.range(0, 10).mapToObj(i -> "amount=" + i + "000").toList();
 
     private StartedCluster cluster;
 
@@ -49,14 +52,22 @@ class DamagedRecordsIT {
             damage(broker, topic, 2 * broker + 1);
         }
 
-        await().atMost(JavaClients.LIMIT.multipliedBy(2)).untilAsserted(() -> assertThat(millrace("consume", topic, "--until-end").lines()).isEqualTo(VALUES));
+        await().atMost(JavaClients.LIMIT.multipliedBy(2))
+                .untilAsserted(() -> assertThat(
+                                millrace("consume", topic, "--until-end").lines())
+                        .isEqualTo(VALUES));
         millrace("cluster", "verify", "--topic", topic).assertSucceeded();
 
-        assertThat(cluster.clients().readAll(topic, 1)).extracting(ConsumerRecord::value).isEqualTo(VALUES);
+        assertThat(cluster.clients().readAll(topic, 1))
+                .extracting(ConsumerRecord::value)
+                .isEqualTo(VALUES);
         for (int broker = 1; broker < 3; broker++) {
             assertThat(segment(broker, topic)).hasSameBinaryContentAs(segment(0, topic));
         }
-        assertThat(millrace("cluster", "changes").out()).contains("leads, because broker", "offsets 3 to 3 were damaged on broker 1, and were repaired from broker");
+        assertThat(millrace("cluster", "changes").out())
+                .contains(
+                        "leads, because broker",
+                        "offsets 3 to 3 were damaged on broker 1, and were repaired from broker");
     }
 
     @Test
@@ -68,13 +79,21 @@ class DamagedRecordsIT {
         millrace("cluster", "verify", "--topic", topic).assertFailed();
 
         cluster.broker(2).stop();
-        assertThat(millrace("topic", "give-up", topic, "--execute").assertFailed().err()).contains("[2] may have an intact copy", "--force");
-        assertThat(millrace("topic", "give-up", topic, "--execute", "--force").assertSucceeded().out()).contains("given up");
+        assertThat(millrace("topic", "give-up", topic, "--execute")
+                        .assertFailed()
+                        .err())
+                .contains("[2] may have an intact copy", "--force");
+        assertThat(millrace("topic", "give-up", topic, "--execute", "--force")
+                        .assertSucceeded()
+                        .out())
+                .contains("given up");
         cluster.broker(2).startAgain();
         cluster.awaitInSync(topic);
         millrace("cluster", "verify", "--topic", topic).assertSucceeded();
 
-        assertThat(cluster.clients().readAll(topic, 1)).extracting(ConsumerRecord::offset).containsExactly(0L, 1L, 2L, 3L, 5L, 6L, 7L, 8L, 9L);
+        assertThat(cluster.clients().readAll(topic, 1))
+                .extracting(ConsumerRecord::offset)
+                .containsExactly(0L, 1L, 2L, 3L, 5L, 6L, 7L, 8L, 9L);
         assertThat(segment(2, topic)).hasSameBinaryContentAs(segment(0, topic));
     }
 
@@ -95,12 +114,15 @@ class DamagedRecordsIT {
     private void damage(int broker, String topic, int offset) throws IOException {
         Path segment = segment(broker, topic);
         try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-            file.write(ByteBuffer.wrap(new byte[] {'X'}), Files.readString(segment, ISO_8859_1).indexOf(VALUES.get(offset)));
+            file.write(
+                    ByteBuffer.wrap(new byte[] {'X'}),
+                    Files.readString(segment, ISO_8859_1).indexOf(VALUES.get(offset)));
         }
     }
 
     private ForkedCommand.Result millrace(String... command) {
-        List<String> all = new ArrayList<>(List.of(Checkout.root().resolve("millrace").toString()));
+        List<String> all =
+                new ArrayList<>(List.of(Checkout.root().resolve("millrace").toString()));
         all.addAll(List.of(command));
         all.addAll(List.of("--timeout", "60", "--bootstrap", cluster.broker(0).bootstrap()));
         return ForkedCommand.of(all).timeout(JavaClients.LIMIT.multipliedBy(2)).run();

@@ -177,7 +177,7 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
         long nowNanos = environment.nanoTime().getAsLong();
         rate.take(batches.remaining(), nowNanos);
         pause(partition);
-        schedule(TimeUnit.NANOSECONDS.toMillis(rate.waitNanos(nowNanos)), () -> {
+        rate.whenReady(nowNanos, this::schedule, () -> {
             partition.throttlingEnded();
             fetch(partition);
         });

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.broker.cluster.join.PeerConnections;
+import io.millrace.monitoring.api.MaintenanceHandler;
 import io.millrace.protocol.DeletedTopicAction;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -218,6 +220,28 @@ class AccessControlTest {
             awaitTopics(admin, "orders");
             create(ann, "created-by-the-super-user");
             assertThatThrownBy(() -> create(admin, "other")).hasCauseInstanceOf(Exception.class);
+        }
+    }
+
+    @Test
+    void maintenanceNeedsAlterOnTheCluster() throws Exception {
+        Map<ConfigResource, Collection<AlterConfigOp>> start = Map.of(
+                new ConfigResource(ConfigResource.Type.TOPIC, MaintenanceHandler.resourceName(0, true)), List.of());
+        try (Admin administrator = anonymous();
+                Admin ann = ann()) {
+            administrator
+                    .createAcls(List.of(acl(AclOperation.ALL, ResourceType.TOPIC, "*")))
+                    .all()
+                    .get();
+            assertThatThrownBy(() -> ann.incrementalAlterConfigs(start).all().get())
+                    .hasCauseInstanceOf(ClusterAuthorizationException.class);
+            administrator
+                    .createAcls(List.of(acl(AclOperation.ALTER, ResourceType.CLUSTER, "kafka-cluster")))
+                    .all()
+                    .get();
+            await().ignoreExceptions()
+                    .untilAsserted(
+                            () -> ann.incrementalAlterConfigs(start).all().get());
         }
     }
 

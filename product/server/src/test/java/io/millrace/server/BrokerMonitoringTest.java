@@ -184,6 +184,9 @@ class BrokerMonitoringTest {
                 .untilAsserted(() -> assertThat(get("/metrics"))
                         .contains(
                                 "millrace_ready 1.0",
+                                "millrace_automatic_moves{kind=\"repair\"} 0.0",
+                                "millrace_repairs{state=\"no_space\"} 0.0",
+                                "millrace_brokers_in_maintenance 0.0",
                                 "millrace_changes_total{kind=\"topic\"} 1.0",
                                 "millrace_consumer_group_state{group=\"g\",state=\"Empty\"} 1.0",
                                 "millrace_produce_stage_seconds_total{stage=\"replication\"} 0.0\n",

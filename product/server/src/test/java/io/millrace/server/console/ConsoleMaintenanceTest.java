@@ -1,0 +1,35 @@
+package io.millrace.server.console;
+
+import io.millrace.monitoring.api.MaintenanceHandler;
+import io.millrace.server.BrokerServer;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(180)
+class ConsoleMaintenanceTest {
+    @Test
+    void showsABrokerInMaintenance(@TempDir Path data) throws Exception {
+        try (BrokerServer broker = ConsoleClient.startBroker(data, Map.of());
+                HttpClient http = HttpClient.newHttpClient();
+                Admin admin = Admin.create(Map.<String, Object>of(
+                        "bootstrap.servers",
+                        "127.0.0.1:"
+                                + broker.addresses().values().iterator().next().getPort()))) {
+            var start = new ConfigResource(
+                    ConfigResource.Type.TOPIC, MaintenanceHandler.resourceName(broker.brokerId(), true));
+            admin.incrementalAlterConfigs(Map.of(start, List.of())).all().get();
+
+            ConsoleClient console = ConsoleClient.of(http, "http", broker);
+            console.awaitText("overview", "is in maintenance since");
+            console.awaitText("cluster", "'maintenance':true");
+            console.awaitText("changes?since=0", "maintenance started");
+        }
+    }
+}

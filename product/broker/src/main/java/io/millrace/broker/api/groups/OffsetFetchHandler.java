@@ -1,7 +1,6 @@
 package io.millrace.broker.api.groups;
 
 import io.millrace.broker.api.ApiHandler;
-import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.Futures;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.coordinator.group.GroupCoordinator;
@@ -13,6 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -32,6 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestData> {
     private static final short FIRST_VERSION_WITH_GROUPS = 8;
     private static final short FIRST_VERSION_WITH_TOPIC_IDS = 10;
+    private static final long CATCH_UP_MS = 1_000;
 
     private final MetadataLog metadata;
     private final GroupCoordinator groups;
@@ -53,17 +55,21 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
 
     @Override
     public CompletionStage<OffsetFetchResponseData> handle(RequestContext context, OffsetFetchRequestData request) {
-        return namesDeletedTopic(request)
-                ? CommandResults.latestImage(metadata).thenCompose(_ -> fetchAll(context, request))
-                : fetchAll(context, request);
+        ClusterImage image = metadata.image();
+        List<String> unknown = image.deleted().kept().isEmpty() ? List.of() : unknownTopics(request, image);
+        if (unknown.isEmpty()) {
+            return fetchAll(context, request, Errors.NONE);
+        }
+        // Another broker may have told the client that a topic is restored. Without its offsets it would skip or repeat
+        // records.
+        boolean hasDeleted =
+                unknown.stream().anyMatch(name -> !image.deleted().named(name).isEmpty());
+        return catchUp(context)
+                .thenCompose(isCurrent -> fetchAll(
+                        context, request, isCurrent || !hasDeleted ? Errors.NONE : Errors.COORDINATOR_NOT_AVAILABLE));
     }
 
-    /** Another broker may have told the client already that the topic is restored. Without offsets it would skip or repeat records. */
-    private boolean namesDeletedTopic(OffsetFetchRequestData request) {
-        ClusterImage image = metadata.image();
-        if (image.deleted().kept().isEmpty()) {
-            return false;
-        }
+    private static List<String> unknownTopics(OffsetFetchRequestData request, ClusterImage image) {
         Stream<String> names = Stream.concat(
                 Stream.ofNullable(request.topics())
                         .flatMap(List::stream)
@@ -72,18 +78,35 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
                         .flatMap(group -> Stream.ofNullable(group.topics()))
                         .flatMap(List::stream)
                         .map(OffsetFetchRequestTopics::name));
-        return names.anyMatch(name -> !name.isEmpty() && !image.topics().containsKey(name));
+        return names.filter(name -> !name.isEmpty() && !image.topics().containsKey(name))
+                .toList();
+    }
+
+    /** Completes with false if this broker cannot learn the latest metadata in time. */
+    private CompletableFuture<Boolean> catchUp(RequestContext context) {
+        CompletableFuture<Boolean> result = metadata.latest().handle((_, failure) -> failure == null);
+        if (!result.isDone()) {
+            var timeout =
+                    context.eventLoop().schedule(() -> result.complete(false), CATCH_UP_MS, TimeUnit.MILLISECONDS);
+            var _ = result.thenRun(() -> timeout.cancel(false));
+        }
+        return result;
     }
 
     private CompletableFuture<OffsetFetchResponseData> fetchAll(
-            RequestContext context, OffsetFetchRequestData request) {
+            RequestContext context, OffsetFetchRequestData request, Errors refusal) {
+        Function<OffsetFetchRequestGroup, CompletableFuture<OffsetFetchResponseGroup>> fetch =
+                group -> refusal == Errors.NONE
+                        ? fetch(context, group, request)
+                        : CompletableFuture.completedFuture(new OffsetFetchResponseGroup()
+                                .setGroupId(group.groupId())
+                                .setErrorCode(refusal.code()));
         if (context.apiVersion() < FIRST_VERSION_WITH_GROUPS) {
             LegacyOffsetFetch single = new LegacyOffsetFetch(context.apiVersion(), request);
-            return fetch(context, single.group(), request).thenApply(single::response);
+            return fetch.apply(single.group()).thenApply(single::response);
         }
-        List<CompletableFuture<OffsetFetchResponseGroup>> results = request.groups().stream()
-                .map(group -> fetch(context, group, request))
-                .toList();
+        List<CompletableFuture<OffsetFetchResponseGroup>> results =
+                request.groups().stream().map(fetch).toList();
         return Futures.collect(results).thenApply(new OffsetFetchResponseData()::setGroups);
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.simulation;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.DataLoss;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
@@ -21,11 +22,15 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /** Injects random faults, often several at the same time, until all of them are repaired at the end. */
 final class FaultInjector {
     private static final long MAX_OUTAGE_NANOS = 3 * Timeline.SECONDS;
+
+    /** Later than the clocks of all hosts, so that every transaction may have begun before a deletion. */
+    private static final long FAR_FUTURE_MS = Long.MAX_VALUE / 2;
 
     private final Cluster cluster;
     private final RecordChecker checker;
@@ -57,6 +62,7 @@ final class FaultInjector {
                 this::loseBrokerForGood,
                 this::maintainBroker,
                 this::changeController,
+                this::deleteAndRestoreTopic,
                 this::reassignReplicas);
     }
 
@@ -138,6 +144,7 @@ final class FaultInjector {
      */
     private boolean othersHaveAllRecords(SimulatedHost host) {
         return cluster.hosts().stream().allMatch(other -> other.equals(host) || other.loss() == DataLoss.NONE)
+                && cluster.quorum().latest().deleted().kept().isEmpty()
                 && cluster.quorum().latest().topics().values().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .noneMatch(partition -> isOnlyCompleteReplica(host.id(), partition));
@@ -262,6 +269,25 @@ final class FaultInjector {
         cluster.quorum().append(new SetMaintenance(id, true, 0));
         timeline.after(
                 timeline.between(0, MAX_OUTAGE_NANOS), () -> cluster.quorum().append(new SetMaintenance(id, false, 0)));
+    }
+
+    /** Clients keep running. They must find all records, offsets and outcomes of transactions afterwards. */
+    private void deleteAndRestoreTopic() {
+        String name = random.nextBoolean() ? WorkloadTopics.PLAIN : WorkloadTopics.TRANSACTIONAL;
+        Uuid id = WorkloadTopics.topicId(name);
+        cluster.trace().add("topic %s will be deleted and restored", name);
+        cluster.quorum()
+                .append(new MetadataCommand.KeepDeletedTopic(
+                        id, timeline.nowNanos() / Timeline.MILLIS + FAR_FUTURE_MS, Long.MAX_VALUE));
+        timeline.after(timeline.between(Timeline.MILLIS, MAX_OUTAGE_NANOS), () -> restore(id, name));
+    }
+
+    /** Repeats itself, because the quorum may be unavailable. */
+    private void restore(Uuid id, String name) {
+        if (cluster.quorum().latest().topic(id).isEmpty()) {
+            cluster.quorum().append(new MetadataCommand.RestoreTopic(id, name, id));
+            timeline.after(Timeline.SECONDS, () -> restore(id, name));
+        }
     }
 
     private void changeController() {

@@ -124,7 +124,7 @@ class ConsoleIT {
         browser.enter("Partitions", "3");
         browser.press("Create");
         browser.press("made-here");
-        browser.awaitText("Replicas");
+        browser.awaitText("Leader");
         browser.press("Delete");
         browser.awaitText("millrace topic undelete made-here");
         browser.enter("Enter its name to confirm", "made-here");

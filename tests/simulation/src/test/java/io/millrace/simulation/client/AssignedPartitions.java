@@ -5,6 +5,7 @@ import io.millrace.simulation.runtime.Timeline;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -40,6 +41,7 @@ final class AssignedPartitions {
         }
         Map<Integer, Long> minOffsets = new HashMap<>();
         positions.keySet().forEach(partition -> minOffsets.put(partition, checker.committed(partition)));
+        BooleanSupplier wasDeleted = member.client().watchDeletions();
         OffsetFetchRequestGroup group = new OffsetFetchRequestGroup().setGroupId(member.group());
         group.setTopics(List.of(new OffsetFetchRequestTopics()
                 .setName(member.client().topic())
@@ -49,7 +51,13 @@ final class AssignedPartitions {
                 8,
                 new OffsetFetchRequestData().setGroups(List.of(group)),
                 OffsetFetchResponseData.class,
-                response -> onOffsets(response.groups().getFirst(), minOffsets));
+                response -> {
+                    if (wasDeleted.getAsBoolean()) {
+                        member.restart();
+                    } else {
+                        onOffsets(response.groups().getFirst(), minOffsets);
+                    }
+                });
     }
 
     private void onOffsets(OffsetFetchResponseGroup group, Map<Integer, Long> minOffsets) {

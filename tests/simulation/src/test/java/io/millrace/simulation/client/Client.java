@@ -1,5 +1,6 @@
 package io.millrace.simulation.client;
 
+import io.millrace.metadata.DeletedTopics;
 import io.millrace.simulation.check.KnownLeader;
 import io.millrace.simulation.cluster.Cluster;
 import io.millrace.simulation.cluster.ConnectionPool;
@@ -9,6 +10,7 @@ import io.millrace.simulation.runtime.Timeline;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -53,6 +55,13 @@ public final class Client {
 
     Cluster cluster() {
         return cluster;
+    }
+
+    /** Returns whether a topic was deleted at any time from now on. It has no offsets then, and real consumers do not ask for them. */
+    BooleanSupplier watchDeletions() {
+        DeletedTopics before = cluster.quorum().latest().deleted();
+        return () -> !before.kept().isEmpty()
+                || !before.equals(cluster.quorum().latest().deleted());
     }
 
     int randomBroker() {

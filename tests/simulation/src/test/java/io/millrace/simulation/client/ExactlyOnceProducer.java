@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -180,6 +181,7 @@ final class ExactlyOnceProducer {
 
     /** Fetches the group's committed offset, after all pending transactions have ended. */
     void fetchOffset(LongConsumer next) {
+        BooleanSupplier wasDeleted = client.watchDeletions();
         OffsetFetchRequestGroup request = new OffsetFetchRequestGroup().setGroupId(id);
         request.setTopics(List.of(
                 new OffsetFetchRequestTopics().setName(WorkloadTopics.PLAIN).setPartitionIndexes(List.of(0))));
@@ -190,8 +192,14 @@ final class ExactlyOnceProducer {
                 new OffsetFetchRequestData().setGroups(List.of(request)).setRequireStable(true),
                 OffsetFetchResponseData.class,
                 response -> errorCode(response.groups().getFirst()),
-                response -> next.accept(
-                        Math.max(0, partition(response.groups().getFirst()).committedOffset()))));
+                response -> {
+                    if (wasDeleted.getAsBoolean()) {
+                        client.process().after(100 * Timeline.MILLIS, () -> fetchOffset(next));
+                    } else {
+                        next.accept(Math.max(
+                                0, partition(response.groups().getFirst()).committedOffset()));
+                    }
+                }));
     }
 
     private static short errorCode(OffsetFetchResponseGroup group) {

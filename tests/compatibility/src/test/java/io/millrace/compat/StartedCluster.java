@@ -50,7 +50,8 @@ public final class StartedCluster implements AutoCloseable {
         addBroker(name, Host.LOCAL, settings);
     }
 
-    private void addBroker(String name, Host host, Map<String, String> settings) {
+    /** Starts one more broker on a host. */
+    public void addBroker(String name, Host host, Map<String, String> settings) {
         var all = new HashMap<>(settings);
         if (!brokers.isEmpty()) {
             all.put(BrokerProgram.JOIN, brokers.getFirst().bootstrap());

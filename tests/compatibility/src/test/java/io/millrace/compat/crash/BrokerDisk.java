@@ -1,5 +1,7 @@
 package io.millrace.compat.crash;
 
+import java.nio.file.Path;
+import java.util.stream.Stream;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.Host;
 import io.millrace.compat.Prerequisite;
@@ -19,12 +21,24 @@ import org.awaitility.Awaitility;
 record BrokerDisk(StartedBroker broker) {
     /**
      * Mounts without barriers, so without flushes of the underlying device. This machine does not lose its power, and data that ext4 has
-     * sent to the device counts as stored.
+     * sent to the device counts as stored. A new file system gets a file with the last 256 blocks of the device, for {@link #LOSE_BLOCK}.
      */
     private static final String MOUNT = """
             set -e
             for copy in $(cut -d' ' -f2 /proc/self/mounts | grep /millrace-volume); do umount -l "$copy"; done
-            [ -e disk ] || { truncate -s 64G new && mkfs.ext4 -q -E nodiscard new && mv new disk; }
+            if [ ! -e disk ]; then
+              truncate -s 64G new
+              mkfs.ext4 -q -b 4096 -E nodiscard new
+              first=$((512 * 32768 - 256))
+              {
+                printf '%s\\n' 'cd lost+found' 'write /dev/null last-blocks' "setb $first 256"
+                for i in $(seq 0 255); do echo "bmap last-blocks $i $((first + i))"; done
+                printf '%s\\n' 'sif last-blocks size 1048576' 'sif last-blocks blocks 2048'
+                printf '%s\\n' 'set_bg 511 free_blocks_count 32512' 'set_bg 511 checksum calc'
+              } | debugfs -w -f - new >/dev/null 2>&1
+              mv new disk
+            fi
+            truncate -s 64G disk
             [ -e boot ] || cat /proc/sys/kernel/random/uuid >boot
             mkdir -p data
             mount -o loop,barrier=0 disk data
@@ -51,7 +65,31 @@ record BrokerDisk(StartedBroker broker) {
                 time.sleep(0.02)
             """;
 
+    /**
+     * Makes one block of a file unreadable. EXT4_IOC_MOVE_EXT exchanges it for the last block of the device, which LOOP_SET_CAPACITY then
+     * takes away. Reads of it fail with EIO. After the next mount it has zeros.
+     */
+    private static final String LOSE_BLOCK = """
+            import fcntl, os, struct, sys
+            data, path, block, image = sys.argv[1], sys.argv[2], int(sys.argv[3]), sys.argv[4]
+            file, spare = os.open(path, os.O_RDWR), os.open(data + "/lost+found/last-blocks", os.O_RDWR)
+            last = os.fstat(spare).st_size // 4096 - 1
+            os.fsync(file)
+            fcntl.ioctl(file, 0xC028660F, struct.pack("IIQQQQ", 0, spare, block, last, 1, 0))
+            os.ftruncate(spare, last * 4096)
+            os.fsync(file)
+            os.fsync(spare)
+            os.truncate(image, (512 * 32768 - 256 + last) * 4096)
+            device = os.path.realpath("/sys/dev/block/7:%d" % os.minor(os.fstat(file).st_dev))
+            fcntl.ioctl(os.open("/dev/" + os.path.basename(device), os.O_RDONLY), 0x4C07)
+            os.posix_fadvise(file, 0, 0, os.POSIX_FADV_DONTNEED)
+            try: os.pread(file, 1, block * 4096)
+            except OSError: sys.exit()
+            sys.exit("the block is still readable")
+            """;
+
     static void prerequisite() {
+        Prerequisite.command("debugfs");
         Prerequisite.command("mkfs.ext4");
         Prerequisite.command("python3");
         Prerequisite.probe(
@@ -88,13 +126,24 @@ record BrokerDisk(StartedBroker broker) {
         return stall.process();
     }
 
+    /** Makes the 4 KB around a position of a file in {@link #data} unreadable. */
+    void loseBlock(Path file, int position) {
+        String image = broker.home().resolve("disk").toString();
+        runPython(LOSE_BLOCK, Stream.of(file, position / 4096, image)).run().assertSucceeded();
+    }
+
+    /** The data directory as other processes reach it, while the broker runs. */
+    Path data() {
+        return Path.of("/proc/" + broker.pid() + "/root" + broker.home().resolve("data"));
+    }
+
     private ForkedCommand runPython(String program, int... arguments) {
-        var command = new ArrayList<>(List.of(
-                "python3",
-                "-c",
-                program,
-                "/proc/" + broker.pid() + "/root" + broker.home().resolve("data")));
-        Arrays.stream(arguments).mapToObj(Integer::toString).forEach(command::add);
+        return runPython(program, Arrays.stream(arguments).boxed());
+    }
+
+    private ForkedCommand runPython(String program, Stream<?> arguments) {
+        var command = new ArrayList<>(List.of("python3", "-c", program, data().toString()));
+        arguments.map(Object::toString).forEach(command::add);
         return ForkedCommand.of(command);
     }
 

@@ -24,13 +24,19 @@ final class BrokerFaults {
     /** Long, because the machine may be busy with other tests. */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
+    /** Faults that the brokers have to find and repair themselves. */
+    static final List<String> DAMAGE = List.of("flipped byte", "unreadable sector");
+
     private final StartedCluster cluster;
     private final Network network;
     private final Random random;
     private final Map<String, IntConsumer> faults;
 
-    /** @param durable whether acknowledged records are on disk. Otherwise only one machine at a time may lose its power */
-    BrokerFaults(StartedCluster cluster, Network network, Random random, boolean durable) {
+    /**
+     * @param topic the topic whose segments are damaged
+     * @param durable whether acknowledged records are on disk. Otherwise only one machine at a time may lose its power
+     */
+    BrokerFaults(StartedCluster cluster, Network network, String topic, Random random, boolean durable) {
         this.cluster = cluster;
         this.network = network;
         this.random = random;
@@ -46,6 +52,8 @@ final class BrokerFaults {
                 "disk stalls", this::stallDisk,
                 "power loss", this::losePower));
         faults.put("disk is slow", this::slowDisk);
+        faults.put(DAMAGE.getFirst(), id -> new SegmentDamage(cluster.broker(id), topic, random).flipByte());
+        faults.put(DAMAGE.getLast(), id -> new SegmentDamage(cluster.broker(id), topic, random).loseSector());
         if (durable) {
             faults.put("power loss of several", this::losePowerOfSeveral);
         }

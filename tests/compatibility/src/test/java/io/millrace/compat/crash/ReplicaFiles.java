@@ -1,5 +1,6 @@
 package io.millrace.compat.crash;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.compat.StartedBroker;
@@ -9,13 +10,13 @@ import io.millrace.compat.StartedCluster;
 final class ReplicaFiles {
     private ReplicaFiles() {}
 
-    /** Checks a topic that has a replica on each broker. Retention and compaction must not have changed it. */
-    static void assertEqual(StartedCluster cluster, String topic, int partitions) {
-        var first = checksums(cluster.broker(0), topic, partitions);
+    /** Checks a topic that has a replica on each of the brokers. Retention and compaction must not have changed it. */
+    static void assertEqual(List<StartedBroker> brokers, String topic, int partitions) {
+        var first = checksums(brokers.getFirst(), topic, partitions);
         assertThat(first.lines()).as(first).hasSize(partitions).noneMatch(line -> line.contains(" 0 "));
-        for (int id = 1; id < cluster.size(); id++) {
-            assertThat(checksums(cluster.broker(id), topic, partitions))
-                    .as("checksum, length and name of each partition on broker %d, and on broker 0", id)
+        for (StartedBroker other : brokers.subList(1, brokers.size())) {
+            assertThat(checksums(other, topic, partitions))
+                    .as("checksum, length and name of each partition in %s, and on the first broker", other.home())
                     .isEqualTo(first);
         }
     }

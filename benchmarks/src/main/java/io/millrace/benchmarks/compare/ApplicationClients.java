@@ -52,6 +52,10 @@ final class ApplicationClients implements AutoCloseable {
             Histogram acknowledgementNanos,
             Histogram deliveryNanos) {}
 
+    static double p99Ms(Histogram nanos) {
+        return nanos.getValueAtPercentile(99) / 1e6;
+    }
+
     ApplicationClients(ApplicationLoad load, LoadTopic topic, Map<String, Object> connection) {
         this.load = load;
         this.topic = topic.name();
@@ -72,8 +76,22 @@ final class ApplicationClients implements AutoCloseable {
         brokers.await("the first record", () -> completedRecords() > 0 || !threads.isRunning());
     }
 
+    /** False after a client has failed. */
+    boolean isRunning() {
+        return threads.isRunning();
+    }
+
+    /** Returns the times of the acknowledgements since the last call or measurement. */
+    Histogram takeAcknowledgementNanos() {
+        return acknowledgementNanos.getIntervalHistogram();
+    }
+
+    long acknowledgedRecords() {
+        return acknowledged.sum();
+    }
+
     long acknowledgedBytes() {
-        return acknowledged.sum() * load.records().bytes();
+        return acknowledgedRecords() * load.records().bytes();
     }
 
     /** Waits until so many bytes are acknowledged, or a client has failed. */

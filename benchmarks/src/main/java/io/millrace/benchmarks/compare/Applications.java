@@ -1,5 +1,7 @@
 package io.millrace.benchmarks.compare;
 
+import static io.millrace.benchmarks.compare.ApplicationClients.p99Ms;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -146,9 +148,5 @@ final class Applications {
                 LockSupport.parkNanos(start + (long) (bytes * 1e9 / bytesPerSecond) - System.nanoTime());
             }
         }
-    }
-
-    private static double p99Ms(Histogram nanos) {
-        return nanos.getValueAtPercentile(99) / 1e6;
     }
 }

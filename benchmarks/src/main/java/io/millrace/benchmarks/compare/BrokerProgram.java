@@ -17,7 +17,7 @@ import org.apache.kafka.common.Uuid;
  * @param tls whether each broker also has a listener with TLS, which the other brokers use. It asks clients for a certificate
  */
 record BrokerProgram(String name, Path root, boolean tls) {
-    /** Ports that a cluster may use: for each broker one without TLS, one for Kafka's controller, and one with TLS. */
+    /** Ports that a cluster of up to five may use: for each broker one without TLS, one for Kafka's controller, and one with TLS. */
     static final int PORTS = 15;
 
     private static final int CONTROLLER_PORT_DISTANCE = 5;
@@ -32,7 +32,7 @@ record BrokerProgram(String name, Path root, boolean tls) {
         }
 
         int tlsPort() {
-            return port() + TLS_PORT_DISTANCE;
+            return port() + Math.max(TLS_PORT_DISTANCE, brokers);
         }
 
         Path data() {

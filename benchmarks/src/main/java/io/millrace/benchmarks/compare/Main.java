@@ -15,6 +15,7 @@ public final class Main {
             case "beside-kafka" -> new Comparison().run();
             case "growth" -> new Growth().run();
             case "failover" -> new Failover().run();
+            case "repair" -> new Repair().run();
             default -> throw new IllegalArgumentException("Unknown benchmark '" + args[0] + "'");
         };
         if (results.isEmpty()) {

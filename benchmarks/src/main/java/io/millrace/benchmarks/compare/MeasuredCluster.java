@@ -64,6 +64,15 @@ final class MeasuredCluster implements AutoCloseable {
         return (System.nanoTime() - start) / 1e6;
     }
 
+    /** Starts further brokers of Millrace, one after the other, until so many run. */
+    void growTo(int count) throws Exception {
+        for (int i = processes.count(); i < count; i++) {
+            requireFree(port + i);
+            processes.start(program.command(place(i)));
+            awaitBrokers(port, i + 1);
+        }
+    }
+
     /** Starts a killed broker again, and waits until it serves. */
     void restart(int broker) throws Exception {
         processes.restart(broker);
@@ -101,7 +110,11 @@ final class MeasuredCluster implements AutoCloseable {
         var settings = new HashMap<String, Object>(
                 LoopbackCertificate.in(processes.directory()).settings());
         settings.put("security.protocol", "SSL");
-        settings.put("bootstrap.servers", "127.0.0.1:" + place(0).tlsPort());
+        settings.put(
+                "bootstrap.servers",
+                IntStream.range(0, replicas)
+                        .mapToObj(i -> "127.0.0.1:" + place(i).tlsPort())
+                        .collect(Collectors.joining(",")));
         return settings;
     }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
 /** The processes of one cluster, with a directory that is deleted when they end. */
 final class ServerProcesses implements AutoCloseable {
@@ -59,6 +60,17 @@ final class ServerProcesses implements AutoCloseable {
         running.get(index).destroyForcibly().onExit().join();
     }
 
+    /** As {@link #kill}, for a process that does not return. Later processes get lower indexes. */
+    void killForGood(int index) {
+        kill(index);
+        running.remove(index);
+        commands.remove(index);
+    }
+
+    int count() {
+        return running.size();
+    }
+
     void restart(int index) throws IOException {
         running.set(index, commands.get(index).start());
     }
@@ -79,10 +91,15 @@ final class ServerProcesses implements AutoCloseable {
             }
             LockSupport.parkNanos(Math.max(2_000_000, waited / 100));
         }
-        throw new IOException(
+        throw gaveUp(what, lastFailure);
+    }
+
+    /** Returns the failure of a wait, with the output of the processes. */
+    IOException gaveUp(String what, @Nullable IOException cause) throws IOException {
+        return new IOException(
                 "Gave up waiting for " + what + ". The servers' output:\n"
                         + Files.readString(directory.resolve("output")),
-                lastFailure);
+                cause);
     }
 
     /** User and system time so far. The kernel's own threads, which write pages back, are not included. */

@@ -1,7 +1,5 @@
 package io.millrace.compat.crash;
 
-import java.nio.file.Path;
-import java.util.stream.Stream;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.Host;
 import io.millrace.compat.Prerequisite;
@@ -9,9 +7,11 @@ import io.millrace.compat.StartedBroker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**

@@ -1,15 +1,11 @@
 package io.millrace.compat.crash;
 
-import io.millrace.compat.StartedBroker;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
-import org.apache.kafka.common.Node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.Seed;
+import io.millrace.compat.StartedBroker;
 import io.millrace.compat.StartedCluster;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -22,6 +18,10 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.common.Node;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -65,7 +65,7 @@ final class ClusterFaultsIT {
                 "group.initial.rebalance.delay.ms", "0",
                 "durability", durability,
                 "auto.repair.delay.ms", "3000",
-                "CHECK_INTERVAL", "2000");
+                "log.verify.interval.ms", "2000");
         try (var network = Network.of(BROKERS + 1)) {
             var hosts = network.hosts().stream().map(BrokerDisk::hostWithDisk).toList();
             var cluster = StartedCluster.start(NAME, hosts.subList(0, BROKERS), settings);
@@ -171,9 +171,7 @@ final class ClusterFaultsIT {
     /** Each round has every kind of fault once, so that a short campaign has as many kinds as possible. */
     private String nextFault(BrokerFaults faults) {
         if (remainingInRound.isEmpty()) {
-            faults.names().stream()
-                    .filter(ClusterFaultsIT::isEnabled)
-                    .forEach(remainingInRound::add);
+            faults.names().stream().filter(ClusterFaultsIT::isEnabled).forEach(remainingInRound::add);
         }
         return remainingInRound.remove(random.nextInt(remainingInRound.size()));
     }

@@ -1,10 +1,9 @@
 package io.millrace.compat.crash;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.compat.StartedBroker;
-import io.millrace.compat.StartedCluster;
+import java.util.List;
 
 /** Compares the segment files of stopped brokers. Replicas are equal byte for byte, including offsets and leader epochs. */
 final class ReplicaFiles {

@@ -67,7 +67,6 @@ final class Repair {
     }
 
     private void measure(MeasuredCluster cluster, Admin admin) throws Exception {
-        set(admin, "auto.balance.enable", "false");
         set(admin, "auto.repair.delay.ms", "1000");
         LoadTopic stored = cluster.createTopic(PARTITIONS, Map.of("segment.bytes", Integer.toString(16 << 20)));
         var filling = new ApplicationClients(ApplicationLoad.fanOut(1).withoutConsumers(), stored, cluster.tlsClient());

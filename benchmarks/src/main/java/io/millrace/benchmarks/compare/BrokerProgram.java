@@ -83,9 +83,9 @@ record BrokerProgram(String name, Path root, boolean tls) {
         var command = new ArrayList<>(List.of(root.resolve("millrace").toString(), "start"));
         command.addAll(List.of("--data", place.data().toString(), "--listen", listeners(place)));
         var first = new Place(place.directory(), place.firstPort(), 0, place.brokers());
-        if (place.brokers() > 1 && name.equals(MILLRACE)) {
-            // Loads look up each leader once. A baseline may not know the key.
-            command.addAll(List.of("--set", "auto.balance.enable=false"));
+        if (name.equals(MILLRACE)) {
+            // Loads look up each leader once, and must not meet the files of earlier ones. A baseline may not know these keys.
+            command.addAll(List.of("--set", "auto.balance.enable=false", "--set", "deleted.topic.retention.ms=0"));
         }
         if (place.index() > 0) {
             command.addAll(List.of("--join", "127.0.0.1:" + (tls ? first.tlsPort() : first.port())));

@@ -84,7 +84,8 @@ record BrokerProgram(String name, Path root, boolean tls) {
         command.addAll(List.of("--data", place.data().toString(), "--listen", listeners(place)));
         var first = new Place(place.directory(), place.firstPort(), 0, place.brokers());
         if (name.equals(MILLRACE)) {
-            // Loads look up each leader once, and must not meet the files of earlier ones. A baseline may not know these keys.
+            // Loads look up each leader once, and must not meet the files of earlier ones. A baseline may not know
+            // these keys.
             command.addAll(List.of("--set", "auto.balance.enable=false", "--set", "deleted.topic.retention.ms=0"));
         }
         if (place.index() > 0) {

@@ -9,6 +9,8 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
 import org.pcollections.PSet;
+import org.pcollections.PSortedSet;
+import org.pcollections.TreePSet;
 
 /**
  * The deleted topics that can be restored, and the deletions in the past of restored ones. A topic that is restored
@@ -18,15 +20,31 @@ import org.pcollections.PSet;
  * @param deletions the deletions of each kept or restored topic, the oldest first
  * @param currentIds index: the current id for the id of each deletion
  * @param idsByName index: the current ids for the name of each deletion
+ * @param oldestFirst index: the values of {@code kept}
+ * @param heapBytes estimate for all of {@code kept}
  */
 public record DeletedTopics(
         PMap<Uuid, Kept> kept,
         PMap<Uuid, List<Deletion>> deletions,
         PMap<Uuid, Uuid> currentIds,
-        PMap<String, PSet<Uuid>> idsByName) {
+        PMap<String, PSet<Uuid>> idsByName,
+        PSortedSet<Kept> oldestFirst,
+        long heapBytes) {
 
-    public static final DeletedTopics EMPTY =
-            new DeletedTopics(HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty());
+    /** Estimates of the heap. They are part of the meaning of a command, and must not change. */
+    private static final int TOPIC_BYTES = 1_500;
+
+    private static final int PARTITION_BYTES = 800;
+    private static final int CONFIG_BYTES = 150;
+    private static final int TRANSACTION_BYTES = 150;
+
+    public static final DeletedTopics EMPTY = new DeletedTopics(
+            HashTreePMap.empty(),
+            HashTreePMap.empty(),
+            HashTreePMap.empty(),
+            HashTreePMap.empty(),
+            TreePSet.empty(Kept.OLDEST_FIRST),
+            0);
 
     /**
      * A topic that can be restored.
@@ -98,7 +116,7 @@ public record DeletedTopics(
     }
 
     public DeletedTopics with(Kept topic) {
-        return new DeletedTopics(kept.plus(topic.id(), topic), deletions, currentIds, idsByName);
+        return changed(topic.id(), kept.plus(topic.id(), topic), deletions, currentIds, idsByName);
     }
 
     /** Replaces the deletions of a topic. */
@@ -111,7 +129,7 @@ public record DeletedTopics(
             byName = byName.plus(
                     deletion.name(), others.idsOnceNamed(deletion.name()).plus(id));
         }
-        return new DeletedTopics(kept, deletions.plus(id, List.copyOf(changed)), ids, byName);
+        return changed(id, kept, deletions.plus(id, List.copyOf(changed)), ids, byName);
     }
 
     /** Forgets a topic with all its deletions. */
@@ -123,6 +141,40 @@ public record DeletedTopics(
             PSet<Uuid> remaining = idsOnceNamed(deletion.name()).minus(id);
             byName = remaining.isEmpty() ? byName.minus(deletion.name()) : byName.plus(deletion.name(), remaining);
         }
-        return new DeletedTopics(kept.minus(id), deletions.minus(id), ids, byName);
+        return changed(id, kept.minus(id), deletions.minus(id), ids, byName);
+    }
+
+    /** Updates order and size for one topic, so that a deletion does not look at all others. */
+    private DeletedTopics changed(
+            Uuid id,
+            PMap<Uuid, Kept> newKept,
+            PMap<Uuid, List<Deletion>> newDeletions,
+            PMap<Uuid, Uuid> ids,
+            PMap<String, PSet<Uuid>> byName) {
+        PSortedSet<Kept> order = oldestFirst;
+        long bytes = heapBytes;
+        Kept before = kept.get(id);
+        if (before != null) {
+            order = order.minus(before);
+            bytes -= heapBytesOf(before, deletionsOf(id));
+        }
+        Kept after = newKept.get(id);
+        if (after != null) {
+            order = order.plus(after);
+            bytes += heapBytesOf(after, newDeletions.getOrDefault(id, List.of()));
+        }
+        return new DeletedTopics(newKept, newDeletions, ids, byName, order, bytes);
+    }
+
+    private static long heapBytesOf(Kept topic, List<Deletion> itsDeletions) {
+        long bytes = (long) PARTITION_BYTES * topic.topic().partitions().size();
+        for (Deletion deletion : itsDeletions) {
+            bytes += TOPIC_BYTES
+                    + (long) TRANSACTION_BYTES * deletion.transactions().size();
+        }
+        for (String value : topic.configs().values()) {
+            bytes += CONFIG_BYTES + value.length();
+        }
+        return bytes;
     }
 }

@@ -91,7 +91,7 @@ public final class DeletedTopicSweeper implements MetadataLog.ImageListener, Aut
         List<CompletableFuture<?>> submitted = new ArrayList<>();
         long expiredMs = nowMs - retention.ms(image);
         if (isLowestActiveBroker(image)
-                && image.deleted().kept().values().stream().anyMatch(kept -> kept.deletedMs() <= expiredMs)) {
+                && image.deleted().oldestFirst().stream().limit(1).anyMatch(kept -> kept.deletedMs() <= expiredMs)) {
             submitted.add(metadata.submit(new ExpireDeletedTopics(expiredMs)));
         } else {
             logs.neededBytes().forEach((directory, bytes) -> free(image, directory, bytes, submitted));
@@ -112,9 +112,7 @@ public final class DeletedTopicSweeper implements MetadataLog.ImageListener, Aut
     private void free(ClusterImage image, Path directory, long neededBytes, List<CompletableFuture<?>> submitted) {
         Map<TopicIdPartition, Long> sizes = logs.sizes(directory);
         long remaining = neededBytes;
-        for (Kept kept : image.deleted().kept().values().stream()
-                .sorted(Kept.OLDEST_FIRST)
-                .toList()) {
+        for (Kept kept : image.deleted().oldestFirst()) {
             List<Integer> partitions = new ArrayList<>();
             long bytes = 0;
             for (int index : kept.partitionsOn(brokerId)) {

@@ -14,6 +14,7 @@ import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.TopicImage;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -29,13 +30,6 @@ final class DeletedTopicCommands {
 
     static final int MAX_TRANSACTIONS = 10_000;
     static final int MAX_DELETIONS = 100;
-
-    /** Estimates of the heap. They are part of the meaning of a command, and must not change. */
-    private static final int TOPIC_BYTES = 1_500;
-
-    private static final int PARTITION_BYTES = 800;
-    private static final int CONFIG_BYTES = 150;
-    private static final int TRANSACTION_BYTES = 150;
 
     private DeletedTopicCommands() {}
 
@@ -78,31 +72,13 @@ final class DeletedTopicCommands {
     /** Discards the oldest topics, but never the one that was just deleted. */
     private static DeletedTopics withinLimits(DeletedTopics all, Uuid newest, long maxHeapBytes) {
         DeletedTopics deleted = all;
-        long bytes = all.kept().values().stream()
-                .mapToLong(topic -> heapBytes(all, topic))
-                .sum();
+        Iterator<Kept> oldestFirst = all.oldestFirst().iterator();
         while (deleted.kept().size() > MAX_TOPICS
-                || (bytes > maxHeapBytes && deleted.kept().size() > 1)) {
-            Kept oldest = deleted.kept().values().stream()
-                    .filter(topic -> !topic.id().equals(newest))
-                    .min(Kept.OLDEST_FIRST)
-                    .orElseThrow();
-            bytes -= heapBytes(all, oldest);
-            deleted = deleted.without(oldest.id());
+                || (deleted.heapBytes() > maxHeapBytes && deleted.kept().size() > 1)) {
+            Uuid oldest = oldestFirst.next().id();
+            deleted = oldest.equals(newest) ? deleted : deleted.without(oldest);
         }
         return deleted;
-    }
-
-    private static long heapBytes(DeletedTopics all, Kept kept) {
-        long bytes = (long) PARTITION_BYTES * kept.topic().partitions().size();
-        for (Deletion deletion : all.deletionsOf(kept.id())) {
-            bytes += TOPIC_BYTES
-                    + (long) TRANSACTION_BYTES * deletion.transactions().size();
-        }
-        for (String value : kept.configs().values()) {
-            bytes += CONFIG_BYTES + value.length();
-        }
-        return bytes;
     }
 
     static Applied restore(ClusterImage image, RestoreTopic command) {

@@ -97,10 +97,10 @@ final class Repair {
                 .get();
     }
 
-    /** Compares idle brokers with brokers that check without a pause, at the default rate. */
+    /** Compares idle brokers with brokers that check without a pause, at the default rate. The first check begins 30 s after the start. */
     private void measureChecking(ServerProcesses processes, Admin admin) throws Exception {
         set(admin, "log.verify.interval.ms", "0");
-        Thread.sleep(warmUp.dividedBy(2));
+        Thread.sleep(warmUp);
         results.add("CPU of a broker that checks, % of a core", COLUMN, percentOfCore(processes));
         set(admin, "log.verify.interval.ms", "-1");
         results.add("CPU of an idle broker, % of a core", COLUMN, percentOfCore(processes));

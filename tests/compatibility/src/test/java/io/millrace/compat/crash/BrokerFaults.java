@@ -52,8 +52,8 @@ final class BrokerFaults {
                 "disk stalls", this::stallDisk,
                 "power loss", this::losePower));
         faults.put("disk is slow", this::slowDisk);
-        faults.put(DAMAGE.getFirst(), id -> new SegmentDamage(cluster.broker(id), topic, random).flipByte());
-        faults.put(DAMAGE.getLast(), id -> new SegmentDamage(cluster.broker(id), topic, random).loseSector());
+        faults.put(DAMAGE.getFirst(), id -> new SegmentFaults(cluster.broker(id), topic, random).flipByte());
+        faults.put(DAMAGE.getLast(), id -> new SegmentFaults(cluster.broker(id), topic, random).loseSector());
         if (durable) {
             faults.put("power loss of several", this::losePowerOfSeveral);
         }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** Damages a closed segment of a running broker, and waits until the broker has repaired it without any command. */
-final class SegmentDamage {
+final class SegmentFaults {
     /** Long, because the machine may be busy with other tests. */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
@@ -24,7 +24,8 @@ final class SegmentDamage {
     private final int position;
 
     /** Chooses a place in the first partition of the topic. */
-    SegmentDamage(StartedBroker broker, String topic, Random random) {
+    SegmentFaults(StartedBroker broker, String topic, Random random) {
+        broker.expectFailures("are damaged");
         disk = new BrokerDisk(broker);
         Path partition = disk.data().resolve("topics").resolve(topic + "-0");
         List<Path> segments = Awaitility.await("a closed segment of " + topic)

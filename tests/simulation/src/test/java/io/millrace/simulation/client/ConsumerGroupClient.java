@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData.TopicPartitions;
@@ -173,6 +174,7 @@ final class ConsumerGroupClient {
         }
         Map<Integer, Long> minOffsets = new HashMap<>();
         added.forEach(partition -> minOffsets.put(partition, checker.committed(partition)));
+        BooleanSupplier wasDeleted = client.watchDeletions();
         OffsetFetchRequestGroup request =
                 new OffsetFetchRequestGroup().setGroupId(group).setMemberId(id).setMemberEpoch(epoch);
         request.setTopics(List.of(
@@ -184,7 +186,9 @@ final class ConsumerGroupClient {
                 OffsetFetchResponseData.class,
                 response -> {
                     added.forEach(partition -> positions.put(partition, minOffsets.get(partition)));
-                    if (response != null && response.groups().getFirst().errorCode() == Errors.NONE.code()) {
+                    if (response != null
+                            && response.groups().getFirst().errorCode() == Errors.NONE.code()
+                            && !wasDeleted.getAsBoolean()) {
                         onOffsets(response.groups().getFirst(), minOffsets);
                     }
                     later(this::sendHeartbeat);

@@ -18,7 +18,7 @@ public record QuorumState(int leaderId, long term, long committed, List<Member> 
     }
 
     /**
-     * A voter or listener.
+     * A voter or observer.
      *
      * @param directory id of its metadata directory
      * @param votes whether it is a voter

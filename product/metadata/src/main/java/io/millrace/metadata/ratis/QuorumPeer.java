@@ -279,9 +279,21 @@ final class QuorumPeer implements Closeable {
                                 RatisSettings.brokerId(peer),
                                 RatisSettings.directoryId(peer),
                                 view.hasVoter(peer),
-                                positions.getOrDefault(peer, PeerPosition.NONE).index(),
+                                end(peer, positions, view),
                                 silentMs(peer)))
                         .toList());
+    }
+
+    /** An observer that is down has not fetched from this broker. If it has registered, it has had metadata, and must not look like a new one. */
+    private long end(String peer, Map<String, PeerPosition> positions, QuorumView view) {
+        long end = positions.getOrDefault(peer, PeerPosition.NONE).index();
+        AppliedState state = applied.get();
+        if (end >= 0 || view.hasVoter(peer) || !state.image().brokers().containsKey(RatisSettings.brokerId(peer))) {
+            return end;
+        }
+        return Math.max(
+                0,
+                state.state().positions().getOrDefault(peer, PeerPosition.NONE).index());
     }
 
     private long silentMs(String peer) {

@@ -295,6 +295,27 @@ class ObserverTest {
     }
 
     @Test
+    void describesAnObserverThatIsDownAfterTheLeaderHasRestarted() throws Exception {
+        group.observe(1);
+        register(1);
+        group.kill(1);
+        group.kill(0);
+
+        group.restart(0);
+        latest(0);
+
+        assertThat(group.log(0).membership().quorum().members())
+                .anyMatch(member -> member.brokerId() == 1 && !member.votes() && member.end() >= 0);
+    }
+
+    private void register(int broker) throws Exception {
+        Uuid directoryId = group.settings(broker).identity().directoryId();
+        apply(
+                group.log(broker),
+                new RegisterBroker(new BrokerRegistration(broker, directoryId, 0, List.of(), null, false)));
+    }
+
+    @Test
     void removedBrokerReceivesNoEntries() throws Exception {
         group.observe(1);
         apply(group.log(0), new UnregisterBroker(1));
@@ -323,8 +344,7 @@ class ObserverTest {
         group.join(1);
         group.changeVoters(0);
         group.awaitWithoutRatis(1);
-        Uuid directoryId = group.settings(1).identity().directoryId();
-        apply(group.log(1), new RegisterBroker(new BrokerRegistration(1, directoryId, 0, List.of(), null, false)));
+        register(1);
         group.allocate(1);
         ClusterFile.create(group.metaDirectory(1), group.settings(1).identity().clusterId(), 0);
         assertThatThrownBy(() -> QuorumRecovery.plan(group.metaDirectory(1))).hasMessage("The broker is running");

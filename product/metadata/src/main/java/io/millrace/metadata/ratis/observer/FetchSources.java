@@ -4,9 +4,11 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
 import io.millrace.metadata.ratis.state.QuorumMember;
 import io.millrace.metadata.ratis.state.QuorumView;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,9 @@ final class FetchSources {
     private @Nullable String current;
     private List<String> voters = List.of();
     private int attempts;
+
+    /** Voters to which this broker may have a connection that it needs only while it looks for the leader. */
+    private final Set<String> tried = new HashSet<>();
 
     FetchSources(String self, PeerNetwork network) {
         this.self = self;
@@ -40,6 +45,7 @@ final class FetchSources {
             }
             current = next;
         }
+        tried.add(current);
         return Optional.of(current);
     }
 
@@ -63,6 +69,11 @@ final class FetchSources {
             return;
         }
         attempts = 0;
+        if (view.isLedBy(source)) {
+            tried.remove(source);
+            tried.forEach(network::release);
+            tried.clear();
+        }
         view.leader().filter(network::isConnected).ifPresent(this::use);
     }
 

@@ -9,6 +9,7 @@ import io.millrace.simulation.cluster.Cluster;
 import io.millrace.simulation.cluster.SimulatedHost;
 import io.millrace.simulation.runtime.Timeline;
 import io.millrace.storage.CheckConfig;
+import io.millrace.storage.LogConfig;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.log.LogState;
@@ -42,11 +43,15 @@ final class DamageInjector {
 
     private static final int BATCH_RECORDS_MAX = 8;
 
+    /** Most random choices find no suitable batch. */
+    private static final int ATTEMPTS_MAX = 20;
+
     private final Cluster cluster;
     private final Timeline timeline;
     private final Random random;
     private final Map<TopicIdPartition, BitSet> damagedOffsets = new LinkedHashMap<>();
     private boolean ended;
+    private int injected;
 
     private record Batch(int position, int size, long baseOffset, long lastOffset) {}
 
@@ -61,7 +66,10 @@ final class DamageInjector {
         brokers().forEach(broker -> broker.logs().checks().reconfigure(FREQUENT_CHECKS));
         if (!ended) {
             try {
-                damage(cluster.hosts().get(random.nextInt(cluster.hosts().size())));
+                int before = injected;
+                for (int i = 0; i < ATTEMPTS_MAX && injected == before; i++) {
+                    damage(cluster.hosts().get(random.nextInt(cluster.hosts().size())));
+                }
             } catch (IOException e) {
                 cluster.trace().add("no damage is added: %s", e);
             }
@@ -119,7 +127,7 @@ final class DamageInjector {
     }
 
     /**
-     * Returns the end of the offsets that two or more replicas have, and that a durable batch follows. A damaged last batch cannot be told
+     * Returns the end of the offsets that three replicas have on their disks, and that a durable batch follows. A damaged last batch cannot be told
      * from an interrupted write.
      */
     private long safeEnd(TopicIdPartition id, PartitionImage image, LogState own) {
@@ -129,11 +137,14 @@ final class DamageInjector {
             Broker broker = cluster.hosts().get(replica).broker();
             PartitionLog log = broker == null ? null : broker.logs().opened(id).orElse(null);
             if (log instanceof RelocatableLog other && image.inSync().contains(replica)) {
-                end = Math.min(end, other.durableEnd().offset());
+                boolean isOnDisk = other.config().durability() == LogConfig.Durability.DISK;
+                end = Math.min(
+                        end,
+                        (isOnDisk ? other.durableEnd() : other.current().state().flushed()).offset());
                 copies++;
             }
         }
-        return copies >= 2 ? end : 0;
+        return copies >= SimulationPlan.REPLICATION_FACTOR ? end : 0;
     }
 
     /** Base offset and leader epoch stay: no client could notice a change of them before the broker does. */
@@ -150,10 +161,11 @@ final class DamageInjector {
         }
     }
 
-    private static boolean take(BitSet damaged, long from, long to) {
+    private boolean take(BitSet damaged, long from, long to) {
         boolean isFree = damaged.get((int) from, (int) to).isEmpty();
         if (isFree) {
             damaged.set((int) from, (int) to);
+            injected++;
         }
         return isFree;
     }

@@ -166,9 +166,11 @@ public final class DamageRepairs implements MetadataLog.ImageListener {
     /** Notices handovers, and continues the repairs of an earlier run, of which only the controller knows. */
     @Override
     public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
-// A log can be found damaged before this broker is its replica again, or while its topic is deleted.
-logs().checks().damage().keySet().stream().filter(id -> delta.topics().contains(id.topic())).forEach(id -> schedule(0, () -> found(id)));
-for (String name : delta.topics()) {
+        // A log can be found damaged before this broker is its replica again, or while its topic is deleted.
+        logs().checks().damage().keySet().stream()
+                .filter(id -> delta.topics().contains(id.topic()))
+                .forEach(id -> schedule(0, () -> found(id)));
+        for (String name : delta.topics()) {
             TopicImage topic = after.topics().get(name);
             if (topic != null) {
                 Set<Integer> changed = delta.partitions().get(name);

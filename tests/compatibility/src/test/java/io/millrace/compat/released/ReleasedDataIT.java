@@ -1,5 +1,7 @@
 package io.millrace.compat.released;
 
+import io.millrace.compat.Checkout;
+import java.util.ArrayList;
 import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -47,7 +49,10 @@ class ReleasedDataIT {
     /** Feature level 6. With the same contents, ACLs, quotas and a user, and the journal of a killed broker. */
     private static final String LEVEL_6 = "/released/level-6/";
 
-    /** The metrics of that version. They must keep their names because monitoring systems read them. */
+    /** Feature level 7. Three voters and an observer with the same contents, a deleted topic, pinned partitions and a broker in maintenance. */
+    private static final String LEVEL_7 = "/released/level-7/";
+
+    /** The metrics of the first version. They must keep their names because monitoring systems read them. */
     private static final List<String> METRICS = List.of(
             "millrace_connections",
             "millrace_corrupt_batches_total",
@@ -161,6 +166,33 @@ class ReleasedDataIT {
                         .isEqualTo(expected());
             }
         }
+    }
+
+    @Test
+    void clusterWithObserverKeepsContentsAndDeletedTopic() throws IOException {
+        Path directories = unpacked(LEVEL_7, "four");
+        try (var first = StartedBroker.launchOn(directories.resolve("a"), "level-7-a", Map.of())) {
+            var join = Map.of("--join", first.bootstrap());
+            try (var second = StartedBroker.launchOn(directories.resolve("b"), "level-7-b", join);
+                    var third = StartedBroker.launchOn(directories.resolve("c"), "level-7-c", join);
+                    var observer = StartedBroker.launchOn(directories.resolve("d"), "level-7-d", join)) {
+                List.of(first, second, third, observer).forEach(StartedBroker::awaitReady);
+                assertThat(ClusterContents.read(new JavaClients(observer.bootstrap())))
+                        .isEqualTo(expected());
+                assertThat(millrace(observer, "cluster", "status")).contains("Broker 2 is in maintenance");
+                assertThat(millrace(observer, "topic", "describe", "orders")).contains("Pinned partitions: 0-2");
+                var _ = millrace(observer, "topic", "undelete", "drafts");
+                assertThat(millrace(observer, "consume", "drafts", "--until-end").lines())
+                        .containsExactly("first", "second");
+            }
+        }
+    }
+
+    private static String millrace(StartedBroker broker, String... arguments) {
+        var command = new ArrayList<>(List.of(Checkout.root().resolve("millrace").toString()));
+        command.addAll(List.of(arguments));
+        command.addAll(List.of("--bootstrap", broker.bootstrap()));
+        return ForkedCommand.of(command).run().assertSucceeded().out();
     }
 
     private static String metrics(int port) throws IOException, InterruptedException {

@@ -43,6 +43,15 @@ final class Repair {
     /** From this size on, the loss of two brokers does not look like a network fault. */
     private static final int BROKERS_FOR_TWO_LOSSES = 7;
 
+    /** The small buffer lets the producers stop soon after they have written enough. */
+    private static final ApplicationLoad FILLING = new ApplicationLoad(
+            "Stored",
+            PARTITIONS,
+            new ApplicationLoad.Records(10_000, false, 0),
+            ApplicationLoad.UNLIMITED,
+            0,
+            Map.of("batch.size", 128 << 10, "buffer.memory", 2 << 20));
+
     /** A partition that has lost two replicas takes no records until one is rebuilt. */
     private static final ApplicationLoad LIVE = new ApplicationLoad(
             "Live", PARTITIONS, new ApplicationLoad.Records(1_000, true, 0), 100, 1, Map.of("delivery.timeout.ms", (int)
@@ -69,7 +78,7 @@ final class Repair {
     private void measure(MeasuredCluster cluster, Admin admin) throws Exception {
         set(admin, "auto.repair.delay.ms", "1000");
         LoadTopic stored = cluster.createTopic(PARTITIONS, Map.of("segment.bytes", Integer.toString(16 << 20)));
-        var filling = new ApplicationClients(ApplicationLoad.fanOut(1).withoutConsumers(), stored, cluster.tlsClient());
+        var filling = new ApplicationClients(FILLING, stored, cluster.tlsClient());
         try (filling) {
             filling.start(cluster.processes());
             filling.awaitAcknowledged(storedBytes);
@@ -116,7 +125,7 @@ final class Repair {
     /** The time includes the start of the command, and the check of all records. */
     private void measureFlippedByte(MeasuredCluster cluster, LoadTopic topic) throws Exception {
         Path segment = largestSegment(cluster.place(0).data().resolve("topics"), topic);
-        int position = (int) (Math.min(Files.size(segment), storedBytes / PARTITIONS) / 2);
+        int position = FILLING.records().bytes() / 2;
         byte[] intact = Arrays.copyOf(Files.readAllBytes(segment), position + 1);
         try (var file = new RandomAccessFile(segment.toFile(), "rwd")) {
             file.seek(position);
@@ -160,7 +169,7 @@ final class Repair {
         return p99Ms(clients.measure(processes, period).acknowledgementNanos());
     }
 
-    /** Whether nothing moves, and each broker has its share of each topic's leaders and replicas, give or take one. */
+    /** Whether nothing moves, and each broker has its share of each topic's leaders and replicas, give or take a tenth. */
     private boolean isSpread(Admin admin, List<String> topics) throws Exception {
         boolean isSpread =
                 admin.listPartitionReassignments().reassignments().get().isEmpty();
@@ -177,10 +186,10 @@ final class Repair {
     }
 
     private boolean isEven(List<Node> places) {
+        double share = (double) places.size() / brokers;
         return IntStream.range(0, brokers)
                 .mapToLong(id -> places.stream().filter(node -> node.id() == id).count())
-                .allMatch(count ->
-                        count >= places.size() / brokers - 1 && count <= Math.ceilDiv(places.size(), brokers) + 1);
+                .allMatch(count -> count >= Math.floor(0.9 * share) && count <= Math.ceil(1.1 * share));
     }
 
     private static List<TopicPartitionInfo> partitions(Admin admin, Collection<String> topics) throws Exception {

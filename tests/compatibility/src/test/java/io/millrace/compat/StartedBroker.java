@@ -273,6 +273,17 @@ public final class StartedBroker implements AutoCloseable {
         return ForkedCommand.of(host.command(List.of(command))).directory(home).run();
     }
 
+    /** Runs a command of the {@code millrace} program with this broker as its bootstrap address. */
+    public ForkedCommand.Result millrace(String... arguments) {
+        var command =
+                new ArrayList<>(List.of(Checkout.root().resolve("millrace").toString()));
+        command.addAll(List.of(arguments));
+        command.addAll(List.of("--timeout", "60", "--bootstrap", bootstrap()));
+        return ForkedCommand.of(command)
+                .timeout(JavaClients.LIMIT.multipliedBy(2))
+                .run();
+    }
+
     /** Returns the output of all processes since the first start. */
     public String log() {
         return read(0);

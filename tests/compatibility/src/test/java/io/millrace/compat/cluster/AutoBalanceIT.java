@@ -3,12 +3,9 @@ package io.millrace.compat.cluster;
 import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.compat.Checkout;
-import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedCluster;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -113,11 +110,7 @@ class AutoBalanceIT {
     }
 
     private static String millrace(StartedCluster cluster, String... command) {
-        List<String> all =
-                new ArrayList<>(List.of(Checkout.root().resolve("millrace").toString()));
-        all.addAll(List.of(command));
-        all.addAll(List.of("--timeout", "60", "--bootstrap", cluster.bootstrap()));
         cluster.awaitMetadata();
-        return ForkedCommand.of(all).run().assertSucceeded().out();
+        return cluster.broker(0).millrace(command).assertSucceeded().out();
     }
 }

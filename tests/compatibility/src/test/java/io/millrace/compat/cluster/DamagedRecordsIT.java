@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedCluster;
@@ -14,7 +13,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -121,10 +119,6 @@ class DamagedRecordsIT {
     }
 
     private ForkedCommand.Result millrace(String... command) {
-        List<String> all =
-                new ArrayList<>(List.of(Checkout.root().resolve("millrace").toString()));
-        all.addAll(List.of(command));
-        all.addAll(List.of("--timeout", "60", "--bootstrap", cluster.broker(0).bootstrap()));
-        return ForkedCommand.of(all).timeout(JavaClients.LIMIT.multipliedBy(2)).run();
+        return cluster.broker(0).millrace(command);
     }
 }

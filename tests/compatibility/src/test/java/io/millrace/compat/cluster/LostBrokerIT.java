@@ -3,14 +3,12 @@ package io.millrace.compat.cluster;
 import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedBroker;
 import io.millrace.compat.StartedCluster;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -126,9 +124,6 @@ class LostBrokerIT {
     }
 
     private static ForkedCommand.Result millrace(StartedBroker broker, String command) {
-        List<String> all =
-                new ArrayList<>(List.of(Checkout.root().resolve("millrace").toString()));
-        all.addAll(List.of((command + " --timeout 60 --bootstrap " + broker.bootstrap()).split(" ")));
-        return ForkedCommand.of(all).run();
+        return broker.millrace(command.split(" "));
     }
 }

@@ -4,7 +4,6 @@ import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.millrace.compat.Checkout;
 import io.millrace.compat.ClusterMetadata;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedBroker;
@@ -59,15 +58,7 @@ class ObserverUpgradeIT {
             assertThat(brokers.get(listener).log()).doesNotContain(LEFT_GROUP);
 
             underLoad(producer, () -> {
-                brokers.getFirst()
-                        .run(
-                                Checkout.root().resolve("millrace").toString(),
-                                "cluster",
-                                "upgrade",
-                                "--execute",
-                                "--bootstrap",
-                                brokers.getFirst().bootstrap())
-                        .assertSucceeded();
+                brokers.getFirst().millrace("cluster", "upgrade", "--execute").assertSucceeded();
                 await("the listener to leave the group")
                         .until(() -> brokers.get(listener).log().contains(LEFT_GROUP));
             });

@@ -1,7 +1,5 @@
 package io.millrace.compat.released;
 
-import io.millrace.compat.Checkout;
-import java.util.ArrayList;
 import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -182,17 +180,15 @@ class ReleasedDataIT {
                 assertThat(millrace(observer, "cluster", "status")).contains("Broker 2 is in maintenance");
                 assertThat(millrace(observer, "topic", "describe", "orders")).contains("Pinned partitions: 0-2");
                 var _ = millrace(observer, "topic", "undelete", "drafts");
-                assertThat(millrace(observer, "consume", "drafts", "--until-end").lines())
+                assertThat(millrace(observer, "consume", "drafts", "--until-end")
+                                .lines())
                         .containsExactly("first", "second");
             }
         }
     }
 
     private static String millrace(StartedBroker broker, String... arguments) {
-        var command = new ArrayList<>(List.of(Checkout.root().resolve("millrace").toString()));
-        command.addAll(List.of(arguments));
-        command.addAll(List.of("--bootstrap", broker.bootstrap()));
-        return ForkedCommand.of(command).run().assertSucceeded().out();
+        return broker.millrace(arguments).assertSucceeded().out();
     }
 
     private static String metrics(int port) throws IOException, InterruptedException {

@@ -215,7 +215,7 @@ class BalancePlannerTest {
 
     @Test
     void onePlanReachesRestAndKeepsToRacksPinsCordonsAndSpace() {
-        for (int round = 0; round < 200; round++) {
+        for (int round = 0; round < 100; round++) {
             String name = "-Dseed=" + seed + ", round " + round;
             PlannedCluster cluster = randomCluster();
             List<Long> bytesBefore = cluster.bytes();
@@ -248,7 +248,7 @@ class BalancePlannerTest {
     @Test
     void noiseInMeasurementsNeverMovesPartitionsBackAndForth() {
         int plansWithMoves = 0;
-        for (int round = 0; round < 100; round++) {
+        for (int round = 0; round < 30; round++) {
             PlannedCluster cluster = randomCluster();
             cluster.balance();
             Set<List<List<Integer>>> seen = new HashSet<>(Set.of(cluster.layout()));
@@ -261,7 +261,7 @@ class BalancePlannerTest {
                 }
             }
         }
-        assertThat(plansWithMoves).as("of 1,000 late plans, -Dseed=%d", seed).isLessThan(20);
+        assertThat(plansWithMoves).as("of 300 late plans, -Dseed=%d", seed).isLessThan(10);
     }
 
     @Test

@@ -44,7 +44,7 @@ class QuorumTest {
             Duration.ofSeconds(4));
 
     /** For tests in which a pause of the machine must not cause an election. */
-    private static final Timing STABLE = new Timing(
+    static final Timing STABLE = new Timing(
             Duration.ofSeconds(7),
             Duration.ofSeconds(8),
             SLOW.firstElectionMin(),

@@ -18,6 +18,7 @@ import io.millrace.metadata.ratis.state.QuorumLogState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -123,8 +124,10 @@ class RatisMetadataLogTest {
         assertThat(changedTopics).hasSize(200).doesNotHaveDuplicates();
     }
 
+    /** Commands that are sent again after an election can overtake each other, so a pause of the JVM must not cause one. */
     @Test
     void keepsTheOrderOfConcurrentCommands() throws Exception {
+        group.slowDown(Duration.ZERO, QuorumTest.STABLE);
         RatisMetadataLog log = created();
         List<CompletableFuture<Long>> producerIds = new ArrayList<>();
         for (int i = 0; i < 300; i++) {

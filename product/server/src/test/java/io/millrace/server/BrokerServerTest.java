@@ -139,7 +139,8 @@ class BrokerServerTest {
         create("a", 1);
         produce("a", 1);
         String id = description("a").topicId().toString();
-        restart();
+        broker.close();
+        broker = start(Map.of("deleted.topic.retention.ms", "0"));
         try (Admin admin = admin()) {
             admin.deleteTopics(List.of("a")).all().get();
         }

@@ -40,7 +40,7 @@ final class BatchRewriter {
     /**
      * Appends what remains of the log's next batch, if anything.
      *
-     * @param header see {@link CleanerScan#verifiedHeader}
+     * @param header see {@link CleanerScan#header}
      * @throws org.apache.kafka.common.KafkaException if the records cannot be read
      */
     void rewrite(BatchCursor batch, ByteBuffer header, CleanedSegment target) throws IOException {

@@ -87,7 +87,7 @@ class BrokerServerTest {
     void returnsRecordsInOrderAfterRestart() throws Exception {
         create("a", 1);
         produce("a", 100);
-        restart();
+        restart(Map.of());
         produce("a", 50);
         assertThat(consumed("a", 150)).hasSize(150).startsWith("0", "1", "2").endsWith("48", "49");
     }
@@ -139,13 +139,11 @@ class BrokerServerTest {
         create("a", 1);
         produce("a", 1);
         String id = description("a").topicId().toString();
-        broker.close();
-        broker = start(Map.of("deleted.topic.retention.ms", "0"));
+        restart(Map.of("deleted.topic.retention.ms", "0"));
         try (Admin admin = admin()) {
             admin.deleteTopics(List.of("a")).all().get();
         }
-        broker.close();
-        broker = start(disks);
+        restart(disks);
         assertThat(second.resolve("returned").resolve(id).resolve("a-0")).isDirectory();
     }
 
@@ -183,7 +181,7 @@ class BrokerServerTest {
             assertThat(poll(consumer, 10)).hasSize(10);
             consumer.commitSync();
         }
-        restart();
+        restart(Map.of());
         produce("a", 5);
         try (Consumer<String, String> consumer = consumer("g")) {
             consumer.subscribe(List.of("a"));
@@ -250,7 +248,7 @@ class BrokerServerTest {
         try (Admin admin = admin()) {
             admin.deleteTopics(List.of("a")).all().get();
         }
-        restart();
+        restart(Map.of());
         create("a", 1);
         assertThat(latest("a")).isZero();
     }
@@ -270,7 +268,7 @@ class BrokerServerTest {
         create("a", 1);
         alter(new ConfigResource(ConfigResource.Type.BROKER, "0"), "message.max.bytes", "100");
         assertThatThrownBy(() -> send("a", "x".repeat(1000))).hasCauseInstanceOf(RecordTooLargeException.class);
-        restart();
+        restart(Map.of());
         assertThatThrownBy(() -> send("a", "x".repeat(1000))).hasCauseInstanceOf(RecordTooLargeException.class);
     }
 
@@ -386,9 +384,9 @@ class BrokerServerTest {
         return BrokerServer.start(BrokerConfig.of(Map.of(), Map.of(), all));
     }
 
-    private void restart() throws IOException {
+    private void restart(Map<String, String> settings) throws IOException {
         broker.close();
-        broker = start(Map.of());
+        broker = start(settings);
     }
 
     private int port() {

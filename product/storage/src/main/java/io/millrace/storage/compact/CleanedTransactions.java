@@ -51,7 +51,7 @@ final class CleanedTransactions {
     /**
      * Processes the next batch.
      *
-     * @param batch see {@link CleanerScan#verifiedHeader}
+     * @param batch see {@link CleanerScan#header}
      * @return whether the batch is obsolete: data of an aborted transaction, or the marker of a transaction without remaining
      *     batches
      */

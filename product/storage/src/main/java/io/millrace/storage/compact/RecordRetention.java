@@ -51,7 +51,7 @@ final class RecordRetention {
     /**
      * Starts the next batch of the log.
      *
-     * @param batch see {@link CleanerScan#verifiedHeader}
+     * @param batch see {@link CleanerScan#header}
      */
     void enter(ByteBuffer batch) {
         obsolete = transactions.isObsolete(batch);

@@ -12,6 +12,8 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -168,12 +170,17 @@ final class ClusterFaultsIT {
         return ENABLED_FAULTS.isEmpty() || ENABLED_FAULTS.contains(fault);
     }
 
-    /** Each round has every kind of fault once, so that a short campaign has as many kinds as possible. */
+    /**
+     * Each round has every kind of fault once, so that a short campaign has as many kinds as possible. Damage comes last, because it needs
+     * closed segments. A campaign that ends earlier adds it.
+     */
     private String nextFault(BrokerFaults faults) {
         if (remainingInRound.isEmpty()) {
             faults.names().stream().filter(ClusterFaultsIT::isEnabled).forEach(remainingInRound::add);
+            Collections.shuffle(remainingInRound, random);
+            remainingInRound.sort(Comparator.comparing(BrokerFaults.DAMAGE::contains));
         }
-        return remainingInRound.remove(random.nextInt(remainingInRound.size()));
+        return remainingInRound.removeFirst();
     }
 
     /** Also records and prints the fault. */

@@ -78,7 +78,7 @@ public final class CommandErrors {
                                 + " MB is too small. Run it again with more, such as MILLRACE_JAVA_OPTS=-Xmx"
                                 + Math.ceilDiv(4 * Runtime.getRuntime().maxMemory(), 1 << 30) + "g.");
             case ConfigException e -> failure(ExitCode.USAGE, e, message + '.');
-            case KafkaException e -> failure(ExitCode.FAILED, e, message + '.');
+            case KafkaException e -> failure(ExitCode.FAILED, e, explainClientFailure(e));
             default ->
                 failure(
                         ExitCode.FAILED,
@@ -86,6 +86,14 @@ public final class CommandErrors {
                         "Unexpected " + cause.getClass().getSimpleName() + ": " + message
                                 + ". This is a bug in Millrace. --verbose shows the stack trace.");
         };
+    }
+
+    /** Kafka's consumer reports damaged records without an exception class of their own. */
+    private static String explainClientFailure(KafkaException failure) {
+        String cause = message(rootCause(failure));
+        return cause.contains(" corrupt ")
+                ? cause + ". Run 'millrace cluster verify' to repair damaged records, and then this command again."
+                : message(failure) + '.';
     }
 
     private static int exitCode(MigrationException.Kind kind) {

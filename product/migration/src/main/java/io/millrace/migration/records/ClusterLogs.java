@@ -23,6 +23,7 @@ import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -113,6 +114,12 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
                         () -> atLeader(range.partition(), leader -> read(leader, wanted, emptyFetches)));
             } catch (ResponseBuffers.Refused e) {
                 LargeBatchPermits.reserve(e.bytes);
+            } catch (CorruptRecordException e) {
+                // The retries have made a leader of Millrace check this place, and have waited for a repair.
+                throw new MigrationException(
+                        e.getMessage() + ". Repair it ('millrace cluster verify'; with Kafka, elect a replica with an"
+                                + " intact log), or leave the topic out with --exclude.",
+                        e);
             } catch (OffsetOutOfRangeException e) {
                 rest = wanted.from(startOffset(range.partition())); // retention has deleted records meanwhile
                 if (rest.equals(wanted)) {

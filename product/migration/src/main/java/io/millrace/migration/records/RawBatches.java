@@ -1,6 +1,5 @@
 package io.millrace.migration.records;
 
-import io.millrace.migration.MigrationException;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.RecordImport;
 import io.millrace.protocol.TransactionMarker;
@@ -10,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
@@ -28,15 +28,18 @@ public final class RawBatches {
 
     private RawBatches() {}
 
-    /** Returns the complete batches that overlap the range, with verified checksums and in format v2. */
+    /**
+     * Returns the complete batches that overlap the range, in format v2.
+     *
+     * @throws CorruptRecordException if a batch has a wrong checksum
+     */
     public static List<ByteBuffer> split(ByteBuffer records, PartitionRange range) {
         List<ByteBuffer> batches = new ArrayList<>();
         int at = records.position();
         for (RecordBatch batch : MemoryRecords.readableRecords(records.slice()).batches()) {
             if (!batch.isValid()) {
-                throw new MigrationException(
-                        range.partition() + " has a batch with a wrong checksum at offset " + batch.lastOffset()
-                                + ". Make a replica with an intact log the leader, or leave the topic out with --exclude.");
+                throw new CorruptRecordException(
+                        range.partition() + " has a batch with a wrong checksum at offset " + batch.lastOffset());
             }
             if (batch.lastOffset() >= range.start() && batch.baseOffset() < range.end()) {
                 batches.add(

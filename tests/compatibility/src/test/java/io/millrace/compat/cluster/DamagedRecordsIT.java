@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Changes bytes in the segments of three running brokers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -69,11 +70,26 @@ class DamagedRecordsIT {
     }
 
     @Test
+    void backupWaitsForTheRepair(@TempDir Path backups) throws Exception {
+        String topic = filledTopic();
+        for (int broker = 0; broker < 3; broker++) {
+            damage(broker, topic, 2 * broker + 1);
+        }
+
+        millrace("backup", backups.resolve("t.backup").toString(), "--topic", topic)
+                .assertSucceeded();
+
+        assertThat(backups.resolve("t.backup")).content(ISO_8859_1).contains(VALUES);
+    }
+
+    @Test
     void givesUpOnlyWhatNoReplicaHas() throws Exception {
         String topic = filledTopic();
         for (int broker = 0; broker < 3; broker++) {
             damage(broker, topic, 4);
         }
+        assertThat(millrace("consume", topic, "--until-end").assertFailed().err())
+                .contains("Run 'millrace cluster verify'");
         millrace("cluster", "verify", "--topic", topic).assertFailed();
 
         cluster.broker(2).stop();

@@ -23,6 +23,9 @@ final class ControlledShutdown {
     /** Without any response of the controller. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
+    /** A new voter has to start Ratis first. */
+    private static final Duration VOTER_CHANGE_MAX = Duration.ofSeconds(10);
+
     private static final Duration CONTROLLER_MAX = Duration.ofSeconds(5);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
@@ -41,8 +44,7 @@ final class ControlledShutdown {
     void run() {
         try {
             transferPartitions();
-            awaitChangeOfVoters();
-            transferController();
+            transferControllerAfterChangeOfVoters();
             awaitSingleVoter();
         } catch (IOException e) {
             LOG.info("This broker stops before others have taken over everything that it leads: {}", e.getMessage());
@@ -64,12 +66,24 @@ final class ControlledShutdown {
         }
     }
 
-    /** The controller cannot hand over during a change, and the voter that it is adding may be its only successor. */
-    private void awaitChangeOfVoters() throws IOException {
+    /**
+     * The controller cannot hand over during a change, and the voter that it is adding may be its only successor. A change can also begin
+     * just before the transfer, which then fails and is repeated.
+     */
+    private void transferControllerAfterChangeOfVoters() throws IOException {
         long startNanos = System.nanoTime();
-        while (membership.isLeader()
-                && membership.isChanging()
-                && System.nanoTime() - startNanos < CONTROLLER_MAX.toNanos()) {
+        while (true) {
+            boolean isLastAttempt = System.nanoTime() - startNanos >= VOTER_CHANGE_MAX.toNanos();
+            if (isLastAttempt || !membership.isLeader() || !membership.isChanging()) {
+                try {
+                    transferController();
+                    return;
+                } catch (IOException e) {
+                    if (isLastAttempt || !membership.isChanging()) {
+                        throw e;
+                    }
+                }
+            }
             StartupWait.sleep(CHECK_INTERVAL.toMillis());
         }
     }

@@ -166,8 +166,12 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
                 .anyMatch(appender ->
                         configuration.getPeer(appender.getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
                                 == null);
+        boolean isUncommitted = isLeader() && configuration.getLogEntryIndex() > committedIndex();
         return new QuorumView(
-                leader(), division.getInfo().getCurrentTerm(), members, isAdding || isJoint(configuration));
+                leader(),
+                division.getInfo().getCurrentTerm(),
+                members,
+                isAdding || isJoint(configuration) || isUncommitted);
     }
 
     private static boolean isJoint(RaftConfiguration configuration) {

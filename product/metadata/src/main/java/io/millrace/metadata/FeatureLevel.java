@@ -40,12 +40,15 @@ public final class FeatureLevel {
     /** The schema registry, and the validation of records against it. */
     public static final int SCHEMAS = TIERED_STORAGE;
 
+    /** Replicas that have lost records, or have a full disk, give up their leadership. Older restore points are kept. */
+    public static final int DISK_FAULTS = 9;
+
     /**
      * The highest level that this version supports. {@code -Dmillrace.feature.level=N} lowers it, so that older versions can join a new
      * cluster.
      */
     public static final int LATEST =
-            Math.clamp(Integer.getInteger("millrace.feature.level", TIERED_STORAGE), SINGLE_NODE, TIERED_STORAGE);
+            Math.clamp(Integer.getInteger("millrace.feature.level", DISK_FAULTS), SINGLE_NODE, DISK_FAULTS);
 
     private FeatureLevel() {}
 

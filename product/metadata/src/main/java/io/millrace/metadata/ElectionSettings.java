@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The configuration of a topic that leader elections depend on. Only dynamic values of the topic and of all brokers count: the values
  * in configuration files can differ between brokers, and commands must have the same result on each of them.
  *
- * @param minInSync min.insync.replicas
+ * @param minInSync min.insync.replicas, or {@link MinInSyncDefault#BY_REPLICAS}
  * @param uncleanElections unclean.leader.election.enable
  * @param inMaintenance ids of brokers that lead only if no other replica can
  */
@@ -24,7 +24,7 @@ public record ElectionSettings(int minInSync, boolean uncleanElections, Set<Inte
 
     public static ElectionSettings of(ClusterImage image, String topic) {
         return new ElectionSettings(
-                minInSync(value(image, topic, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)),
+                minInSync(image, image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic))),
                 Boolean.parseBoolean(value(image, topic, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)),
                 image.repair().maintenance().keySet());
     }
@@ -45,10 +45,12 @@ public record ElectionSettings(int minInSync, boolean uncleanElections, Set<Inte
         return value == null ? image.configs(ALL_BROKERS).get(key) : value;
     }
 
-    /** Handlers validate values before they submit them. If one is invalid anyway, applying a command must not fail: 1 is used. */
-    private static int minInSync(@Nullable String value) {
+    /** The minimum for a topic with this configuration. Applying a command must not fail, so an invalid value counts as 1. */
+    public static int minInSync(ClusterImage image, Map<String, String> topicValues) {
+        String key = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
+        String value = topicValues.getOrDefault(key, image.configs(ALL_BROKERS).get(key));
         if (value == null) {
-            return 1;
+            return MinInSyncDefault.forElections(image);
         }
         try {
             return Math.max(1, Integer.parseInt(value.strip()));

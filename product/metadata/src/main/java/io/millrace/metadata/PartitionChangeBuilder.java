@@ -205,7 +205,7 @@ public final class PartitionChangeBuilder {
     }
 
     private boolean hasEnoughInSync() {
-        return inSync.size() >= settings.minInSync();
+        return inSync.size() >= MinInSyncDefault.resolve(settings.minInSync(), replicas, reassignment);
     }
 
     private int elect() {

@@ -166,7 +166,8 @@ final class ClusterInvariants {
         if (!isUnclean && !hasLostRecords && !isReconfigured && !hasOtherReplicas) {
             assertThat(completeReplicas(after))
                     .as("replicas with all committed records")
-                    .isGreaterThanOrEqualTo(Math.min(completeReplicas(before), settings.minInSync()));
+                    .isGreaterThanOrEqualTo(
+                            Math.min(completeReplicas(before), MinInSyncDefault.resolve(settings.minInSync(), after)));
         }
     }
 

@@ -316,7 +316,10 @@ final class RandomClusterHistory {
                             .forEach(change -> change.inSync().forEach(replica -> all.add(replica.brokerId())));
                 }
                 data.commit(
-                        partition, all, ElectionSettings.of(image, topic.name()).minInSync());
+                        partition,
+                        all,
+                        MinInSyncDefault.resolve(
+                                ElectionSettings.of(image, topic.name()).minInSync(), partition));
             }
         });
     }

@@ -4,8 +4,6 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
-import io.millrace.metadata.MetadataCommand.ChangeConfigs;
-import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
@@ -29,7 +27,6 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -70,11 +67,12 @@ final class ModelCluster {
             brokers.add(new ModelBroker(id, this, minInSync));
             register(id);
         }
-        metadata.apply(new ChangeConfigs(List.of(new ConfigChange(
-                new ConfigResource(ConfigResource.Type.TOPIC, TOPIC),
-                Map.of("min.insync.replicas", Integer.toString(minInSync)),
-                List.of()))));
-        metadata.apply(new CreateTopic(TOPIC, TOPIC_ID, List.of(List.of(1, 2, 3)), Map.of()));
+
+        metadata.apply(new CreateTopic(
+                TOPIC,
+                TOPIC_ID,
+                List.of(List.of(1, 2, 3)),
+                Map.of("min.insync.replicas", Integer.toString(minInSync))));
         brokers.forEach(ModelBroker::start);
     }
 

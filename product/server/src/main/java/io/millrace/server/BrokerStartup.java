@@ -334,6 +334,10 @@ final class BrokerStartup {
         metadata.node().register(endpoints, storage.logDirs());
         storage.logDirs().reconcile(metadata.node().isMember());
         AdminUserBootstrap.Commands commands = command -> StartupWait.apply(metadata.log(), command);
+        var announcement = metadata.config().announceMinInSync(metadata.log().image());
+        if (announcement.isPresent()) {
+            StartupWait.apply(metadata.log(), announcement.get());
+        }
         if (!config.listeners().stream().allMatch(ListenerConfig::isSasl)) {
             if (FirstSuperUser.isAnonymous(config.listeners())
                     && AclSettings.of(values).superUsers().isEmpty()) {

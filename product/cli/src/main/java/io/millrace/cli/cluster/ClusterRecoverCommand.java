@@ -83,6 +83,8 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
                         "Without a replica here",
                         plan.missing(),
                         "Their records are lost, unless another broker with a replica joins.")
+                + "Partitions with fewer in-sync replicas than min.insync.replicas commit nothing until brokers join. To use"
+                + " this broker alone, start it and run 'millrace config set min.insync.replicas=1'.\n"
                 + '\n'
                 + (execute
                         ? "Start the broker as usual. The old metadata is kept in " + metaDirectory() + ".\n"

@@ -2,6 +2,7 @@ package io.millrace.cli.cluster;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
+import io.millrace.cli.command.DescribedMinInSync;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,7 +16,6 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
 
 /** Asks the cluster whether a broker can be stopped, with requests that brokers of all versions answer. */
 final class StopCheck {
@@ -55,11 +55,7 @@ final class StopCheck {
                         topics.stream().map(topic -> resource(topic.name())).toList())
                 .values();
         return StopObstacle.ofPartitions(
-                brokerId,
-                topics,
-                topic -> Integer.parseInt(await(configs.get(resource(topic)))
-                        .get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)
-                        .value()));
+                brokerId, topics, topic -> DescribedMinInSync.of(await(configs.get(resource(topic)))));
     }
 
     private static ConfigResource resource(String topic) {

@@ -1,5 +1,6 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.cli.command.DescribedMinInSync;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -7,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -53,12 +54,16 @@ record StopObstacle(String reason, boolean isTemporary, List<TopicPartition> par
 
     /** @param minInSync min.insync.replicas of each topic with an in-sync replica on the broker */
     static List<StopObstacle> ofPartitions(
-            int brokerId, Collection<TopicDescription> topics, ToIntFunction<String> minInSync) {
+            int brokerId, Collection<TopicDescription> topics, Function<String, DescribedMinInSync> minInSync) {
         Map<Harm, List<TopicPartition>> harmed = new EnumMap<>(Harm.class);
         for (TopicDescription topic : topics) {
             for (TopicPartitionInfo partition : topic.partitions()) {
                 if (isInSync(brokerId, partition)) {
-                    harm(partition, minInSync.applyAsInt(topic.name()))
+                    harm(
+                                    partition,
+                                    minInSync
+                                            .apply(topic.name())
+                                            .required(partition.replicas().size(), 0))
                             .ifPresent(harm -> harmed.computeIfAbsent(harm, _ -> new ArrayList<>())
                                     .add(new TopicPartition(topic.name(), partition.partition())));
                 }

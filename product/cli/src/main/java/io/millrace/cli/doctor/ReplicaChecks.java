@@ -3,11 +3,14 @@ package io.millrace.cli.doctor;
 import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.DescribedMinInSync;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.doctor.Diagnosis.Level;
 import io.millrace.metadata.InternalTopics;
+import io.millrace.metadata.MinInSyncDefault;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
@@ -15,6 +18,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -133,14 +137,23 @@ record ReplicaChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData clus
                 .distinct()
                 .toList();
         Set<String> rejecting = new TreeSet<>();
+        Set<String> withOneCopy = new TreeSet<>();
+        Map<TopicPartition, PartitionReassignment> moving = reassignments();
         Set<String> unclean = new TreeSet<>();
         await(admin.describeConfigs(replicated).all()).forEach((topic, config) -> {
-            int required = Integer.parseInt(
-                    config.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG).value());
-            if (cluster.topics().find(topic.name()).partitions().stream()
-                    .anyMatch(partition -> partition.isrNodes().size()
-                            < Math.min(required, partition.replicaNodes().size()))) {
-                rejecting.add(topic.name());
+            DescribedMinInSync minimum = DescribedMinInSync.of(config);
+            for (MetadataResponsePartition partition :
+                    cluster.topics().find(topic.name()).partitions()) {
+                PartitionReassignment move = moving.get(new TopicPartition(topic.name(), partition.partitionIndex()));
+                int required = minimum.required(
+                        partition.replicaNodes().size(),
+                        move == null ? 0 : move.addingReplicas().size());
+                int inSync = partition.isrNodes().size();
+                if (inSync < required) {
+                    rejecting.add(topic.name());
+                } else if (minimum.isDefault() && move == null && required < MinInSyncDefault.forReplicas(inSync)) {
+                    withOneCopy.add(topic.name());
+                }
             }
             if (Boolean.parseBoolean(config.get(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)
                     .value())) {
@@ -157,6 +170,22 @@ record ReplicaChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData clus
                 "Topics that can lose acknowledged records in an election",
                 unclean.stream(),
                 "Set unclean.leader.election.enable=false, unless availability matters more.");
+        diagnosis.addForAny(
+                Level.HINT,
+                "Topics with three or more replicas that can acknowledge a record while only one broker has it",
+                withOneCopy.stream(),
+                "Run 'millrace config set min.insync.replicas=2'. Topics with two replicas then need both, unless they set the key to 1.");
         return "The replication settings fit the cluster.";
+    }
+
+    /** Asks only if a replica is not in sync, as in every reassignment. */
+    private Map<TopicPartition, PartitionReassignment> reassignments() {
+        boolean areAllInSync = partitions(partition ->
+                        partition.isrNodes().size() < partition.replicaNodes().size())
+                .findAny()
+                .isEmpty();
+        return areAllInSync
+                ? Map.of()
+                : await(admin.listPartitionReassignments().reassignments());
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.command.DescribedMinInSync;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -42,7 +43,19 @@ class StopObstacleTest {
     void needsEnoughOtherInSyncReplicas(String replicas, String inSync, int minInSync, String expected) {
         var partition = new TopicPartitionInfo(0, nodes(inSync).getFirst(), nodes(replicas), nodes(inSync));
         var topic = new TopicDescription("t", false, List.of(partition));
-        assertThat(summary(StopObstacle.ofPartitions(0, List.of(topic), _ -> minInSync).stream()))
+        assertThat(summary(
+                        StopObstacle.ofPartitions(0, List.of(topic), _ -> new DescribedMinInSync(minInSync, false))
+                                .stream()))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"01, safe", "012, min_insync_replicas for now"})
+    void appliesTheDefaultOfTwoOnlyFromThreeReplicasOn(String replicas, String expected) {
+        var partition = new TopicPartitionInfo(0, nodes("0").getFirst(), nodes(replicas), nodes("01"));
+        var topic = new TopicDescription("t", false, List.of(partition));
+
+        assertThat(summary(StopObstacle.ofPartitions(0, List.of(topic), _ -> new DescribedMinInSync(2, true)).stream()))
                 .isEqualTo(expected);
     }
 

@@ -116,7 +116,7 @@ final class AutomaticMoveCommands {
     }
 
     /** Unfinished copies that are no longer a target are dropped at once. */
-    private static void reassign(
+    static void reassign(
             PartitionChangeBuilder change, PartitionImage before, List<Integer> original, List<Integer> target) {
         List<Integer> removing = without(before.replicas(), target).stream()
                 .filter(id -> original.contains(id) || mayBeComplete(before, id))

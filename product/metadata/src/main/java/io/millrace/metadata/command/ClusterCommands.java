@@ -1,5 +1,7 @@
 package io.millrace.metadata.command;
 
+import static io.millrace.metadata.ElectionSettings.ALL_BROKERS;
+
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
@@ -9,6 +11,7 @@ import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.SetFeatureVersions;
 import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.UnsupportedFeatureLevelException;
 import io.millrace.metadata.repair.RepairImage;
@@ -37,8 +40,11 @@ final class ClusterCommands {
                     "Invalid feature level " + command.featureLevel() + ": this version supports levels 0 to "
                             + FeatureLevel.LATEST);
         }
-        return ImageBuilder.of(image)
-                .cluster(command.clusterId(), command.featureLevel())
+        ImageBuilder next = ImageBuilder.of(image);
+        if (command.featureLevel() >= FeatureLevel.DISK_FAULTS) {
+            next.configs(ALL_BROKERS, image.configs(ALL_BROKERS).plusAll(MinInSyncDefault.OF_NEW_CLUSTER));
+        }
+        return next.cluster(command.clusterId(), command.featureLevel())
                 .repair(none -> command.featureLevel() >= FeatureLevel.SELF_REPAIR ? RepairImage.OF_NEW_CLUSTER : none)
                 .done();
     }

@@ -6,6 +6,7 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.PartitionChangeBuilder;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
@@ -54,7 +55,7 @@ final class ConfigCommands {
 
     private static boolean affectsElections(ConfigChange change) {
         return Stream.concat(change.set().keySet().stream(), change.remove().stream())
-                .anyMatch(ElectionSettings.KEYS::contains);
+                .anyMatch(key -> ElectionSettings.KEYS.contains(key) || MinInSyncDefault.isBrokerMark(key));
     }
 
     /**

@@ -10,6 +10,7 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.PartitionChangeBuilder;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.PartitionImage.Reassignment;
@@ -83,7 +84,8 @@ final class ReassignmentCommands {
         if (target.replicas() == null) {
             cancel(before, change, settings, target);
         } else {
-            start(image, before, change, target.replicas(), allowFactorChange);
+            requireValid(image, before, target.replicas(), allowFactorChange);
+            start(before, change, settings, target.replicas());
         }
         PartitionImage after = change.build();
         next.partition(topic.name(), target.partition(), after);
@@ -95,12 +97,8 @@ final class ReassignmentCommands {
         return new PartitionResult(topic.name(), topic.id(), target.partition(), Errors.NONE, null, after);
     }
 
-    private static void start(
-            ClusterImage image,
-            PartitionImage before,
-            PartitionChangeBuilder change,
-            List<Integer> target,
-            boolean allowFactorChange) {
+    private static void requireValid(
+            ClusterImage image, PartitionImage before, List<Integer> target, boolean allowFactorChange) {
         ReplicaAssignments.requireValid(image, target);
         int factor = before.targetReplicas().size();
         if (!allowFactorChange && target.size() != factor) {
@@ -108,6 +106,22 @@ final class ReassignmentCommands {
                     Errors.INVALID_REPLICATION_FACTOR,
                     "The replication factor would change from " + factor + " to " + target.size()
                             + ", which the request does not allow");
+        }
+    }
+
+    private static void start(
+            PartitionImage before, PartitionChangeBuilder change, ElectionSettings settings, List<Integer> target) {
+        int minimumWithCopies = MinInSyncDefault.forReplicas(before.replicas().size());
+        if (settings.minInSync() == MinInSyncDefault.BY_REPLICAS
+                && minimumWithCopies
+                        > Math.max(before.inSync().size(), MinInSyncDefault.resolve(settings.minInSync(), before))) {
+            // As ordinary replicas, the unfinished copies of the previous reassignment would stop all writes.
+            AutomaticMoveCommands.reassign(
+                    change,
+                    before,
+                    without(before.replicas(), before.reassignment().adding()),
+                    target);
+            return;
         }
         List<Integer> removing =
                 without(before.replicas(), target).stream().sorted().toList();

@@ -5,6 +5,7 @@ import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigKey.Scope;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
@@ -34,6 +35,16 @@ record BrokerConfigLayers(
             text = file.getOrDefault(key.name(), defaultValue(key));
         }
         return text == null ? null : key.parse(text);
+    }
+
+    boolean isSet(String name) {
+        return broker.containsKey(name) || allBrokers.containsKey(name) || file.containsKey(name);
+    }
+
+    BrokerConfigLayers withDefaults(Map<String, String> further) {
+        Map<String, String> all = new HashMap<>(defaults);
+        all.putAll(further);
+        return new BrokerConfigLayers(broker, allBrokers, file, all);
     }
 
     private @Nullable String defaultValue(ConfigKey key) {

@@ -1,6 +1,9 @@
 package io.millrace.metadata.config;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ElectionSettings;
+import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.config.DescribedConfig.Synonym;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerRepairKeys;
@@ -19,6 +22,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * are read from the image that a method is given.
  */
 public final class EffectiveConfig {
+    private static final String MIN_IN_SYNC = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
+
     private final int brokerId;
     private final StaticConfig staticConfig;
 
@@ -77,6 +83,31 @@ public final class EffectiveConfig {
         return new ConfigValues(name -> value(TopicConfigs.require(name), ownValues, layers));
     }
 
+    /** Whether topics without a min.insync.replicas of their own have the {@link MinInSyncDefault}. */
+    public boolean usesMinInSyncDefault(ClusterImage image) {
+        return MinInSyncDefault.isUsedBy(image) && !layers(image).isSet(MIN_IN_SYNC);
+    }
+
+    /**
+     * The min.insync.replicas of a topic on this broker, or {@link MinInSyncDefault#BY_REPLICAS}. It is never below the value that elections
+     * use (decision 0013): the leader would commit records that the next one may lack.
+     */
+    public int minInSyncOfLeader(ClusterImage image, Map<String, String> ownValues) {
+        if (!ownValues.containsKey(MIN_IN_SYNC) && usesMinInSyncDefault(image)) {
+            return MinInSyncDefault.BY_REPLICAS;
+        }
+        int here = topicValues(image, ownValues).intValue(MIN_IN_SYNC);
+        int inElections = ElectionSettings.minInSync(image, ownValues);
+        return here == 1 ? inElections : Math.max(here, inElections);
+    }
+
+    /** The command that tells the cluster about the min.insync.replicas in this broker's file, if elections need to know. */
+    public Optional<ChangeConfigs> announceMinInSync(ClusterImage image) {
+        boolean isOne = staticConfig.values().containsKey(MIN_IN_SYNC)
+                && staticValues(staticConfig).intValue(MIN_IN_SYNC) == 1;
+        return MinInSyncDefault.announce(image, brokerId, isOne);
+    }
+
     /** All keys of a topic, sorted by name. The topic need not exist. */
     public List<DescribedConfig> describeTopic(ClusterImage image, String topic) {
         return describeTopics(image).of(topic);
@@ -85,6 +116,16 @@ public final class EffectiveConfig {
     /** Descriptions of several topics, which share memory. */
     public SharedConfigDescriptions describeTopics(ClusterImage image) {
         return descriptions(image, EffectiveConfig::topicKeys, ConfigResource.Type.TOPIC, ConfigSource.TOPIC_CONFIG);
+    }
+
+    /** The defaults that depend on the resource. */
+    private static Map<String, String> defaults(ClusterImage image, ConfigResource resource) {
+        if (resource.type() != ConfigResource.Type.TOPIC || !MinInSyncDefault.isUsedBy(image)) {
+            return Map.of();
+        }
+        int minInSync =
+                image.topic(resource.name()).map(MinInSyncDefault::forTopic).orElse(1);
+        return Map.of(MIN_IN_SYNC, Integer.toString(minInSync));
     }
 
     /** Descriptions of several groups: all keys, sorted by name. The groups need not exist. */
@@ -122,8 +163,11 @@ public final class EffectiveConfig {
         BrokerConfigLayers layers = layers(image);
         return new SharedConfigDescriptions(
                 keys,
-                name -> image.configs(new ConfigResource(type, name)),
-                (key, ownValues) -> describe(key, ownValues, layers, source));
+                name -> {
+                    ConfigResource resource = new ConfigResource(type, name);
+                    return new SharedConfigDescriptions.Values(image.configs(resource), defaults(image, resource));
+                },
+                (key, values) -> describe(key, values.own(), layers.withDefaults(values.defaults()), source));
     }
 
     /** All keys of this broker, sorted by name, and the dynamic values of listeners and of Kafka keys without effect. */

@@ -15,20 +15,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SharedConfigDescriptions {
     private final Function<Map<String, String>, Stream<ConfigKey>> keys;
-    private final Function<String, Map<String, String>> ownValues;
-    private final BiFunction<ConfigKey, Map<String, String>, DescribedConfig> describe;
-    private final Map<Map<String, String>, List<DescribedConfig>> lists = new HashMap<>();
+    private final Function<String, Values> ownValues;
+    private final BiFunction<ConfigKey, Values, DescribedConfig> describe;
+    private final Map<Values, List<DescribedConfig>> lists = new HashMap<>();
     private final Map<OwnValue, DescribedConfig> descriptions = new HashMap<>();
 
     /**
      * @param keys the keys to describe, by the resource's own values
      * @param ownValues the values that are set for a resource, by its name
-     * @param describe describes a key; depends only on the key and the resource's own value of it
+     * @param describe describes a key; depends only on the key and the resource's own value and default of it
      */
     SharedConfigDescriptions(
             Function<Map<String, String>, Stream<ConfigKey>> keys,
-            Function<String, Map<String, String>> ownValues,
-            BiFunction<ConfigKey, Map<String, String>, DescribedConfig> describe) {
+            Function<String, Values> ownValues,
+            BiFunction<ConfigKey, Values, DescribedConfig> describe) {
         this.keys = keys;
         this.ownValues = ownValues;
         this.describe = describe;
@@ -38,11 +38,16 @@ public final class SharedConfigDescriptions {
     public List<DescribedConfig> of(String name) {
         return lists.computeIfAbsent(
                 ownValues.apply(name),
-                own -> keys.apply(own)
+                values -> keys.apply(values.own)
                         .map(key -> descriptions.computeIfAbsent(
-                                new OwnValue(key.name(), own.get(key.name())), _ -> describe.apply(key, own)))
+                                new OwnValue(key.name(), values.own.get(key.name()), values.defaults.get(key.name())),
+                                _ -> describe.apply(key, values)))
                         .toList());
     }
 
-    private record OwnValue(String key, @Nullable String value) {}
+    /** The values that are set for a resource, and the defaults that depend on it. */
+    record Values(Map<String, String> own, Map<String, String> defaults) {}
+
+    private record OwnValue(
+            String key, @Nullable String value, @Nullable String defaultValue) {}
 }

@@ -69,7 +69,9 @@ class AutomaticRepairTest {
         assertThat(cluster.partition(0).replicas()).containsExactly(0, 1, 5);
         assertThat(cluster.image.repair().moves()).isEmpty();
         assertThat(cluster.states()).isEmpty();
-        assertThat(cluster.image.configs()).as("marks of explicit replicas").isEmpty();
+        assertThat(cluster.image.configs())
+                .as("marks of explicit replicas")
+                .containsOnlyKeys(ElectionSettings.ALL_BROKERS);
         long version = cluster.image.version();
         cluster.passDelay();
         assertThat(cluster.image.version()).isEqualTo(version);

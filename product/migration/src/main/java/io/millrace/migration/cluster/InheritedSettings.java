@@ -4,6 +4,7 @@ import io.millrace.metadata.config.keys.TopicConfigs;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.TopicConfig;
 
 /** Decides which defaults of the source's brokers a topic takes along. Pure. */
@@ -33,6 +34,13 @@ final class InheritedSettings {
             }
         }
         return inherited;
+    }
+
+    /** Returns true for a default that Millrace derives from the number of replicas, which can differ in the target. */
+    static boolean followsReplicas(ConfigEntry entry) {
+        return entry.name().equals(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)
+                && entry.isDefault()
+                && "2".equals(entry.value());
     }
 
     /** Returns true if the target's value stays: its protection against data loss is chosen for its own brokers and disks. */

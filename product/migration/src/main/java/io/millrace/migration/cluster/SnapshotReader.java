@@ -67,6 +67,9 @@ public final class SnapshotReader {
         Map<String, String> own = new TreeMap<>();
         Map<String, String> defaults = new TreeMap<>();
         for (ConfigEntry entry : config.entries()) {
+            if (InheritedSettings.followsReplicas(entry)) {
+                continue;
+            }
             boolean isOwn = entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
             if (entry.value() != null) {
                 (isOwn ? own : defaults).put(entry.name(), entry.value());

@@ -1,6 +1,7 @@
 package io.millrace.monitoring.metrics;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.replication.Replicas;
@@ -43,7 +44,7 @@ public record PartitionStates(long underReplicated, long underMinInSync, long wi
         return partition != null
                 && image.inSync().size()
                         < Math.min(
-                                partition.settings().minInSyncReplicas(),
+                                MinInSyncDefault.resolve(partition.settings().minInSyncReplicas(), image),
                                 image.replicas().size());
     }
 }

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -55,11 +56,15 @@ public record SavedMetadata(
                 .forEach((user, credentials) ->
                         credentials.forEach((mechanism, credential) -> users.computeIfAbsent(user, _ -> new TreeMap<>())
                                 .put((int) mechanism.type(), credential.iterations())));
+        Map<String, String> topicDefaults = values(config.describeTopic(image, "").stream()
+                .filter(each ->
+                        each.key().hasEffect() && !each.key().brokerKeys().isEmpty()));
+        if (config.usesMinInSyncDefault(image)) {
+            topicDefaults.remove(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG); // follows from the replicas in the target
+        }
         return new SavedMetadata(
                 topics,
-                values(config.describeTopic(image, "").stream()
-                        .filter(each -> each.key().hasEffect()
-                                && !each.key().brokerKeys().isEmpty())),
+                topicDefaults,
                 forAllBrokers.isEmpty() ? configs : configs.plus(allBrokers, HashTreePMap.from(forAllBrokers)),
                 brokerDefaults.stream()
                         .filter(each -> each.key().sensitive())

@@ -1,5 +1,6 @@
 package io.millrace.replication.partition;
 
+import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.storage.LogAppend.Origin;
 import org.apache.kafka.common.protocol.Errors;
@@ -75,6 +76,8 @@ public record LeaderAndEpoch(int brokerId, PartitionImage image, int leaderSince
     /** Whether acks=all is possible. A partition with fewer replicas than min.insync.replicas needs all of them. */
     static boolean hasEnoughInSync(PartitionImage image, int minInSyncReplicas) {
         return image.inSync().size()
-                >= Math.min(minInSyncReplicas, image.replicas().size());
+                >= Math.min(
+                        MinInSyncDefault.resolve(minInSyncReplicas, image),
+                        image.replicas().size());
     }
 }

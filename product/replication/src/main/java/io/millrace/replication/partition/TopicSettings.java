@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * configurations.
  *
  * @param log configuration of the partitions' logs
- * @param minInSyncReplicas min.insync.replicas
+ * @param minInSyncReplicas min.insync.replicas, or {@link io.millrace.metadata.MinInSyncDefault#BY_REPLICAS}
  * @param timestampBeforeMaxMs message.timestamp.before.max.ms
  * @param timestampAfterMaxMs message.timestamp.after.max.ms
  * @param compression compression.type; null for {@code producer}, which keeps the batches as they were sent

@@ -49,17 +49,7 @@ public final class TopicSettingsResolver implements TopicSettingsSource {
                 .computeIfAbsent(
                         own,
                         configs -> settings(
-                                effective.topicValues(image, configs), clusterMinInSyncReplicas(image, configs)));
-    }
-
-    /**
-     * The minimum that elections use (decision 0013). A leader must not use a smaller one from its own configuration:
-     * it would commit records that the next leader may lack.
-     */
-    private int clusterMinInSyncReplicas(ClusterImage image, Map<String, String> topicConfigs) {
-        String key = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
-        String value = topicConfigs.getOrDefault(key, image.configs(allBrokers).getOrDefault(key, "1"));
-        return Integer.parseInt(value.trim());
+                                effective.topicValues(image, configs), effective.minInSyncOfLeader(image, configs)));
     }
 
     private Cache cache(ClusterImage image) {
@@ -76,11 +66,11 @@ public final class TopicSettingsResolver implements TopicSettingsSource {
         return fresh;
     }
 
-    private static TopicSettings settings(ConfigValues values, int clusterMinInSyncReplicas) {
+    private static TopicSettings settings(ConfigValues values, int minInSyncReplicas) {
         CompressionType compression = compression(values.string(TopicConfig.COMPRESSION_TYPE_CONFIG));
         return new TopicSettings(
                 log(values),
-                Math.max(clusterMinInSyncReplicas, values.intValue(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)),
+                minInSyncReplicas,
                 values.longValue(TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG),
                 values.longValue(TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG),
                 compression,

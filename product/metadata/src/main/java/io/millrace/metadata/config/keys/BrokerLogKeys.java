@@ -79,8 +79,8 @@ final class BrokerLogKeys {
 
     private static String applicability(String brokerKey, String topicKey) {
         return ONLY_DYNAMIC.contains(brokerKey)
-                ? " Set it for a topic, or for all brokers with Kafka's tools: in a configuration file it has no"
-                        + " effect."
+                ? " Set it for a topic, or for all brokers with Kafka's tools: elections do not use the value"
+                        + " in a configuration file."
                 : " Used for topics that do not set " + topicKey + ".";
     }
 

@@ -1,0 +1,23 @@
+package io.millrace.cli.command;
+
+import io.millrace.metadata.MinInSyncDefault;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.TopicConfig;
+
+/**
+ * The min.insync.replicas of a topic in a DescribeConfigs response.
+ *
+ * @param isDefault whether it is set nowhere. The value is then that of the partitions with the most replicas
+ */
+public record DescribedMinInSync(int value, boolean isDefault) {
+    public static DescribedMinInSync of(Config topic) {
+        ConfigEntry entry = topic.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
+        return new DescribedMinInSync(Integer.parseInt(entry.value()), entry.isDefault());
+    }
+
+    /** The in-sync replicas that a partition needs for acks=all, while a reassignment is adding some of its replicas. */
+    public int required(int replicas, int adding) {
+        return Math.min(value, isDefault ? MinInSyncDefault.forReplicas(replicas - adding) : replicas);
+    }
+}

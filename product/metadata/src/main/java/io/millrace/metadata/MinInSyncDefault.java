@@ -62,7 +62,11 @@ public final class MinInSyncDefault {
                 .orElse(1);
     }
 
-    public static boolean isBrokerMark(String key) {
+    public static boolean isMark(String key) {
+        return key.equals(MARK) || isBrokerMark(key);
+    }
+
+    private static boolean isBrokerMark(String key) {
         return key.startsWith(ONE_IN_FILE_PREFIX);
     }
 

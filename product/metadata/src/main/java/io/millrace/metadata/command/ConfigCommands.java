@@ -55,7 +55,7 @@ final class ConfigCommands {
 
     private static boolean affectsElections(ConfigChange change) {
         return Stream.concat(change.set().keySet().stream(), change.remove().stream())
-                .anyMatch(key -> ElectionSettings.KEYS.contains(key) || MinInSyncDefault.isBrokerMark(key));
+                .anyMatch(key -> ElectionSettings.KEYS.contains(key) || MinInSyncDefault.isMark(key));
     }
 
     /**

@@ -5,6 +5,7 @@ import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImagePublisher;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.local.ClusterFile;
 import io.millrace.metadata.local.LocalMetadataLog;
 import io.millrace.metadata.local.NodeIdentity;
@@ -116,7 +117,10 @@ public final class UpgradableMetadataLog implements MetadataLog {
         }
         try (LocalMetadataLog local = LocalMetadataLog.open(metaDirectory)) {
             ClusterImage image = local.image();
-            if (!image.topics().isEmpty() || !image.configs().isEmpty()) {
+            boolean hasSettings = image.configs().values().stream()
+                    .flatMap(values -> values.keySet().stream())
+                    .anyMatch(key -> !MinInSyncDefault.isMark(key));
+            if (!image.topics().isEmpty() || hasSettings) {
                 throw new IOException("The broker of " + metaDirectory
                         + " cannot join a cluster, because it already has topics or settings as a cluster of its own, "
                         + image.clusterId() + ". Start it without --join, or with an empty data directory");

@@ -174,6 +174,8 @@ final class RemoteStorageSetup {
                 System::nanoTime,
                 () -> ThreadLocalRandom.current().nextLong());
         RemoteUploads uploads = opened.add(new RemoteUploads(environment, UploadedReplica.of(replicas)));
+        uploads.releaseFoldersWith(folder ->
+                restorePoints.filter(points -> points.hasReleased(folder)).isPresent());
         metadata.log().subscribe(uploads);
         var _ = check.run();
         return new TieringSources(

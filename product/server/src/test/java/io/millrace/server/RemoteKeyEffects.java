@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.remote.RemoteSettings;
+import io.millrace.remote.history.HistorySettings;
 import io.millrace.remote.store.StoreLocation;
 import io.millrace.server.BrokerKeyEffects.Effect;
 import java.util.HashMap;
@@ -38,6 +39,12 @@ final class RemoteKeyEffects {
         all.number("remote.fetch.max.wait.ms", RemoteSettings::fetchMaxWaitMs);
         all.number("remote.list.offsets.request.timeout.ms", RemoteSettings::listOffsetsTimeoutMs);
         all.number("remote.storage.cache.bytes", RemoteSettings::cacheBytes);
+        all.effects.put(
+                "remote.storage.restore.point.retention.ms",
+                new Effect("7", config -> HistorySettings.of(config.values()).retentionMs(), 7L));
+        all.effects.put(
+                "remote.storage.discard.history",
+                new Effect("7-a", config -> HistorySettings.of(config.values()).discardedId(), "7-a"));
         return all.effects;
     }
 

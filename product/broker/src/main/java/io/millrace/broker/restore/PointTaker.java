@@ -7,11 +7,17 @@ import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.keys.BrokerRemoteKeys;
 import io.millrace.metadata.remote.RestorePoints;
 import io.millrace.metadata.remote.RestorePoints.KeptPoint;
+import io.millrace.remote.history.HistorySettings;
+import io.millrace.remote.history.PointCleanup;
+import io.millrace.remote.history.UnknownHistory;
 import io.millrace.remote.log.DamagedObjectException;
 import io.millrace.remote.restore.PackCheck;
+import io.millrace.remote.restore.PointKeys;
 import io.millrace.remote.restore.PointStore;
+import io.millrace.remote.restore.PointSummary;
 import io.millrace.remote.restore.RestorePoint;
 import io.millrace.remote.restore.SavedMetadata;
 import io.millrace.remote.restore.SavedPartition;
@@ -21,7 +27,6 @@ import io.millrace.remote.restore.TailPlan;
 import io.millrace.remote.store.ObjectStore;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,8 +47,7 @@ final class PointTaker {
     private final PointSteps.Leaders leaders;
     private final PointSchemas registry;
     private final PackCheck packCheck;
-    /** The keys of kept points, so that each is read only once. */
-    private final Map<Long, Set<String>> keysByPoint = new HashMap<>();
+    private final PointCleanup cleanup;
 
     PointTaker(
             MetadataLog metadata,
@@ -57,22 +61,25 @@ final class PointTaker {
         this.store = store;
         this.leaders = leaders;
         this.packCheck = new PackCheck(store);
+        this.cleanup = new PointCleanup(store, metadata.image().clusterId(), System::nanoTime);
     }
 
     /**
      * @return the reason if the point is incomplete
      * @throws KafkaException if the cluster cannot take part
-     * @throws IOException if the store fails
+     * @throws IOException if the store fails, or has an unknown history
      */
     Optional<String> take(boolean acceptsOmissions) throws IOException {
         PointStore points = new PointStore(store, metadata.image().clusterId());
         Map<String, Long> objects = points.objects();
+        requireKnownHistory();
+        keepWrittenPoint(points, objects.keySet());
         long timeMs = System.currentTimeMillis();
         ClusterImage before = submit(new MetadataCommand.BeginRestorePoint());
         try {
             return write(points, objects, before, timeMs, acceptsOmissions);
         } finally {
-            cleanUp(points, objects.keySet(), before.remote().restorePoints().begun());
+            cleanUp(objects, before.remote().restorePoints().begun());
         }
     }
 
@@ -110,9 +117,9 @@ final class PointTaker {
         }
         StoredPoint written =
                 points.write(point, previous.map(StoredPoint::pages).orElse(Map.of()));
-        keysByPoint.put(number, written.keys());
+        cleanup.written(written, before, objects.keySet());
         boolean complete = point.summary().complete();
-        submit(new MetadataCommand.KeepRestorePoints(number, state.keptAfter(new KeptPoint(number, timeMs, complete))));
+        keep(state, point.summary());
         return complete
                 ? Optional.empty()
                 : assembly.unfinishedRestore()
@@ -164,38 +171,83 @@ final class PointTaker {
         }
     }
 
+    HistorySettings settings() {
+        return HistorySettings.of(config.brokerValues(metadata.image()));
+    }
+
+    /** Looks for points that the cluster has not taken. Deletes them instead if an operator has given them up. */
+    Optional<UnknownHistory> unknownHistory() throws IOException {
+        Optional<UnknownHistory> found = UnknownHistory.suspect(store, metadata.image());
+        if (found.isEmpty()) {
+            return found;
+        }
+        UnknownHistory history = found.get();
+        ClusterImage latest = Deadline.in(METADATA_MS_MAX).await(metadata.latest());
+        if (!history.isUnknownTo(latest)) {
+            return Optional.empty();
+        }
+        if (!history.id().equals(settings().discardedId())) {
+            return found;
+        }
+        history.discard(store, latest);
+        LOG.info(
+                "Deleted the restore points of the unknown history {}, as {} allows",
+                history.id(),
+                BrokerRemoteKeys.DISCARD_HISTORY);
+        return UnknownHistory.suspect(store, latest);
+    }
+
+    private void requireKnownHistory() throws IOException {
+        Optional<UnknownHistory> unknown = unknownHistory();
+        if (unknown.isPresent()) {
+            throw new IOException(unknown.get().message());
+        }
+    }
+
+    /** Keeps a point whose root was written, and whose end the metadata lacks. After a recovery it can have records that no broker has. */
+    private void keepWrittenPoint(PointStore points, Set<String> listed) throws IOException {
+        ClusterImage image = metadata.image();
+        RestorePoints state = image.remote().restorePoints();
+        if (listed.contains(new PointKeys(image.clusterId()).root(state.begun()))) {
+            Optional<StoredPoint> written = read(points, state.begun());
+            if (written.isPresent()) {
+                cleanup.written(written.get(), image, listed);
+                keep(state, written.get().contents().summary());
+            }
+        }
+    }
+
+    private void keep(RestorePoints state, PointSummary point) {
+        var added = new KeptPoint(point.number(), point.timeMs(), point.complete());
+        submit(new MetadataCommand.KeepRestorePoints(
+                point.number(), state.keptAfter(added, settings().retentionMs())));
+    }
+
     /** Deletes all points, so that they no longer keep remote segments from being deleted. */
     void deleteAll() throws IOException {
+        requireKnownHistory();
         long number = submit(new MetadataCommand.BeginRestorePoint())
                 .remote()
                 .restorePoints()
                 .begun();
-        PointStore points = new PointStore(store, metadata.image().clusterId());
-        points.deleteUnused(points.objects().keySet(), Set.of(), number);
+        cleanup.deleteAll(
+                new PointStore(store, metadata.image().clusterId()).objects().keySet(), number);
         submit(new MetadataCommand.KeepRestorePoints(number, List.of()));
     }
 
-    /**
-     * Deletes the objects of points that are no longer kept or were never finished. A point that ends meanwhile needs none of them: it
-     * refers only to its own objects and to those of a kept point.
-     */
-    private void cleanUp(PointStore points, Set<String> listed, long begun) {
-        List<Long> kept = metadata.image().remote().restorePoints().kept().stream()
-                .map(KeptPoint::number)
-                .toList();
-        keysByPoint.keySet().retainAll(kept);
+    /** See {@link PointCleanup#hasReleased}. Safe for any thread. */
+    boolean hasReleased(String folder) {
+        return cleanup.hasReleased(folder);
+    }
+
+    private void cleanUp(Map<String, Long> listed, long begun) {
         try {
-            Set<String> used = new HashSet<>();
-            for (long number : kept) {
-                if (!keysByPoint.containsKey(number)) {
-                    keysByPoint.put(number, points.read(number).keys());
-                }
-                used.addAll(keysByPoint.get(number));
-            }
-            points.deleteUnused(listed, used, begun);
+            cleanup.run(metadata.image(), listed, begun, settings().deleteDelayMs());
         } catch (IOException e) {
             if (!Thread.currentThread().isInterrupted()) {
-                LOG.warn("Cannot delete old restore points. The next point tries again. {}", e.getMessage());
+                LOG.warn(
+                        "Cannot delete old restore points, or erase deleted topics from them. The next point tries again. {}",
+                        e.getMessage());
             }
         }
     }

@@ -4,10 +4,12 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.config.AgreedStore;
 import io.millrace.metadata.remote.RestoreOrigin;
 import io.millrace.metadata.remote.RestorePoints;
 import io.millrace.metadata.remote.RestorePoints.KeptPoint;
 import io.millrace.protocol.BrokerRequests;
+import io.millrace.remote.history.UnknownHistory;
 import io.millrace.remote.restore.RestoreField;
 import io.millrace.remote.store.ObjectStore;
 import java.io.IOException;
@@ -34,6 +36,7 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
     private static final int COMPLETE_ATTEMPTS = 4;
     private static final long FIRST_RETRY_MS = 1_000;
     private static final int RETRY_DOUBLINGS_MAX = 6;
+    private static final long HISTORY_CHECK_MS = 10_000;
 
     private final int brokerId;
     private final MetadataLog metadata;
@@ -49,6 +52,11 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
     private volatile Optional<String> lastError = Optional.empty();
     /** Set when a restore into this cluster has ended, so that the cluster gets a point of its own at once. */
     private final AtomicBoolean restored = new AtomicBoolean();
+
+    private volatile Optional<UnknownHistory> unknownHistory = Optional.empty();
+
+    /** The discarded id at the last search that found no unknown history. Empty if a search is due. */
+    private Optional<String> searchedWith = Optional.empty();
 
     private int failuresInRow;
     private long failedMs;
@@ -80,7 +88,12 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
                 metadata.image().remote().restorePoints().latest(),
                 participant.uploadedBytes(),
                 failures.get(),
-                lastError);
+                unknownHistory.map(UnknownHistory::message).or(() -> lastError));
+    }
+
+    /** Whether no restore point refers to a discarded folder. Only the broker that directs the points knows that. Safe for any thread. */
+    public boolean hasReleased(String folder) {
+        return taker.hasReleased(folder);
     }
 
     @Override
@@ -106,7 +119,10 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
     private void run() {
         try {
             while (!thread.isInterrupted()) {
-                long waitMs = waitMs(metadata.image(), intervalMs.getAsLong());
+                searchHistory();
+                long waitMs = unknownHistory.isPresent()
+                        ? HISTORY_CHECK_MS
+                        : waitMs(metadata.image(), intervalMs.getAsLong());
                 if (waitMs <= 0) {
                     attempt();
                 } else if (changes.tryAcquire(waitMs, TimeUnit.MILLISECONDS)) {
@@ -115,6 +131,32 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
             }
         } catch (InterruptedException stopped) {
             LOG.debug("The broker is shutting down", stopped);
+        }
+    }
+
+    /** Reports an unknown history before the first point is due, and also if points are turned off. */
+    private void searchHistory() {
+        if (!directs(metadata.image())) {
+            searchedWith = Optional.empty();
+            unknownHistory = Optional.empty();
+            return;
+        }
+        Optional<String> discardedId = Optional.of(taker.settings().discardedId());
+        if (searchedWith.equals(discardedId)
+                || AgreedStore.marker(metadata.image()).isEmpty()) {
+            return;
+        }
+        try {
+            Optional<UnknownHistory> found = taker.unknownHistory();
+            if (!found.equals(unknownHistory)) {
+                found.ifPresent(history -> LOG.warn("{}", history.message()));
+            }
+            unknownHistory = found;
+            searchedWith = found.isEmpty() ? discardedId : Optional.empty();
+        } catch (IOException | RuntimeException e) {
+            // Each point and each sweep searches too, and reports its own failure.
+            LOG.atLevel(unknownHistory.isPresent() ? Level.WARN : Level.DEBUG)
+                    .log("Cannot check or discard an unknown history in the object store: {}", e.toString());
         }
     }
 
@@ -173,6 +215,7 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
 
     private void failed(Exception cause) {
         failures.incrementAndGet();
+        searchedWith = Optional.empty();
         failuresInRow++;
         failedMs = System.currentTimeMillis();
         lastError = Optional.of(String.valueOf(cause.getMessage()));

@@ -66,11 +66,13 @@ class PointTakerTest {
         private Consumer<String> beforeStep = _ -> {};
         private int unfinishedUploads;
         private boolean hasRegistryLeader = true;
-        private PointTaker taker = newTaker();
+        private PointTaker taker;
 
         Cluster(Uuid id) {
             points = new PointStore(objects, id);
             apply(new MetadataCommand.CreateCluster(id, FeatureLevel.LATEST));
+            configure("remote.storage.restore.point.retention.ms", "0");
+            taker = newTaker();
             for (int broker = 0; broker < 2; broker++) {
                 apply(new MetadataCommand.RegisterBroker(
                         new BrokerRegistration(broker, Uuid.randomUuid(), 0, List.of(), null, false)));
@@ -92,6 +94,11 @@ class PointTakerTest {
             return knownRevision == 1
                     ? Optional.empty()
                     : Optional.of(new SavedSchemas(1, List.of(writer.add("schemas"))));
+        }
+
+        void configure(String key, String value) {
+            apply(new MetadataCommand.ChangeConfigs(
+                    List.of(new MetadataCommand.ConfigChange(ALL_BROKERS, Map.of(key, value), List.of()))));
         }
 
         void createRegistry() {
@@ -397,6 +404,45 @@ class PointTakerTest {
         assertThat(cluster.image.remote().restorePoints()).isEqualTo(RestorePoints.NONE);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void olderMetadataChangesNothingUntilTheUnknownHistoryIsDiscarded(int knownPoints) throws IOException {
+        for (int point = 0; point < knownPoints; point++) {
+            cluster.taker.take(false);
+        }
+        ClusterImage older = cluster.image;
+        cluster.taker.take(false);
+        cluster.taker.take(false);
+        List<String> before = objects.keys();
+        cluster.image = older;
+
+        for (int change = 0; change < 20; change++) {
+            cluster.configure("remote.storage.discard.history", "another-" + change);
+            cluster.taker = cluster.newTaker();
+            assertThatThrownBy(() -> cluster.taker.take(true)).hasMessageContaining("millrace restore");
+            assertThatThrownBy(cluster.taker::deleteAll).hasMessageContaining("millrace restore");
+        }
+        assertThat(objects.keys()).isEqualTo(before);
+
+        cluster.configure(
+                "remote.storage.discard.history",
+                cluster.taker.unknownHistory().orElseThrow().id());
+        assertThat(cluster.taker.take(false)).isEmpty();
+        assertThat(objects.keys()).containsAll(cluster.neededKeys());
+    }
+
+    @Test
+    void keepsAPointWhoseEndTheMetadataLacks() throws IOException {
+        List<ClusterImage> during = new ArrayList<>();
+        cluster.beforeStep = _ -> during.add(cluster.image);
+        cluster.taker.take(false);
+        cluster.image = during.getFirst();
+
+        cluster.newTaker().take(false);
+
+        assertThat(cluster.points.numbers()).hasSize(2);
+    }
+
     @Test
     void savesNoSecretsAndWritesUnchangedMetadataOnce() throws IOException {
         String secret = "listener.name.outside.ssl.key.password";
@@ -408,7 +454,10 @@ class PointTakerTest {
         cluster.taker.take(false);
 
         SavedMetadata saved = cluster.newest().metadata();
-        assertThat(saved.configs()).isEqualTo(Map.of(ALL_BROKERS, Map.of("log.retention.ms", "5")));
+        assertThat(saved.configs())
+                .isEqualTo(Map.of(
+                        ALL_BROKERS,
+                        Map.of("log.retention.ms", "5", "remote.storage.restore.point.retention.ms", "0")));
         assertThat(saved.secretKeys()).containsExactly(secret);
         assertThat(saved.topicDefaults()).containsEntry("retention.ms", "5");
         assertThat(objects.keys()).as("two roots and one pack").hasSize(3);

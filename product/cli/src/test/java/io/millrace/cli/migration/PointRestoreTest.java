@@ -19,6 +19,7 @@ import io.millrace.remote.restore.TailChunk;
 import io.millrace.remote.store.DirectoryObjectStore;
 import io.millrace.remote.store.ObjectStore;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -217,16 +218,56 @@ class PointRestoreTest {
         assertThat(second.read("events"))
                 .as("the first producers of both clusters have different ids")
                 .isEqualTo(expected);
-        nextPoint(id(second));
+        Uuid secondId = id(second);
+        nextPoint(secondId);
         stopAll();
 
         LocalCluster third = start();
-        third.run("restore " + url() + " --topic events");
+        assertThat(third.run(ExitCode.USAGE, "restore " + url())).contains("--cluster ID", "restored from " + first);
+        third.run("restore " + url() + " --topic events --cluster=" + secondId);
         third.run("restore " + url());
 
         assertThat(third.read("events")).isEqualTo(expected);
         assertThat(committed(third, "readers")).isEqualTo(2);
         assertThat(objectsOf(first)).isEqualTo(inherited);
+    }
+
+    @Test
+    void olderPointOutlivesMistakesAndAnEmptyBrokerWithTheSameClusterId() throws Exception {
+        String interval = "remote.storage.restore.point.interval.ms";
+        LocalCluster source = start(interval, "0", "remote.storage.delete.delay.ms", "0");
+        for (String topic : List.of("events", "secret")) {
+            source.run("topic create " + topic + TIERED);
+            source.produce(topic, topic.repeat(50), topic.repeat(50), topic.repeat(50));
+        }
+        List<String> expected = source.read("events");
+        Uuid cluster = id(source);
+        source.run("config set " + interval + "=100");
+        nextPoint(cluster);
+        long oldest = new PointStore(store(), cluster).numbers().getLast();
+        source.logs()
+                .admin()
+                .deleteRecords(Map.of(EVENTS, RecordsToDelete.beforeOffset(3)))
+                .all()
+                .get();
+        source.run("topic delete secret --now --yes");
+        await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> {
+            for (String file : objectsOf(cluster).keySet()) {
+                assertThat(Path.of(file)).content(StandardCharsets.ISO_8859_1).doesNotContain("secret".repeat(50));
+            }
+        });
+        stopAll();
+
+        LocalCluster empty = start("cluster.id", cluster.toString());
+        String advice = await().atMost(Duration.ofMinutes(1))
+                .until(() -> empty.run("doctor"), text -> text.contains("discard.history="));
+        LocalCluster target = start();
+        assertThat(target.run("restore " + url() + " --verify --point " + oldest))
+                .contains("erased from restore point " + oldest + ": secret.");
+        assertThat(target.read("events")).isEqualTo(expected);
+
+        empty.run(advice.replaceFirst("(?s).*(config set \\S+history=[\\w-]+).*", "$1"));
+        assertThat(nextPoint(cluster).summary().topics()).isZero();
     }
 
     private long addIncompletePoint(Uuid cluster) throws IOException {

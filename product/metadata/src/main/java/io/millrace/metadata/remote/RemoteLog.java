@@ -36,6 +36,24 @@ public record RemoteLog(
         return segmentCount == 0;
     }
 
+    /** Whether the manifest lies outside the folder of the partition, where another cluster deletes it after its next upload. */
+    public boolean hasInheritedManifest(String folder) {
+        return !isEmpty() && !manifest.startsWith(folder);
+    }
+
+    public RemoteLog withManifest(String key) {
+        return new RemoteLog(
+                key,
+                startOffset,
+                endOffset,
+                lastLeaderEpoch,
+                sizeInBytes,
+                inheritedBytes,
+                segmentCount,
+                maxTimestampMs,
+                oldest);
+    }
+
     /** The same log in a cluster that owns none of its objects. */
     public RemoteLog inherited() {
         return new RemoteLog(

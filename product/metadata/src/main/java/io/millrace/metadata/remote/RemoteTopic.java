@@ -22,6 +22,11 @@ public record RemoteTopic(String folder, long generation, PMap<Integer, RemotePa
         return folder + partition + "/";
     }
 
+    /** Returns the folder of the topic for the key of a partition's object. */
+    public static String folderOf(String key) {
+        return key.substring(0, key.lastIndexOf('/', key.lastIndexOf('/') - 1) + 1);
+    }
+
     /** Returns the version that the next commit of a partition must name as its predecessor. */
     public long versionOf(int partition) {
         RemotePartition state = partitions.get(partition);

@@ -1,8 +1,13 @@
 package io.millrace.metadata.remote;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The restore points that the cluster keeps in the object store. The number of a point is the version of the image in which it began.
@@ -16,6 +21,12 @@ public record RestorePoints(List<KeptPoint> kept, long begun, Optional<RestoreOr
     public static final RestorePoints NONE = new RestorePoints(List.of(), 0, Optional.empty());
 
     private static final int NEWEST_KEPT = 3;
+
+    /** The retention time has so many periods. Each keeps one point. */
+    private static final int PERIODS = 24;
+
+    /** Points that are younger than one period are kept in so many shorter ones. */
+    private static final int SHORT_PERIODS = 4;
     /** For so long the last complete point outlives newer incomplete ones. It delays the deletion of remote segments. */
     private static final long COMPLETE_KEPT_MS = 86_400_000;
 
@@ -34,19 +45,42 @@ public record RestorePoints(List<KeptPoint> kept, long begun, Optional<RestoreOr
         return kept.isEmpty() ? Optional.empty() : Optional.of(kept.getLast());
     }
 
-    /** Returns the points to keep after a new one. */
-    public List<KeptPoint> keptAfter(KeptPoint point) {
+    /** Returns the highest number that a point of this cluster can have in the store. */
+    public long highestNumber() {
+        return Math.max(begun, latest().map(KeptPoint::number).orElse(0L));
+    }
+
+    /** Returns the points to keep after a new one: the newest, and a selection of those within the retention time. */
+    public List<KeptPoint> keptAfter(KeptPoint point, long retentionMs) {
         List<KeptPoint> all = new ArrayList<>(kept);
         all.add(point);
-        int firstKept = Math.max(0, all.size() - NEWEST_KEPT);
-        List<KeptPoint> result = new ArrayList<>(all.subList(firstKept, all.size()));
-        if (result.stream().noneMatch(KeptPoint::complete)) {
-            all.reversed().stream()
-                    .filter(older -> older.complete() && point.timeMs() - older.timeMs() < COMPLETE_KEPT_MS)
-                    .findFirst()
-                    .ifPresent(result::addFirst);
-        }
-        return List.copyOf(result);
+        Set<KeptPoint> chosen = new HashSet<>(all.subList(Math.max(0, all.size() - NEWEST_KEPT), all.size()));
+        within(all, Math.max(COMPLETE_KEPT_MS, retentionMs)).reversed().stream()
+                .filter(KeptPoint::complete)
+                .findFirst()
+                .ifPresent(chosen::add);
+        long shortPeriodMs = Math.max(1, retentionMs / (PERIODS * SHORT_PERIODS));
+        chosen.addAll(onePerPeriod(within(all, retentionMs), shortPeriodMs * SHORT_PERIODS));
+        chosen.addAll(onePerPeriod(within(all, retentionMs / PERIODS), shortPeriodMs));
+        return all.stream().filter(chosen::contains).toList();
+    }
+
+    /** Returns the points near the last one. A time far in the future comes from a wrong clock, and must not keep a point until then. */
+    private static List<KeptPoint> within(List<KeptPoint> points, long ageMs) {
+        long nowMs = points.getLast().timeMs();
+        return points.stream()
+                .filter(point -> Math.abs(nowMs - point.timeMs()) < ageMs)
+                .toList();
+    }
+
+    /** Chooses the first complete point of each period, or else its first. So a point after a mistake replaces no complete one before it. */
+    private static Collection<KeptPoint> onePerPeriod(List<KeptPoint> points, long periodMs) {
+        Map<Long, KeptPoint> chosen = new HashMap<>();
+        points.forEach(point -> chosen.merge(
+                point.timeMs() / periodMs,
+                point,
+                (first, later) -> later.complete() && !first.complete() ? later : first));
+        return chosen.values();
     }
 
     /** Producer ids below this one belong to restored records. The cluster never assigns them. */

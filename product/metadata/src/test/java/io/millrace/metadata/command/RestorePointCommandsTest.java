@@ -32,7 +32,7 @@ class RestorePointCommandsTest {
     private long take(long timeMs, boolean complete) {
         cluster.apply(new BeginRestorePoint());
         long number = points().begun();
-        cluster.apply(new KeepRestorePoints(number, points().keptAfter(new KeptPoint(number, timeMs, complete))));
+        cluster.apply(new KeepRestorePoints(number, points().keptAfter(new KeptPoint(number, timeMs, complete), 0)));
         return number;
     }
 

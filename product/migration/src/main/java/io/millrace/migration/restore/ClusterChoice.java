@@ -1,6 +1,5 @@
 package io.millrace.migration.restore;
 
-import io.millrace.metadata.remote.RestoreOrigin;
 import io.millrace.migration.MigrationException;
 import io.millrace.remote.restore.PointSummary;
 import java.util.LinkedHashMap;
@@ -15,7 +14,8 @@ final class ClusterChoice {
     private ClusterChoice() {}
 
     /**
-     * Ignores the target, clusters without topics, and those that another one has replaced by a restore.
+     * Ignores the target, and clusters without topics in any point. A restored cluster does not replace its origin: the store does not show
+     * whether the restore was a trial.
      *
      * @param points those of each cluster newest first
      * @throws MigrationException unless exactly one cluster is left
@@ -26,16 +26,13 @@ final class ClusterChoice {
                 .filter(point -> !point.clusterId().equals(target))
                 .forEach(point ->
                         latest.merge(point.clusterId(), point.summary(), (newer, older) -> newer.or(() -> older)));
-        latest.values()
-                .removeIf(summary ->
-                        summary.filter(readable -> readable.topics() == 0).isPresent());
-        List<RestoreOrigin> restores = latest.values().stream()
-                .flatMap(summary -> summary.flatMap(PointSummary::origin).stream())
-                .filter(RestoreOrigin::complete)
-                .toList();
-        latest.entrySet()
-                .removeIf(cluster ->
-                        restores.stream().anyMatch(origin -> replaces(origin, cluster.getKey(), cluster.getValue())));
+        latest.keySet()
+                .retainAll(points.stream()
+                        .filter(point -> point.summary()
+                                .map(readable -> readable.topics() > 0)
+                                .orElse(true))
+                        .map(ListedPoint::clusterId)
+                        .collect(Collectors.toSet()));
         if (latest.isEmpty()) {
             throw new MigrationException(
                     MigrationException.Kind.NOT_FOUND,
@@ -55,17 +52,11 @@ final class ClusterChoice {
         return latest.keySet().iterator().next();
     }
 
-    /** A cluster that has taken points after it was restored elsewhere was copied, not replaced. */
-    private static boolean replaces(RestoreOrigin origin, Uuid cluster, Optional<PointSummary> latest) {
-        return origin.clusterId().equals(cluster)
-                && latest.map(point -> point.timeMs() <= origin.timeMs()).orElse(true);
-    }
-
     private static String describe(PointSummary point) {
         return "latest point " + PointRestore.time(point.timeMs()) + ", topics: " + point.topics()
                 + point.origin()
                         .map(origin -> (origin.complete() ? ", restored from " : ", partly restored from ")
-                                + origin.clusterId())
+                                + origin.clusterId() + " at " + PointRestore.time(origin.timeMs()))
                         .orElse("");
     }
 }

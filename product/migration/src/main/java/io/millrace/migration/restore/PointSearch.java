@@ -8,6 +8,7 @@ import io.millrace.migration.schemas.SchemaImport;
 import io.millrace.remote.log.DamagedObjectException;
 import io.millrace.remote.restore.PointStore;
 import io.millrace.remote.restore.PointSummary;
+import io.millrace.remote.restore.StoredPoint;
 import io.millrace.remote.store.MissingObjectException;
 import io.millrace.remote.store.ObjectStore;
 import java.io.IOException;
@@ -56,6 +57,9 @@ final class PointSearch {
                 Optional<PointSource> source = readIntact(listed, damage);
                 if (source.isPresent()) {
                     damage.forEach(reason -> warnings.addOmission(reason + ". An older point is restored instead."));
+                    if (wanted.isEmpty()) {
+                        requireTopics(source.get().point().summary(), points);
+                    }
                     if (wanted.isEmpty() && !options.allowIncomplete()) {
                         requireNoBetterPoint(source.get(), points);
                     }
@@ -92,9 +96,12 @@ final class PointSearch {
     }
 
     private PointSource read(ListedPoint listed) throws IOException {
-        var source = new PointSource(
-                store,
-                new PointStore(store, listed.clusterId()).read(listed.number()).contents());
+        StoredPoint stored = new PointStore(store, listed.clusterId()).read(listed.number());
+        if (!stored.erasedTopics().isEmpty()) {
+            warnings.add("These topics were deleted for good, and are erased from restore point " + listed.number()
+                    + ": " + String.join(", ", stored.erasedTopics()) + '.');
+        }
+        var source = new PointSource(store, stored.contents());
         if (withSchemas) {
             for (SchemaImport.SavedPage page : source.schemaPages()) {
                 page.read();
@@ -109,6 +116,22 @@ final class PointSearch {
             throw Objects.requireNonNull(e.getCause());
         }
         return source;
+    }
+
+    /** After all topics were deleted by mistake, a restore of the latest point would succeed and bring nothing back. */
+    private static void requireTopics(PointSummary chosen, List<ListedPoint> points) {
+        Optional<PointSummary> other = points.stream()
+                .flatMap(point -> point.summary().stream())
+                .filter(point -> point.topics() > 0 && point.number() < chosen.number())
+                .findFirst();
+        if (chosen.topics() == 0 && other.isPresent()) {
+            throw new MigrationException(
+                    MigrationException.Kind.NOT_FOUND,
+                    "The latest restore point, " + chosen.number()
+                            + ", has no topics. Nothing was changed. Restore the point of "
+                            + PointRestore.time(other.get().timeMs()) + " with --point "
+                            + other.get().number() + '.');
+        }
     }
 
     /** Only the user can tell whether newer records or whole transactions matter more, and a restore cannot be undone. */

@@ -46,9 +46,14 @@ class ClusterChoiceTest {
     }
 
     @Test
-    void followsTheLineOfRestores() {
-        assertThat(choose(original(FIRST, 1), restored(THIRD, SECOND, 20, true), restored(SECOND, FIRST, 10, true)))
-                .isEqualTo(THIRD);
+    void asksAfterARestoreSinceItMayHaveBeenATrial() {
+        assertAsks(original(FIRST, 1), restored(SECOND, FIRST, 10, true));
+        assertAsks(original(FIRST, 1), restored(THIRD, SECOND, 20, true), restored(SECOND, FIRST, 10, true));
+    }
+
+    @Test
+    void doesNotOverlookAClusterWhoseTopicsAreOnlyInOlderPoints() {
+        assertAsks(point(FIRST, 2, 0, Optional.empty()), original(FIRST, 1), restored(SECOND, FIRST, 10, true));
     }
 
     @Test

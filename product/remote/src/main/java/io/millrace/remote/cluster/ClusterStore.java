@@ -97,8 +97,9 @@ public final class ClusterStore implements ObjectStore {
         if (obstacle.isPresent()) {
             throw new IOException(obstacle.get());
         }
-        // With the version, a marker from before a change of the URL or from another broker's disk has another name.
-        Marker own = new Marker(location.url(), folder() + image.version() + '-' + brokerId);
+        // The name is unique, so that no marker of another store, or of a cluster with the same id, passes for this
+        // one.
+        Marker own = new Marker(location.url(), folder() + image.version() + '-' + brokerId + '-' + Uuid.randomUuid());
         store.put(
                 own.key(),
                 ("Millrace cluster " + image.clusterId() + " uses this store. Keep this object.\n").getBytes(UTF_8));

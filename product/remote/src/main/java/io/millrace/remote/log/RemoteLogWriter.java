@@ -129,6 +129,21 @@ public final class RemoteLogWriter {
                 log.isEmpty() ? RemoteLogReader.summary(segments.getFirst()) : log.oldest());
     }
 
+    /**
+     * Copies an inherited manifest into this writer's folder, and returns the pointer to the copy. Returns any other log as it is. Pages need no
+     * copy: they stay as long as their segments. Call it instead of {@link #append}.
+     */
+    public RemoteLog withOwnManifest(RemoteLog log, ManifestPages pages) throws IOException {
+        if (!log.hasInheritedManifest(names.folder())) {
+            return log;
+        }
+        String manifest = names.manifest(log.endOffset());
+        List<String> used = new ArrayList<>();
+        writePage(manifest, pages.read(log.manifest()).entries(), used);
+        used.forEach(unused::remove);
+        return log.withManifest(manifest);
+    }
+
     /** Returns the keys of the objects that may exist, except those that the result of {@link #append} refers to. */
     public List<String> unusedKeys() {
         return List.copyOf(unused);

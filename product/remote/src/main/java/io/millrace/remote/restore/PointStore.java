@@ -89,7 +89,7 @@ public final class PointStore {
         pages.packs.finish();
         var root = new PointFormatV1.Root(point.summary(), metadata, partitions, groups);
         PointFormatV2.write(store, keys.root(number), new PointFormatV2.Root(root, point.schemas()));
-        return new StoredPoint(point, pages.used);
+        return new StoredPoint(point, pages.used, List.of());
     }
 
     /** @param earlier are referred to instead of being written again */
@@ -169,7 +169,13 @@ public final class PointStore {
         for (ObjectRange page : root.groups()) {
             groups.addAll(PointFormatV1.groups(page(page, pages)));
         }
-        return new StoredPoint(new RestorePoint(root.summary(), metadata, partitions, groups, whole.schemas()), pages);
+        Set<Uuid> erased = PointKeys.topicIds(list(keys.erased(number)).keySet(), keys.erased(number));
+        List<String> erasedNames = metadata.topics().stream()
+                .filter(topic -> erased.contains(topic.id()))
+                .map(SavedMetadata.SavedTopic::name)
+                .toList();
+        var point = new RestorePoint(root.summary(), metadata, partitions, groups, whole.schemas());
+        return new StoredPoint(point.without(erased), pages, erasedNames);
     }
 
     private CatalogueInput page(ObjectRange range, Map<ByteBuffer, ObjectRange> pages) throws IOException {

@@ -1,6 +1,11 @@
 package io.millrace.remote.restore;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * The contents of a restore point.
@@ -12,4 +17,22 @@ public record RestorePoint(
         SavedMetadata metadata,
         List<SavedPartition> partitions,
         List<SavedGroup> groups,
-        SavedSchemas schemas) {}
+        SavedSchemas schemas) {
+
+    /** Leaves out topics, with their records and the offsets of groups in them. */
+    RestorePoint without(Set<Uuid> topicIds) {
+        if (topicIds.isEmpty()) {
+            return this;
+        }
+        List<SavedPartition> others = partitions.stream()
+                .filter(saved -> !topicIds.contains(saved.id().topicId()))
+                .toList();
+        Map<TopicIdPartition, Long> ends =
+                others.stream().collect(Collectors.toMap(SavedPartition::id, SavedPartition::endOffset));
+        List<SavedGroup> otherGroups = groups.stream()
+                .map(group -> group.within(ends))
+                .filter(group -> !group.offsets().isEmpty())
+                .toList();
+        return new RestorePoint(summary, metadata.without(topicIds), others, otherGroups, schemas);
+    }
+}

@@ -7,6 +7,7 @@ import io.millrace.metadata.config.EffectiveConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -73,6 +74,12 @@ public record SavedMetadata(
                 image.access().acls(),
                 image.access().quotas(),
                 users);
+    }
+
+    SavedMetadata without(Set<Uuid> topicIds) {
+        List<SavedTopic> others =
+                topics.stream().filter(topic -> !topicIds.contains(topic.id())).toList();
+        return new SavedMetadata(others, topicDefaults, configs, secretKeys, acls, quotas, users);
     }
 
     /** Returns the values that DescribeConfigs shows. */

@@ -150,7 +150,7 @@ final class PartitionUploads {
         List<LocalSegment> lag = plan.lag();
         lagBytes = UploadPlan.bytesOf(lag);
         lagSegments = lag.size();
-        switch (stopped ? new UploadPlan.Wait() : plan.next(services.settings())) {
+        switch (stopped ? new UploadPlan.Wait() : plan.next(services.settings(), partition.folder())) {
             case UploadPlan.DeleteBefore deletion -> {
                 needsCheck = true;
                 return replica.deleteBefore(log, deletion.offset()).whenCompleteAsync((_, _) -> {}, services::execute);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -36,6 +37,11 @@ public final class RemoteUploads implements MetadataLog.ImageListener, AutoClose
         this.services = new UploadServices(environment);
         this.brokerId = environment.brokerId();
         this.replicas = replicas;
+    }
+
+    /** Lets a discarded folder be deleted although older restore points are kept, if a test says that none refers to it. */
+    public void releaseFoldersWith(Predicate<String> isReleased) {
+        services.isReleased = isReleased;
     }
 
     @Override

@@ -1,19 +1,27 @@
 package io.millrace.remote.upload;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.remote.history.UnknownHistory;
+import io.millrace.remote.log.DamagedObjectException;
+import io.millrace.remote.store.MissingObjectException;
+import io.millrace.remote.store.ObjectStore;
 import io.millrace.remote.upload.UploadStatus.Failure;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Runs the sweeps of one folder, one at a time. A sweep waits until no kept restore point is older than its version, and until this broker
- * has known it for {@code remote.storage.delete.delay.ms}, so that readers of older pointers have finished. No clocks are compared. Used
- * on the loop.
+ * Runs the sweeps of one folder, one at a time. A sweep waits until no kept restore point can need its objects, and until this broker
+ * has known it for {@code remote.storage.delete.delay.ms}, so that readers of older pointers have finished. No clocks are compared. It
+ * deletes nothing while the store has an {@link UnknownHistory}. Used on the loop.
  */
 final class Sweeper {
+    private static final Logger LOG = LoggerFactory.getLogger(Sweeper.class);
+
     private final UploadServices services;
     private final String folder;
     private final Attempts attempts = new Attempts();
@@ -64,18 +72,44 @@ final class Sweeper {
         });
     }
 
-    private static boolean isNeededByRestorePoint(Sweep sweep, ClusterImage image) {
-        return image.remote().restorePoints().keptFromVersion() < sweep.version();
+    private boolean isNeededByRestorePoint(Sweep sweep, ClusterImage image) {
+        return image.remote().restorePoints().keptFromVersion() < sweep.version() && !services.isReleased.test(folder);
     }
 
     /** The image is read after the listing, so that it knows the base version of every object that this cluster has written. */
     private CompletableFuture<?> run(Sweep sweep) {
+        ClusterImage image = services.image;
+        ObjectStore store = services.environment.store();
         return services.sweeps
-                .submit(() -> sweep.search(services.environment.store()))
-                .thenCompose(garbage -> services.latestImage().thenCompose(latest -> delete(sweep, garbage, latest)));
+                .submit(() -> new Found(search(sweep, store, image), UnknownHistory.suspect(store, image)))
+                .thenCompose(found -> services.latestImage().thenCompose(latest -> delete(sweep, found, latest)));
     }
 
-    private CompletableFuture<?> delete(Sweep sweep, Garbage garbage, ClusterImage latest) {
+    /**
+     * Skips a replaced pointer whose manifest is lost, which would stop all later sweeps. Its garbage stays until retention passes it. Without
+     * restore points, that loss can be the only sign of another cluster in the folder. Blocks.
+     */
+    private Garbage search(Sweep sweep, ObjectStore store, ClusterImage image) throws IOException {
+        try {
+            return sweep.search(store);
+        } catch (MissingObjectException | DamagedObjectException e) {
+            boolean isReplaced = sweep.newestOwnVersion(image).orElse(0L) > sweep.version();
+            if (!isReplaced || image.remote().restorePoints().kept().isEmpty()) {
+                throw e;
+            }
+            LOG.warn("Skipping a search for unused objects in {}: {}", folder, e.getMessage());
+            return new Garbage();
+        }
+    }
+
+    private record Found(Garbage garbage, Optional<UnknownHistory> history) {}
+
+    private CompletableFuture<?> delete(Sweep sweep, Found found, ClusterImage latest) {
+        Optional<UnknownHistory> unknown = found.history().filter(history -> history.isUnknownTo(latest));
+        if (unknown.isPresent()) {
+            return CompletableFuture.failedFuture(new IOException(unknown.get().message()));
+        }
+        Garbage garbage = found.garbage();
         Optional<Long> newestOwn = sweep.newestOwnVersion(latest);
         if (newestOwn.isEmpty() || isNeededByRestorePoint(sweep, latest)) {
             return CompletableFuture.completedFuture(null);
@@ -84,7 +118,8 @@ final class Sweeper {
             return CompletableFuture.failedFuture(new IOException("it has objects from metadata version "
                     + garbage.newestBaseVersion() + ", and this cluster knows it only up to version " + newestOwn.get()
                     + ". If this cluster runs on copied data directories, stop it, and make the copy with"
-                    + " 'millrace restore' instead"));
+                    + " 'millrace restore' instead. If it was recovered and no cluster needs those objects, delete them:"
+                    + " the version is the second number in their names"));
         }
         return services.sweeps
                 .submit(() -> {

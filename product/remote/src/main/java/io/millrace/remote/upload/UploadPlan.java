@@ -39,13 +39,14 @@ record UploadPlan(
     /** Retention deletes all remote records, and local ones that are not uploaded. That must work while the store is away. */
     record DeleteBefore(long offset) implements Step {}
 
-    /** A new pointer, without deleted and expired records, and with these segments, if any. */
+    /** A new pointer to a manifest of this cluster, without deleted and expired records, and with these segments, if any. */
     record Commit(List<LocalSegment> segments) implements Step {}
 
     /** Records are missing between the remote and the local ones. To go on would delete all remote records. */
     record Gap(long fromOffset, long toOffset) implements Step {}
 
-    Step next(RemoteSettings settings) {
+    /** @param folder that of the partition */
+    Step next(RemoteSettings settings, String folder) {
         long expiredEnd = expiredEnd();
         if (expiredEnd > logStartOffset) {
             return new DeleteBefore(expiredEnd);
@@ -56,7 +57,9 @@ record UploadPlan(
         }
         List<LocalSegment> segments = segmentsToUpload(settings);
         boolean shrinks = !remote.isEmpty() && (deletedOffset > remote.startOffset() || hasExpired(remote));
-        return shrinks || !segments.isEmpty() ? new Commit(segments) : new Wait();
+        return shrinks || !segments.isEmpty() || remote.hasInheritedManifest(folder)
+                ? new Commit(segments)
+                : new Wait();
     }
 
     /** Starts a check at the oldest segment of a pointer that has the same end as this plan's. */

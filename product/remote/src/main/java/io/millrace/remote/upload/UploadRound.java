@@ -81,7 +81,9 @@ final class UploadRound {
     CompletableFuture<Outcome> run() {
         return services.manifests
                 .submit(this::shrink)
-                .thenCompose(shrunk -> segments.isEmpty() ? CompletableFuture.completedFuture(shrunk) : extend(shrunk))
+                .thenCompose(shrunk -> segments.isEmpty() && !shrunk.hasInheritedManifest(partition.folder())
+                        ? CompletableFuture.completedFuture(shrunk)
+                        : extend(shrunk))
                 .thenCompose(next -> next.equals(plan.remote())
                         ? CompletableFuture.completedFuture(false)
                         : commit(new RemoteLogChange(
@@ -123,6 +125,9 @@ final class UploadRound {
         return services.latestImage().thenCompose(latest -> {
             if (!isCurrent(latest) || isStopped.getAsBoolean()) {
                 return CompletableFuture.completedFuture(plan.remote());
+            }
+            if (segments.isEmpty()) {
+                return writeManifest(shrunk);
             }
             uploadNext();
             return uploadsEnded.thenCompose(_ -> writeManifest(shrunk));
@@ -200,14 +205,17 @@ final class UploadRound {
             uploaded.add(segment.get());
         }
         return services.manifests
-                .submit(() -> uploaded.isEmpty() || isStopped.getAsBoolean()
-                        ? shrunk
-                        : writer.append(shrunk, uploaded, pages))
+                .submit(() -> isStopped.getAsBoolean() ? shrunk : nextLog(shrunk))
                 .exceptionally(thrown -> {
                     failure = failure == null ? thrown : failure;
                     return shrunk;
                 })
                 .thenCompose(next -> discardUnused().thenApply(_ -> next));
+    }
+
+    /** Blocks. */
+    private RemoteLog nextLog(RemoteLog shrunk) throws IOException {
+        return uploaded.isEmpty() ? writer.withOwnManifest(shrunk, pages) : writer.append(shrunk, uploaded, pages);
     }
 
     /** If that fails too, the sweep after the next commit deletes the objects. */

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,9 @@ final class UploadServices {
 
     /** The last image that the replicas of this broker have applied. */
     ClusterImage image = ClusterImage.EMPTY;
+
+    /** Tests whether no restore point refers to a discarded folder. Safe for any thread. */
+    volatile Predicate<String> isReleased = _ -> false;
 
     private volatile boolean closed;
 

@@ -97,6 +97,6 @@ class RemoteRetentionTest {
                         new TopicTiering(true, false, -1, -1, 0, -1, false),
                         new RetentionCheck.Limits(Long.MIN_VALUE, -1),
                         10)
-                .next(TestCluster.settings(Long.MAX_VALUE, 1));
+                .next(TestCluster.settings(Long.MAX_VALUE, 1), "");
     }
 }

@@ -5,6 +5,7 @@ import static io.millrace.remote.upload.TestCluster.DELETE_DELAY_MS;
 import static io.millrace.remote.upload.TestCluster.TOPIC_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.metadata.MetadataCommand.ExpireDeletedTopics;
 import io.millrace.metadata.MetadataCommand.InheritRemoteLogs;
@@ -12,6 +13,8 @@ import io.millrace.metadata.MetadataCommand.InheritedLog;
 import io.millrace.metadata.MetadataCommand.KeepDeletedTopic;
 import io.millrace.metadata.MetadataCommand.RestoreTopic;
 import io.millrace.metadata.remote.RemoteLog;
+import io.millrace.metadata.remote.RestorePoints.KeptPoint;
+import io.millrace.remote.restore.PointKeys;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +146,64 @@ class SweepTest {
         restored.metadata.apply(new DeleteTopic(TOPIC_ID));
         restored.awaitSweeps();
         assertThat(old.objects.keys()).isEqualTo(inherited);
+    }
+
+    @Test
+    void restoredClusterKeepsItsRecordsWhenTheOriginalReplacesItsManifest() throws IOException {
+        TestCluster original = new TestCluster(Map.of());
+        original.produce(211);
+        RemoteLog inherited = original.pointer();
+        TestCluster copy =
+                new TestCluster(original.objects, new Uuid(8, 8), 1, Map.of("remote.log.copy.disable", "true"));
+        copy.metadata.apply(new InheritRemoteLogs(List.of(new InheritedLog(TOPIC_ID, 0, inherited))));
+        copy.awaitSweeps();
+
+        original.produce(210);
+        original.awaitSweeps();
+
+        assertThat(original.objects.keys()).doesNotContain(inherited.manifest());
+        copy.assertRecords(copy.pointer(), 0, 210);
+    }
+
+    @Test
+    void deletesNothingWhileTheStoreHasAnUnknownRestorePoint() throws IOException {
+        TestCluster cluster = new TestCluster(Map.of());
+        String root = new PointKeys(cluster.metadata.image().clusterId()).root(2);
+        cluster.objects.put(root, new byte[1]);
+        cluster.produce(7);
+        List<String> all = cluster.objects.keys();
+
+        cluster.first.deleteRecords(0, 7);
+        cluster.awaitSweeps();
+        cluster.metadata.apply(new DeleteTopic(TOPIC_ID));
+        cluster.awaitSweeps();
+        assertThat(cluster.objects.keys()).isEqualTo(all);
+        assertThat(Objects.requireNonNull(cluster.first.status().lastFailure()).message())
+                .contains("remote.storage.discard.history=");
+
+        cluster.objects.delete(List.of(root));
+        cluster.awaitSweeps();
+        assertThat(cluster.objects.keys()).isEmpty();
+    }
+
+    @Test
+    void lossOfAReplacedManifestDoesNotStopLaterSweeps() throws IOException {
+        TestCluster cluster = new TestCluster(Map.of());
+        cluster.produce(4);
+        String replaced = cluster.pointer().manifest();
+        cluster.produce(6);
+        cluster.objects.delete(List.of(replaced));
+        cluster.first.deleteRecords(0, 3);
+        cluster.awaitSweeps();
+        assertThat(cluster.unusedObjects()).as("without restore points").isNotEmpty();
+
+        cluster.keepRestorePointsFromNow();
+        long number = cluster.metadata.image().version();
+        cluster.metadata.apply(new MetadataCommand.KeepRestorePoints(number, List.of(new KeptPoint(number, 0, true))));
+        cluster.awaitSweeps();
+
+        assertThat(cluster.unusedObjects()).isEmpty();
+        cluster.assertRecords(cluster.pointer(), 3, 9);
     }
 
     @Test

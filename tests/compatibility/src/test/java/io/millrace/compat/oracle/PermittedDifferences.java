@@ -92,6 +92,8 @@ final class PermittedDifferences {
             "remote.storage.cache.bytes",
             "remote.storage.delete.delay.ms",
             "remote.storage.restore.point.interval.ms",
+            "remote.storage.restore.point.retention.ms",
+            "remote.storage.discard.history",
             "remote.storage.s3.endpoint",
             "remote.storage.s3.path.style",
             "remote.storage.s3.region",

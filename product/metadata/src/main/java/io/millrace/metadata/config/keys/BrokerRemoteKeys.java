@@ -6,6 +6,7 @@ import static org.apache.kafka.common.config.ConfigDef.Type.INT;
 import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
+import java.net.URL;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +22,8 @@ public final class BrokerRemoteKeys {
     public static final String COPIER_THREADS = "remote.log.manager.copier.thread.pool.size";
     public static final String DELETE_DELAY_MS = "remote.storage.delete.delay.ms";
     public static final String RESTORE_POINT_INTERVAL_MS = "remote.storage.restore.point.interval.ms";
+    public static final String RESTORE_POINT_RETENTION_MS = "remote.storage.restore.point.retention.ms";
+    public static final String DISCARD_HISTORY = "remote.storage.discard.history";
     public static final String FETCH_BYTES_PER_SECOND = "remote.log.manager.fetch.max.bytes.per.second";
     public static final String READER_THREADS = "remote.log.reader.threads";
     public static final String FETCH_MAX_WAIT_MS = "remote.fetch.max.wait.ms";
@@ -76,6 +79,14 @@ public final class BrokerRemoteKeys {
                 broker(RESTORE_POINT_INTERVAL_MS, LONG, "300000", ValidValues.atLeast(0))
                         .doc("Time in milliseconds between two restore points in tiered storage; 0 turns them off."
                                 + " Lower it to lose fewer records if all brokers are lost.")
+                        .clusterWide(),
+                broker(RESTORE_POINT_RETENTION_MS, LONG, "86400000", ValidValues.atLeast(0))
+                        .doc("Time in milliseconds for which older restore points are kept, thinned out to about 30;"
+                                + " 0 keeps the last three. Lower it to free the space of expired records sooner.")
+                        .clusterWide(),
+                broker(DISCARD_HISTORY, STRING, null, ValidValues.any())
+                        .doc("Id of an unknown history in tiered storage that the cluster may delete. Set it to the id"
+                                + " that 'millrace doctor' names, once you no longer need those restore points.")
                         .clusterWide());
     }
 

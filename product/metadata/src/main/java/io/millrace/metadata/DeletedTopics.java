@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -7,6 +8,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
+import org.pcollections.OrderedPSet;
 import org.pcollections.PMap;
 import org.pcollections.PSet;
 import org.pcollections.PSortedSet;
@@ -22,6 +24,8 @@ import org.pcollections.TreePSet;
  * @param idsByName index: the current ids for the name of each deletion
  * @param oldestFirst index: the values of {@code kept}
  * @param heapBytes estimate for all of {@code kept}
+ * @param discarded ids of the last topics that were deleted for good, the oldest first. They prove the deletion to a broker that
+ *     has missed it. Empty below {@link FeatureLevel#DISK_FAULTS}
  */
 public record DeletedTopics(
         PMap<Uuid, Kept> kept,
@@ -29,7 +33,10 @@ public record DeletedTopics(
         PMap<Uuid, Uuid> currentIds,
         PMap<String, PSet<Uuid>> idsByName,
         PSortedSet<Kept> oldestFirst,
-        long heapBytes) {
+        long heapBytes,
+        PSet<Uuid> discarded) {
+    /** Part of the meaning of a command, and must not change. */
+    public static final int DISCARDED_MAX = 10_000;
 
     /** Estimates of the heap. They are part of the meaning of a command, and must not change. */
     private static final int TOPIC_BYTES = 1_500;
@@ -44,7 +51,8 @@ public record DeletedTopics(
             HashTreePMap.empty(),
             HashTreePMap.empty(),
             TreePSet.empty(Kept.OLDEST_FIRST),
-            0);
+            0,
+            OrderedPSet.empty());
 
     /**
      * A topic that can be restored.
@@ -132,6 +140,15 @@ public record DeletedTopics(
         return changed(id, kept, deletions.plus(id, List.copyOf(changed)), ids, byName);
     }
 
+    /** Records that topics are deleted for good, and forgets the oldest such ids above the limit. */
+    public DeletedTopics withDiscarded(Collection<Uuid> ids) {
+        PSet<Uuid> all = discarded.plusAll(ids);
+        while (all.size() > DISCARDED_MAX) {
+            all = all.minus(all.iterator().next());
+        }
+        return new DeletedTopics(kept, deletions, currentIds, idsByName, oldestFirst, heapBytes, all);
+    }
+
     /** Forgets a topic with all its deletions. */
     public DeletedTopics without(Uuid id) {
         PMap<Uuid, Uuid> ids = currentIds;
@@ -163,7 +180,7 @@ public record DeletedTopics(
             order = order.plus(after);
             bytes += heapBytesOf(after, newDeletions.getOrDefault(id, List.of()));
         }
-        return new DeletedTopics(newKept, newDeletions, ids, byName, order, bytes);
+        return new DeletedTopics(newKept, newDeletions, ids, byName, order, bytes, discarded);
     }
 
     private static long heapBytesOf(Kept topic, List<Deletion> itsDeletions) {

@@ -158,6 +158,21 @@ public sealed interface MetadataCommand {
     record DeleteTopic(Uuid id) implements MetadataCommand {}
 
     /**
+     * Creates a topic for logs that brokers have and the metadata does not know, or adds such partitions to the topic with this id.
+     * Only the first replica of each partition is in sync.
+     *
+     * @param topic its assignment has only the new partitions. Name and configuration count only for a new topic
+     * @param firstNew as in {@link CreatePartitions}
+     * @param leaderEpoch above all epochs in the logs, and at least {@link #MIN_LEADER_EPOCH}
+     * @param nextProducerId above the ids of all producers of the logs
+     */
+    record AdoptTopic(CreateTopic topic, int firstNew, int leaderEpoch, long nextProducerId)
+            implements MetadataCommand {
+        /** Tells brokers that a new partition is an adopted one. */
+        public static final int MIN_LEADER_EPOCH = 1_000_000;
+    }
+
+    /**
      * @param firstNew expected index of the first new partition: the command is refused if the topic has changed in the meantime
      * @param assignment broker ids for each new partition, preferred leader first
      * @param pins as in {@link AlterReassignments}

@@ -3,6 +3,7 @@ package io.millrace.replication;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Deletion;
 import io.millrace.protocol.KeptTopicName;
+import io.millrace.protocol.UnknownTopicName;
 import io.millrace.storage.LogStore;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -78,6 +79,7 @@ final class DeletedTopicLogs {
     private Collection<TopicIdPartition> found(ClusterImage image) {
         Map<TopicIdPartition, TopicIdPartition> newest = new LinkedHashMap<>();
         List<TopicIdPartition> stored = logs.stored().stream()
+                .filter(log -> !UnknownTopicName.matches(log.topic()))
                 .filter(log -> image.deleted().currentIds().containsKey(log.topicId())
                         || image.deleted().deletions().containsKey(log.topicId()))
                 .sorted(Comparator.comparingInt(log -> age(log, image)))
@@ -100,7 +102,7 @@ final class DeletedTopicLogs {
         return log.topicId().equals(current) ? -1 : ids.indexOf(log.topicId());
     }
 
-    private TopicIdPartition rename(TopicIdPartition from, TopicIdPartition to) {
+    TopicIdPartition rename(TopicIdPartition from, TopicIdPartition to) {
         if (!from.equals(to)) {
             var _ = logs.kept().rename(from, to).whenComplete((_, failure) -> {
                 if (failure != null) {

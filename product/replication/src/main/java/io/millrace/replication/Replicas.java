@@ -6,6 +6,7 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.KeptTopicName;
+import io.millrace.protocol.UnknownTopicName;
 import io.millrace.remote.read.TieredReads;
 import io.millrace.replication.partition.LeaderAndEpoch;
 import io.millrace.replication.partition.Partition;
@@ -41,6 +42,7 @@ public final class Replicas implements MetadataLog.ImageListener {
     private final LogStore logs;
     private final TopicSettingsSource settingsSource;
     private final DeletedTopicLogs deletedTopicLogs;
+    private final UnknownLogs unknownLogs;
     private final Map<String, TopicReplicas> byName = new ConcurrentHashMap<>();
     private final Map<Uuid, TopicReplicas> byId = new ConcurrentHashMap<>();
     private volatile ClusterImage latest = ClusterImage.EMPTY;
@@ -52,6 +54,11 @@ public final class Replicas implements MetadataLog.ImageListener {
         this.logs = logs;
         this.settingsSource = settingsSource;
         this.deletedTopicLogs = new DeletedTopicLogs(brokerId, logs);
+        this.unknownLogs = new UnknownLogs(logs, deletedTopicLogs);
+    }
+
+    public UnknownLogs unknownLogs() {
+        return unknownLogs;
     }
 
     public int brokerId() {
@@ -105,6 +112,7 @@ public final class Replicas implements MetadataLog.ImageListener {
             }
         }
         deletedTopicLogs.changed(before, after, stopped);
+        unknownLogs.changed(before, after);
         for (String name : topicsToUpdate(after, delta)) {
             TopicImage topic = after.topics().get(name);
             if (topic != null) {
@@ -253,9 +261,10 @@ public final class Replicas implements MetadataLog.ImageListener {
         return CompletableFuture.allOf(strays.stream().map(logs::delete).toArray(CompletableFuture[]::new));
     }
 
-    /** Partitions that have files on this broker but are not assigned to it, and are not kept for a deleted topic. */
+    /** Partitions that have files on this broker, although the image proves that they were deleted or moved to other brokers. */
     public Set<TopicIdPartition> strays(ClusterImage image) {
         return logs.stored().stream()
+                .filter(log -> !UnknownTopicName.matches(log.topic()) && !UnknownLogs.isUnknown(log, image))
                 .filter(partition -> deletedTopicLogs.place(partition, image).isEmpty()
                         && deletedTopicLogs.place(partition, latest).isEmpty())
                 .collect(Collectors.toSet());

@@ -3,6 +3,7 @@ package io.millrace.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DeletedTopics;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
@@ -119,12 +120,17 @@ class ReplicasTest {
     }
 
     @Test
-    void deletesStrayLogsAtStartup() {
+    void deletesStrayLogsAtStartupOnlyWithProof() {
         TopicIdPartition stray = new TopicIdPartition(B, 3, "b");
         store.stored.add(stray);
         store.stored.add(new TopicIdPartition(A, 0, "a"));
 
-        assertThat(replicas.deleteStrays(image("a", A, LOCAL))).isDone();
+        ClusterImage withoutProof = image("a", A, LOCAL);
+        assertThat(replicas.deleteStrays(withoutProof)).isDone();
+        assertThat(store.deleted).isEmpty();
+
+        assertThat(replicas.deleteStrays(withoutProof.withDeleted(DeletedTopics.EMPTY.withDiscarded(List.of(B)))))
+                .isDone();
         assertThat(store.deleted).containsExactly(stray);
     }
 

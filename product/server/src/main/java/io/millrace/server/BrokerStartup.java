@@ -36,6 +36,8 @@ import io.millrace.monitoring.api.MaintenanceHandler;
 import io.millrace.monitoring.metrics.BrokerMetrics;
 import io.millrace.monitoring.telemetry.PushedMetrics;
 import io.millrace.monitoring.tiering.TieringSources;
+import io.millrace.monitoring.unknown.UnknownTopicHandler;
+import io.millrace.monitoring.unknown.UnknownTopics;
 import io.millrace.network.NetworkConfig;
 import io.millrace.network.NetworkServer;
 import io.millrace.network.peer.BrokerConnections;
@@ -430,6 +432,14 @@ final class BrokerStartup {
                 metadata.log(),
                 settings.deleteTopics(),
                 activity.local().history()::addForTopic);
+        var unknown = new UnknownTopics(
+                metadata.log(),
+                storage.logDirs().replicas(),
+                activity,
+                settings.topicDefaults(),
+                settings.deleteTopics());
+        unknown.adoptInternalTopics();
+        guarded = UnknownTopicHandler.before(guarded, unknown);
         if (remote.isPresent()) {
             guarded = remote.get().withRestorePoints(guarded, services, shares, brokers.requests(), schemas, opened);
         }

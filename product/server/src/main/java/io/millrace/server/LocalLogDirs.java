@@ -2,9 +2,11 @@ package io.millrace.server;
 
 import io.millrace.broker.cluster.LogDirStatus;
 import io.millrace.broker.cluster.MissingLogDirs;
+import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.broker.load.ReplicaLoadMeter;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Deletion;
+import io.millrace.metadata.MetadataCommand.RestoreTopic;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.load.LoadReport;
 import io.millrace.metadata.local.LogDirIds;
@@ -125,35 +127,56 @@ final class LocalLogDirs implements LogDirStatus {
 
     /** Handles missing and returned directories, between the registration of this broker and its first request. */
     void reconcile(boolean isMember) throws IOException {
-        setAsideUnknownLogs();
+        if (!isMember && RejoinedFile.exists(config.metadataDirectory())) {
+            repeatLostUndeletions();
+        }
+        replicas.unknownLogs().setAside(metadata.image());
+        setAsideStrays();
         recordDirectories(isMember);
     }
 
+    /** Recovered metadata can list a topic as deleted that was restored later. Its logs show that, and must not expire. */
+    private void repeatLostUndeletions() throws IOException {
+        for (TopicIdPartition log : logs.stored()) {
+            ClusterImage image = metadata.image();
+            if (image.deleted()
+                    .topic(log.topicId())
+                    .filter(kept -> kept.name().equals(log.topic()))
+                    .isPresent()) {
+                String name = image.topic(log.topic()).isEmpty() ? log.topic() : "undeleted-" + log.topicId();
+                LOG.warn(
+                        "The recovered metadata lists topic {} as deleted, but it was in use. Restoring it as {}",
+                        log.topic(),
+                        name);
+                StartupWait.apply(metadata, new RestoreTopic(log.topicId(), name, Uuid.randomUuid()));
+            }
+        }
+    }
+
     /**
-     * Moves logs of unknown topics out of the way, if this broker had been removed from the cluster or one of its
-     * directories was missing. These logs may be the last ones of their topics: the cluster may have lost its metadata
-     * since, or the directory may belong to another cluster. Usually logs of unknown topics are deleted.
+     * Keeps logs that the metadata assigns to other brokers or has deleted, if this broker had been removed from the cluster or one of its
+     * directories was missing. The cluster may have lost later decisions meanwhile, so these logs may be the last of their partitions.
      */
-    private void setAsideUnknownLogs() throws IOException {
+    private void setAsideStrays() throws IOException {
         if (!RejoinedFile.exists(config.metadataDirectory()) && ids.returning().isEmpty()) {
             return;
         }
-        Set<TopicIdPartition> unknown = replicas.strays(metadata.image());
+        Set<TopicIdPartition> strays = replicas.strays(metadata.image());
         try {
-            CompletableFuture.allOf(unknown.stream().map(logs::putAside).toArray(CompletableFuture[]::new))
+            CompletableFuture.allOf(strays.stream().map(logs::putAside).toArray(CompletableFuture[]::new))
                     .get(SET_ASIDE_MINUTES_MAX, TimeUnit.MINUTES);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("Cannot move the logs of unknown topics to 'returned'", e);
+            throw new IOException("Cannot move unused logs to 'returned'", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("Interrupted during startup", e);
         }
-        if (!unknown.isEmpty()) {
+        if (!strays.isEmpty()) {
             LOG.warn(
-                    "This broker or one of its data directories has returned with logs of topics that the cluster does"
-                            + " not know: {}. They have been moved to the directory 'returned' of their data directories."
+                    "This broker or one of its data directories has returned with logs that the cluster does"
+                            + " not assign to it: {}. They have been moved to the directory 'returned' of their data directories."
                             + " Delete them there when they are no longer needed",
-                    unknown);
+                    strays);
         }
         if (failed.isEmpty()) {
             RejoinedFile.delete(config.metadataDirectory());

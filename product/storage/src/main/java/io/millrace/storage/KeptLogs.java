@@ -22,6 +22,9 @@ public interface KeptLogs {
     /** Returns the sizes of all kept logs by topic id. Reads the disks. */
     Map<Uuid, Long> topicSizes();
 
+    /** Returns the sizes of the logs that have an {@link io.millrace.protocol.UnknownTopicName}. Reads the disks. */
+    Map<TopicIdPartition, Long> unknownSizes();
+
     /** Returns the log directories that will soon reject appends, with the bytes that they should free. Leaves out those that are still deleting files. */
     Map<Path, Long> neededBytes();
 }

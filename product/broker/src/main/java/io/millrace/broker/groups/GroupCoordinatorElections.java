@@ -3,6 +3,7 @@ package io.millrace.broker.groups;
 import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.MetadataCommand.AdoptTopic;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
@@ -39,6 +40,7 @@ public final class GroupCoordinatorElections implements MetadataLog.ImageListene
         }
         List<String> deleted = deletedTopics(before, after, delta);
         if (!deleted.isEmpty()
+                || changed.stream().anyMatch(name -> isAdopted(name, before, after))
                 || !before.deleted().kept().equals(after.deleted().kept())) {
             groups.onTopicsDeleted(deleted);
         }
@@ -66,5 +68,12 @@ public final class GroupCoordinatorElections implements MetadataLog.ImageListene
             }
         }
         return deleted;
+    }
+
+    private static boolean isAdopted(String name, ClusterImage before, ClusterImage after) {
+        return after.topic(name)
+                .filter(topic -> !before.topicNames().containsKey(topic.id())
+                        && topic.partitions().getFirst().leaderEpoch() >= AdoptTopic.MIN_LEADER_EPOCH)
+                .isPresent();
     }
 }

@@ -117,6 +117,9 @@ final class MetadataSizes {
                                     ? ofRemote(topic.assignment().size())
                                     : 0);
         }
+        if (command instanceof MetadataCommand.AdoptTopic adopt) {
+            return growth(image, adopt.topic());
+        }
         if (command instanceof MetadataCommand.RestoreTopic restore) {
             return image.deleted()
                     .topic(restore.id())

@@ -56,6 +56,11 @@ class DeletedTopicSweeperTest {
         }
 
         @Override
+        public Map<TopicIdPartition, Long> unknownSizes() {
+            return Map.of();
+        }
+
+        @Override
         public Map<Path, Long> neededBytes() {
             return needed;
         }

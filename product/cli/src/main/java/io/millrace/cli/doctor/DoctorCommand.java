@@ -111,6 +111,7 @@ public final class DoctorCommand extends ResultCommand {
             }
             new ReplicaChecks(diagnosis, admin, cluster, selected).run(unusable);
             diagnosis.check("repair", () -> RepairChecks.run(diagnosis, admin, selected));
+            diagnosis.check("unknown logs", () -> UnknownLogChecks.run(diagnosis, admin, selected));
             var brokers = new BrokerChecks(diagnosis, admin, selected);
             brokers.run();
             diagnosis.check("memory", () -> MemoryChecks.run(diagnosis, admin, selected));

@@ -3,6 +3,7 @@ package io.millrace.cli.topic;
 import io.millrace.cli.command.CommandGroup;
 import io.millrace.cli.report.TopicDeletedCommand;
 import io.millrace.cli.report.TopicTopCommand;
+import io.millrace.cli.report.TopicUnknownCommand;
 import io.millrace.cli.report.TopicWritersCommand;
 import picocli.CommandLine.Command;
 
@@ -21,6 +22,9 @@ import picocli.CommandLine.Command;
             TopicDeleteCommand.class,
             TopicDeletedCommand.class,
             TopicUndeleteCommand.class,
+            TopicUnknownCommand.class,
+            TopicAdoptCommand.class,
+            TopicDiscardCommand.class,
             TopicPurgeCommand.class,
             TopicGiveUpCommand.class
         },

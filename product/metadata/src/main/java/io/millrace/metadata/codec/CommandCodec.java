@@ -21,13 +21,11 @@ import static io.millrace.metadata.codec.CommandFormatV1.DELETE_SCRAM_CREDENTIAL
 import static io.millrace.metadata.codec.CommandFormatV1.DELETE_TOPIC;
 import static io.millrace.metadata.codec.CommandFormatV1.ELECT_LEADERS;
 import static io.millrace.metadata.codec.CommandFormatV1.EXPIRE_DELETED_TOPICS;
-import static io.millrace.metadata.codec.CommandFormatV1.FIRST_TAG;
 import static io.millrace.metadata.codec.CommandFormatV1.FORGET_REMOTE_FOLDER;
 import static io.millrace.metadata.codec.CommandFormatV1.FREE_DELETED_REPLICAS;
 import static io.millrace.metadata.codec.CommandFormatV1.INHERIT_REMOTE_LOGS;
 import static io.millrace.metadata.codec.CommandFormatV1.KEEP_DELETED_TOPIC;
 import static io.millrace.metadata.codec.CommandFormatV1.KEEP_RESTORE_POINTS;
-import static io.millrace.metadata.codec.CommandFormatV1.LAST_TAG;
 import static io.millrace.metadata.codec.CommandFormatV1.MARK_DIRECTORIES_OFFLINE;
 import static io.millrace.metadata.codec.CommandFormatV1.MIN_CONFIG_CHANGE_BYTES;
 import static io.millrace.metadata.codec.CommandFormatV1.MIN_LIST_BYTES;
@@ -49,6 +47,7 @@ import static io.millrace.metadata.codec.CommandFormatV1.VERSION;
 
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
+import io.millrace.metadata.MetadataCommand.AdoptTopic;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
 import io.millrace.metadata.MetadataCommand.AlterClientQuotas;
 import io.millrace.metadata.MetadataCommand.AlterPartitions;
@@ -122,6 +121,7 @@ public final class CommandCodec {
                         .uuid(change.directory())
                         .bool(change.mayVote());
             case CreateTopic create -> write(header(out, CREATE_TOPIC), create);
+            case AdoptTopic adopt -> write(header(out, CommandFormatV1.ADOPT_TOPIC), adopt);
             case DeleteTopic delete -> header(out, DELETE_TOPIC).uuid(delete.id());
             case CreatePartitions create ->
                 header(out, CREATE_PARTITIONS, create.pins())
@@ -170,7 +170,7 @@ public final class CommandCodec {
         MetadataReader in = new MetadataReader(bytes);
         int tag = in.int8();
         int version = in.int8();
-        if (tag < FIRST_TAG || tag > LAST_TAG || version < VERSION || version > latestVersion(tag)) {
+        if (version < VERSION || version > latestVersion(tag)) {
             throw MetadataFormatException.newer("Version " + version + " of metadata command " + tag);
         }
         MetadataCommand command = tag == REGISTER_BROKER && version == VERSION
@@ -191,6 +191,7 @@ public final class CommandCodec {
             case CREATE_CLUSTER -> createCluster(in);
             case REGISTER_BROKER -> ClusterCommandFields.registerBroker(in);
             case CREATE_TOPIC -> createTopic(in);
+            case CommandFormatV1.ADOPT_TOPIC -> new AdoptTopic(createTopic(in), in.int32(), in.int32(), in.int64());
             case DELETE_TOPIC -> new DeleteTopic(in.uuid());
             case CREATE_PARTITIONS -> createPartitions(in, version == CommandFormatV2.VERSION);
             case CHANGE_CONFIGS -> new ChangeConfigs(in.list(MIN_CONFIG_CHANGE_BYTES, () -> configChange(in)));
@@ -229,7 +230,7 @@ public final class CommandCodec {
             case BEGIN_RESTORE_POINT -> new BeginRestorePoint();
             case KEEP_RESTORE_POINTS -> new KeepRestorePoints(in.int64(), RestorePointFields.kept(in));
             case RECORD_ORIGIN -> new RecordOrigin(RestorePointFields.origin(in));
-            default -> throw new AssertionError("unhandled tag " + tag);
+            default -> throw MetadataFormatException.newer("Version " + version + " of metadata command " + tag);
         };
     }
 
@@ -248,6 +249,11 @@ public final class CommandCodec {
                 .strings(create.configs());
     }
 
+    private static void write(MetadataWriter out, AdoptTopic adopt) {
+        write(out, adopt.topic());
+        out.int32(adopt.firstNew()).int32(adopt.leaderEpoch()).int64(adopt.nextProducerId());
+    }
+
     private static void write(MetadataWriter out, ConfigChange change) {
         ResourceFields.write(out, change.resource()).strings(change.set()).list(change.remove(), out::string);
     }
@@ -257,7 +263,7 @@ public final class CommandCodec {
         return new CreateCluster(clusterId, in.int32());
     }
 
-    private static MetadataCommand createTopic(MetadataReader in) {
+    private static CreateTopic createTopic(MetadataReader in) {
         String name = in.string();
         Uuid id = in.uuid();
         List<List<Integer>> assignment = in.list(MIN_LIST_BYTES, in::ints);

@@ -53,6 +53,7 @@ import io.millrace.metadata.FeatureLevelRange;
  * BeginRestorePoint      = no fields
  * KeepRestorePoints      = begun int64, [keptPoint] (see {@link ImageFormatV6})
  * RecordOrigin           = origin (see {@link ImageFormatV6})
+ * AdoptTopic             = the fields of CreateTopic, firstNew int32, leaderEpoch int32, nextProducerId int64
  *
  * broker                 = id int32, incarnation uuid, epoch int64, [endpoint], rack string, fenced int8
  * change                 = topicId uuid, partition int32, leaderEpoch int32, partitionEpoch int32,
@@ -107,9 +108,7 @@ final class CommandFormatV1 {
     static final int BEGIN_RESTORE_POINT = 39;
     static final int KEEP_RESTORE_POINTS = 40;
     static final int RECORD_ORIGIN = 41;
-
-    static final int FIRST_TAG = CREATE_CLUSTER;
-    static final int LAST_TAG = RECORD_ORIGIN;
+    static final int ADOPT_TOPIC = 65;
 
     /** Feature levels that are supported by brokers which write version 1 of a registration. */
     static final FeatureLevelRange FEATURE_LEVELS = new FeatureLevelRange(0, 1);

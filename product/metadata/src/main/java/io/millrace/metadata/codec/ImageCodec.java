@@ -22,7 +22,7 @@ import org.pcollections.PMap;
 import org.pcollections.TreePVector;
 
 /**
- * Encodes and decodes cluster images. Writes the oldest of {@link ImageFormatV2} to {@link ImageFormatV6}
+ * Encodes and decodes cluster images. Writes the oldest of {@link ImageFormatV2} to {@link ImageFormatV7}
  * that can hold the image. Also reads {@link ImageFormatV1}. Thread-safe.
  */
 public final class ImageCodec {
@@ -61,11 +61,17 @@ public final class ImageCodec {
         if (format >= ImageFormatV6.VERSION) {
             RemoteFields.write(out, image.remote());
         }
+        if (format >= ImageFormatV7.VERSION) {
+            out.list(image.deleted().discarded(), out::uuid);
+        }
         return out.toBytes();
     }
 
     /** The oldest format that can hold the image. */
     private static int format(ClusterImage image) {
+        if (!image.deleted().discarded().isEmpty()) {
+            return ImageFormatV7.VERSION;
+        }
         if (!image.remote().equals(RemoteImage.EMPTY)) {
             return ImageFormatV6.VERSION;
         }
@@ -84,7 +90,7 @@ public final class ImageCodec {
     public static ClusterImage decode(ByteBuffer bytes) {
         MetadataReader in = new MetadataReader(bytes);
         int format = in.int8();
-        if (format < ImageFormatV1.VERSION || format > ImageFormatV6.VERSION) {
+        if (format < ImageFormatV1.VERSION || format > ImageFormatV7.VERSION) {
             throw MetadataFormatException.newer("Format " + format + " of metadata images");
         }
         boolean isV1 = format == ImageFormatV1.VERSION;
@@ -113,6 +119,9 @@ public final class ImageCodec {
         }
         if (format >= ImageFormatV6.VERSION) {
             image = image.withRemote(RemoteFields.image(in));
+        }
+        if (format >= ImageFormatV7.VERSION) {
+            image = image.withDeleted(image.deleted().withDiscarded(in.list(CommandFormatV1.UUID_BYTES, in::uuid)));
         }
         in.requireEnd();
         return image;

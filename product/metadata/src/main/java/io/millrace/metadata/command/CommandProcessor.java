@@ -34,6 +34,7 @@ public final class CommandProcessor {
                 case MetadataCommand.ChangeVoterEligibility change ->
                     MembershipCommands.changeVoterEligibility(image, change);
                 case MetadataCommand.CreateTopic create -> TopicCommands.create(image, create);
+                case MetadataCommand.AdoptTopic adopt -> TopicCommands.adopt(image, adopt);
                 case MetadataCommand.DeleteTopic delete -> TopicCommands.delete(image, delete);
                 case MetadataCommand.CreatePartitions create -> TopicCommands.createPartitions(image, create);
                 case MetadataCommand.ChangeConfigs change -> ConfigCommands.change(image, change);

@@ -5,6 +5,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.DeletedTopics;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionImage;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -238,11 +240,31 @@ final class ImageBuilder {
     }
 
     Applied done(CommandResult result) {
+        recordDiscardedTopics();
         followTopicsWithRemoteLogs();
         return new Applied(
                 image(),
                 result,
                 new ImageDelta(changedTopics, changedPartitions, changedConfigs, changedBrokers, changedRemoteLogs));
+    }
+
+    private void recordDiscardedTopics() {
+        if (featureLevel < FeatureLevel.DISK_FAULTS) {
+            return;
+        }
+        Stream<Uuid> changed = changedTopics.stream()
+                .flatMap(name -> before.topic(name).stream())
+                .map(TopicImage::id);
+        Map<Uuid, Uuid> earlier = before.deleted().currentIds();
+        List<Uuid> gone = Stream.concat(
+                        changed, earlier.equals(deleted.currentIds()) ? Stream.empty() : earlier.keySet().stream())
+                .filter(id ->
+                        !topicNames.containsKey(id) && !deleted.currentIds().containsKey(id))
+                .sorted()
+                .toList();
+        if (!gone.isEmpty()) {
+            deleted = deleted.withDiscarded(gone);
+        }
     }
 
     private void followTopicsWithRemoteLogs() {

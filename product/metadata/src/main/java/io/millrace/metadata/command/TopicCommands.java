@@ -1,6 +1,8 @@
 package io.millrace.metadata.command;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand.AdoptTopic;
 import io.millrace.metadata.MetadataCommand.CreatePartitions;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
@@ -34,6 +36,40 @@ final class TopicCommands {
         return ImageBuilder.of(image)
                 .topic(new TopicImage(name, command.id(), partitions))
                 .configs(new ConfigResource(ConfigResource.Type.TOPIC, name), HashTreePMap.from(command.configs()))
+                .done();
+    }
+
+    static Applied adopt(ClusterImage image, AdoptTopic command) {
+        FeatureLevel.require(image, FeatureLevel.DISK_FAULTS);
+        CreateTopic adopted = command.topic();
+        ImageBuilder next = ImageBuilder.of(image);
+        TopicImage topic = image.topic(adopted.id())
+                .orElseGet(() -> new TopicImage(adopted.name(), adopted.id(), TreePVector.empty()));
+        PVector<PartitionImage> partitions = topic.partitions();
+        if (adopted.assignment().isEmpty() || command.firstNew() != partitions.size()) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_PARTITIONS,
+                    "Topic '" + topic.name() + "' has " + partitions.size() + " partitions already");
+        }
+        if (partitions.isEmpty()) {
+            requireFreeName(image, topic.name());
+            requireUnusedId(image, topic.id());
+            next.configs(
+                    new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), HashTreePMap.from(adopted.configs()));
+        }
+        for (List<Integer> replicas : adopted.assignment()) {
+            ReplicaAssignments.requireValid(image, replicas);
+            int leader = replicas.getFirst();
+            if (!BrokerCommands.isActive(image, leader)) {
+                throw new RefusedCommandException(
+                        Errors.BROKER_NOT_AVAILABLE,
+                        "Broker " + leader + " has records of the topic. Start it, and try again");
+            }
+            partitions = partitions.plus(new PartitionImage(
+                    replicas, List.of(leader), leader, command.leaderEpoch(), command.leaderEpoch()));
+        }
+        return next.topic(new TopicImage(topic.name(), topic.id(), partitions))
+                .nextProducerId(Math.max(image.nextProducerId(), command.nextProducerId()))
                 .done();
     }
 

@@ -77,7 +77,8 @@ class DeletedTopicCommandsTest {
         assertThat(cluster.image().topicNames()).containsEntry(NEW_ID, "old").doesNotContainKey(TOPIC);
         assertThat(cluster.image().deleted().currentId(TOPIC)).isEqualTo(NEW_ID);
         cluster.apply(new DeleteTopic(NEW_ID));
-        assertThat(cluster.image().deleted()).isEqualTo(DeletedTopics.EMPTY);
+        assertThat(cluster.image().deleted())
+                .isEqualTo(DeletedTopics.EMPTY.withDiscarded(List.of(new Uuid(2, 2), new Uuid(9, 9))));
     }
 
     @Test
@@ -163,7 +164,7 @@ class DeletedTopicCommandsTest {
         assertThat(cluster.image().deleted().kept()).hasSize(1);
 
         cluster.apply(new ExpireDeletedTopics(1_000));
-        assertThat(cluster.image().deleted()).isEqualTo(DeletedTopics.EMPTY);
+        assertThat(cluster.image().deleted()).isEqualTo(DeletedTopics.EMPTY.withDiscarded(List.of(new Uuid(2, 2))));
     }
 
     private void createAndDelete(String name, int number, long maxHeapBytes) {

@@ -28,7 +28,7 @@ final class ActivityAccess {
                             access.principal() + " needs the operation DESCRIBE on the group.");
                 }
             }
-            case CLIENTS, BALANCE, DISKS, BROKERS, TRAFFIC, REPAIR, MEMORY, STORE ->
+            case UNKNOWN, CLIENTS, BALANCE, DISKS, BROKERS, TRAFFIC, REPAIR, MEMORY, STORE ->
                 access.requireOnCluster(AclOperation.DESCRIBE);
             case DAMAGE -> {
                 // As in Kafka, the permission to describe the cluster reveals the state of all replicas.

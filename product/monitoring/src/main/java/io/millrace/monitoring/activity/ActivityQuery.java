@@ -22,6 +22,8 @@ public record ActivityQuery(boolean local, Subject subject, String argument) {
     public enum Subject {
         TOPICS,
         DELETED,
+        /** Logs that the metadata does not know. The argument is a topic id. */
+        UNKNOWN,
         WRITERS,
         CLIENTS,
         DISKS,

@@ -206,6 +206,7 @@ public final class BrokerActivity implements AutoCloseable {
                                 deletedTopicRetentionMs(),
                                 System.currentTimeMillis())
                         .filter(row -> selected.test(row.topic()));
+            case UNKNOWN -> UnknownLogRow.of(image(), logs, replicas, query.argument()).stream();
             case WRITERS -> writers().filter(row -> selected.test(row.topic()));
             case CLIENTS -> clients();
             case DISKS -> logs.directories().stream().map(this::disk);

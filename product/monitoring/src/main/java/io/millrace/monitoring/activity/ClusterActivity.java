@@ -91,6 +91,11 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
         return collect(access, Subject.DISKS, "", DiskRow.class, List::stream);
     }
 
+    /** Returns the logs that the metadata does not know. */
+    public ActivityReport<UnknownLogRow> unknownLogs(ClientAccess access, String topicId) {
+        return collect(access, Subject.UNKNOWN, topicId, UnknownLogRow.class, List::stream);
+    }
+
     /** Returns the changes from a time on, the newest first. */
     public ActivityReport<ChangeRow> changes(ClientAccess access, long sinceMs) {
         Comparator<ChangeRow> order = Comparator.comparingLong(ChangeRow::timeMs);
@@ -119,6 +124,7 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
                         DeletedTopicRow.class,
                         rows -> sum(rows, DeletedTopicRow::topicId, DeletedTopicRow::plus)
                                 .sorted(DeletedTopicRow.NEWEST_FIRST));
+            case UNKNOWN -> unknownLogs(access, query.argument());
             case WRITERS -> writers(access, query.argument());
             case CLIENTS -> clients(access);
             case DISKS -> disks(access);

@@ -164,6 +164,8 @@ public final class BrokerMetrics {
                 offline += replicas.isOffline(topic.name(), index) ? 1 : 0;
             }
         }
+        metrics.gauge("millrace_unknown_logs", "Logs that this broker keeps, and the cluster metadata does not know.")
+                .sample(replicas.unknownLogs().count());
         metrics.gauge("millrace_topics", "Topics of the cluster.")
                 .sample(image.topics().size());
         metrics.gauge("millrace_partitions", "Partitions with a replica on this broker.")

@@ -1,6 +1,7 @@
 package io.millrace.storage.damage;
 
 import io.millrace.protocol.KeptTopicName;
+import io.millrace.protocol.UnknownTopicName;
 import io.millrace.storage.CheckProgress;
 import java.util.Comparator;
 import java.util.List;
@@ -33,7 +34,7 @@ final class CheckPass {
         this.context = context;
         this.logs = context.directories().all().stream()
                 .flatMap(directory -> directory.volume().assigned().values().stream())
-                .filter(log -> !KeptTopicName.matches(log.topic()))
+                .filter(log -> !KeptTopicName.matches(log.topic()) && !UnknownTopicName.matches(log.topic()))
                 .filter(included.and(log -> from == null || ORDER.compare(log, from.log()) >= 0))
                 .distinct()
                 .sorted(ORDER)

@@ -1,6 +1,7 @@
 package io.millrace.storage.directory;
 
 import io.millrace.protocol.KeptTopicName;
+import io.millrace.protocol.UnknownTopicName;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStore.LogSize;
 import io.millrace.storage.disk.Disk;
@@ -36,7 +37,7 @@ public final class LogDirDescription {
             Map<TopicIdPartition, LogSize> futureLogs) {
         Map<TopicIdPartition, LogSize> sizes = new HashMap<>();
         for (TopicIdPartition partition : volume.assigned().values()) {
-            if (KeptTopicName.matches(partition.topic())) {
+            if (KeptTopicName.matches(partition.topic()) || UnknownTopicName.matches(partition.topic())) {
                 continue;
             }
             RelocatableLog log = opened.apply(partition);

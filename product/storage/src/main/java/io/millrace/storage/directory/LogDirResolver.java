@@ -1,6 +1,7 @@
 package io.millrace.storage.directory;
 
 import io.millrace.protocol.KeptTopicName;
+import io.millrace.protocol.UnknownTopicName;
 import io.millrace.storage.log.LogNames;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.maintenance.MaintenanceTask;
@@ -42,7 +43,8 @@ public final class LogDirResolver {
         for (LogDirectory directory : directories) {
             for (TopicIdPartition log : directory.volume().assigned().values()) {
                 Copy copy = new Copy(log, directory);
-                TopicIdPartition key = KeptTopicName.of(log.topicId(), log.partition());
+                TopicIdPartition key =
+                        UnknownTopicName.matches(log.topic()) ? log : KeptTopicName.of(log.topicId(), log.partition());
                 Copy other = owners.putIfAbsent(key, copy);
                 if (other != null) {
                     Copy owner = isNewer(copy, other, returning) ? copy : other;

@@ -1,6 +1,7 @@
 package io.millrace.storage.store;
 
 import io.millrace.protocol.KeptTopicName;
+import io.millrace.protocol.UnknownTopicName;
 import io.millrace.storage.KeptLogs;
 import io.millrace.storage.directory.LogDirDescription;
 import io.millrace.storage.directory.LogDirectory;
@@ -51,6 +52,15 @@ record DiskKeptLogs(OpenLogDirs directories, OpenLogs logs) implements KeptLogs 
         Map<Uuid, Long> sizes = new HashMap<>();
         online().forEach(volume ->
                 sizes(volume.path()).forEach((log, bytes) -> sizes.merge(log.topicId(), bytes, Long::sum)));
+        return sizes;
+    }
+
+    @Override
+    public Map<TopicIdPartition, Long> unknownSizes() {
+        Map<TopicIdPartition, Long> sizes = new HashMap<>();
+        online().forEach(volume -> volume.assigned().values().stream()
+                .filter(log -> UnknownTopicName.matches(log.topic()))
+                .forEach(log -> sizes.put(log, size(volume, log))));
         return sizes;
     }
 

@@ -4,7 +4,7 @@ import io.millrace.metadata.ClusterImage;
 import java.util.Optional;
 
 /** Limits the number of partitions that one request can create, and that a cluster can have. */
-final class PartitionLimits {
+public final class PartitionLimits {
     /** Kafka's limit. */
     static final int PER_REQUEST = 10_000;
 
@@ -13,7 +13,7 @@ final class PartitionLimits {
     private PartitionLimits() {}
 
     /** Returns the message of a POLICY_VIOLATION, or empty if the partitions can be added. */
-    static Optional<String> check(ClusterImage image, long added) {
+    public static Optional<String> check(ClusterImage image, long added) {
         if (added > PER_REQUEST) {
             return Optional.of("Excessively large number of partitions per request. The maximum is " + PER_REQUEST
                     + ", this request creates " + added + ".");

@@ -1,0 +1,54 @@
+package io.millrace.cli.topic;
+
+import io.millrace.cli.output.Amounts;
+import io.millrace.monitoring.activity.UnknownLogRow;
+import io.millrace.monitoring.unknown.UnknownTopicHandler;
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code millrace topic discard}. */
+@Command(
+        name = "discard",
+        header = "Delete unknown logs for good.",
+        description = "Deletes only logs that 'millrace topic unknown' lists, never those of an existing partition.",
+        footer = """
+            Examples:
+              millrace topic discard orders
+              millrace topic discard orders --execute\
+            """)
+final class TopicDiscardCommand extends UnknownLogsCommand {
+    @Option(names = "--execute", description = "Delete the logs. Without it nothing changes.")
+    boolean execute;
+
+    @Override
+    void change(Admin admin, List<UnknownLogRow> logs, List<Integer> missingBrokers) {
+        String id = logs.getFirst().topicId();
+        List<Integer> brokers =
+                logs.stream().map(UnknownLogRow::broker).distinct().toList();
+        if (execute) {
+            brokers.forEach(broker -> send(admin, broker, UnknownTopicHandler.discard(id)));
+        }
+        long bytes = logs.stream().mapToLong(UnknownLogRow::sizeBytes).sum();
+        String found =
+                logs.size() + " unknown log(s) with " + Amounts.bytes((double) bytes) + " on the brokers " + brokers;
+        printResult(
+                (execute
+                                ? "Deleted " + found + '.'
+                                : "Nothing was changed. To delete " + found + " for good, add --execute.")
+                        + (missingBrokers.isEmpty()
+                                ? ""
+                                : " The brokers " + missingBrokers + " did not answer, and keep theirs."),
+                "topicId",
+                id,
+                "executed",
+                execute,
+                "logs",
+                logs.size(),
+                "sizeBytes",
+                bytes,
+                "missingBrokers",
+                missingBrokers);
+    }
+}

@@ -1,0 +1,141 @@
+package io.millrace.replication;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DeletedTopics;
+import io.millrace.metadata.MetadataCommand.AdoptTopic;
+import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.KeptTopicName;
+import io.millrace.protocol.UnknownTopicName;
+import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogStore;
+import io.millrace.storage.PartitionLog;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the logs that the cluster metadata neither has nor proves to be deleted, under an {@link UnknownTopicName}. Gives them back to
+ * their partitions when those are adopted. Only an operator deletes them. Safe for any thread.
+ */
+public final class UnknownLogs {
+    private static final Logger LOG = LoggerFactory.getLogger(UnknownLogs.class);
+
+    private final LogStore logs;
+    private final DeletedTopicLogs names;
+    private final Set<TopicIdPartition> kept = ConcurrentHashMap.newKeySet();
+
+    UnknownLogs(LogStore logs, DeletedTopicLogs names) {
+        this.logs = logs;
+        this.names = names;
+    }
+
+    /** Whether the image has no decision about a log's partition. */
+    static boolean isUnknown(TopicIdPartition log, ClusterImage image) {
+        return topicOf(log, image)
+                .map(topic -> log.partition() >= topic.partitions().size())
+                .orElseGet(() -> !isDeleted(log, image));
+    }
+
+    private static Optional<TopicImage> topicOf(TopicIdPartition log, ClusterImage image) {
+        Uuid id = image.deleted().currentId(log.topicId());
+        return image.topic(id).or(() -> image.deleted().topic(id).map(DeletedTopics.Kept::topic));
+    }
+
+    /** A log gets a {@link KeptTopicName} only by a committed deletion. */
+    private static boolean isDeleted(TopicIdPartition log, ClusterImage image) {
+        return image.deleted().discarded().contains(log.topicId()) || KeptTopicName.matches(log.topic());
+    }
+
+    /** Frees the names of unknown logs. To be called at startup with the current image, before any log is opened. */
+    public void setAside(ClusterImage image) {
+        Set<TopicIdPartition> stored = logs.stored();
+        for (TopicIdPartition log : stored) {
+            if (UnknownTopicName.matches(log.topic())) {
+                kept.add(log);
+            } else if (isUnknown(log, image)) {
+                TopicIdPartition aside =
+                        UnknownTopicName.of(log, topicOf(log, image).isPresent() ? "" : log.topic());
+                if (stored.contains(aside)) {
+                    LOG.warn("{} is a second copy of an unknown log. Moving it to the directory 'returned'", log);
+                    logs.putAside(log).join();
+                } else {
+                    kept.add(names.rename(log, aside));
+                }
+            }
+        }
+        if (!kept.isEmpty()) {
+            LOG.warn(
+                    "This broker keeps {} log(s) that the cluster metadata does not know, such as {}. Clients cannot read them."
+                            + " List them with 'millrace topic unknown', then use 'millrace topic adopt' or 'millrace topic discard'",
+                    kept.size(),
+                    kept.iterator().next().topicPartition());
+        }
+    }
+
+    /** Runs on the metadata log's thread, before the new partitions exist. Never replaces a log. */
+    synchronized void changed(ClusterImage before, ClusterImage after) {
+        List<TopicIdPartition> adopted = kept.stream()
+                .filter(log -> !before.has(log) && isAdopted(log, after))
+                .toList();
+        Set<TopicIdPartition> taken = adopted.isEmpty() ? new HashSet<>() : new HashSet<>(logs.stored());
+        for (TopicIdPartition log : adopted) {
+            Optional<TopicIdPartition> place = names.place(log, after);
+            if (place.isPresent() && taken.add(place.get())) {
+                kept.remove(log);
+                LOG.info("{}: using the log that was kept as unknown", names.rename(log, place.get()));
+            }
+        }
+    }
+
+    /** A log without a former name is a further partition of a known topic. CreatePartitions can give its number to an unrelated one. */
+    private static boolean isAdopted(TopicIdPartition log, ClusterImage image) {
+        return image.has(log)
+                && (!UnknownTopicName.formerName(log.topic()).isEmpty()
+                        || image.topic(log.topicId())
+                                        .orElseThrow()
+                                        .partitions()
+                                        .get(log.partition())
+                                        .leaderEpoch()
+                                >= AdoptTopic.MIN_LEADER_EPOCH);
+    }
+
+    public int count() {
+        return kept.size();
+    }
+
+    /** Opens a log for inspection, without retention and compaction. Empty if it has been adopted or discarded. */
+    public synchronized Optional<CompletableFuture<PartitionLog>> open(TopicIdPartition log) {
+        LogConfig usual = LogConfig.DEFAULTS;
+        LogConfig unlimited = new LogConfig(
+                usual.durability(),
+                LogConfig.Cleanup.NONE,
+                usual.segmentBytes(),
+                usual.segmentMs(),
+                usual.segmentJitterMs(),
+                usual.segmentIndexBytes(),
+                usual.indexIntervalBytes(),
+                -1,
+                -1,
+                usual.fileDeleteDelayMs(),
+                usual.maxMessageBytes(),
+                usual.timestampType(),
+                usual.tiering());
+        return kept.contains(log) ? Optional.of(logs.open(log, unlimited)) : Optional.empty();
+    }
+
+    /** Deletes the unknown logs with a topic id. Completes with their number. */
+    public synchronized CompletableFuture<Integer> discard(Uuid topicId) {
+        List<TopicIdPartition> selected =
+                kept.stream().filter(log -> log.topicId().equals(topicId)).toList();
+        selected.forEach(kept::remove);
+        return CompletableFuture.allOf(selected.stream().map(logs::delete).toArray(CompletableFuture[]::new))
+                .thenApply(_ -> selected.size());
+    }
+}

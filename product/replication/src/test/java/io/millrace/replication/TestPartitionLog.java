@@ -25,6 +25,21 @@ public abstract class TestPartitionLog implements PartitionLog {
     }
 
     @Override
+    public long lostEndOffset() {
+        return -1;
+    }
+
+    @Override
+    public CompletableFuture<Void> forgetLostEnd() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<LogPosition> skipLostEnd() {
+        return CompletableFuture.completedFuture(end());
+    }
+
+    @Override
     public List<LogDamage> damage() {
         return List.of();
     }

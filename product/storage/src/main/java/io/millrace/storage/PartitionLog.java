@@ -75,6 +75,23 @@ public interface PartitionLog {
     List<LogDamage> damage();
 
     /**
+     * Returns the end offset that the log had before the disk lost its last flushed records, or -1. It is set when the log is opened,
+     * and survives restarts, truncations and moves. It ends when {@link #durableEnd} reaches it. Meanwhile the caller must not let the
+     * log assign offsets.
+     */
+    long lostEndOffset();
+
+    /** Ends {@link #lostEndOffset} durably, because the leader's log does not have these offsets either. */
+    CompletableFuture<Void> forgetLostEnd();
+
+    /**
+     * Continues the log at {@link #lostEndOffset}. The lost offsets become {@link #damage}. Changes nothing without a lost end.
+     *
+     * @return the new end, when it is durable. The listener was told of it as of an append
+     */
+    CompletableFuture<LogPosition> skipLostEnd();
+
+    /**
      * Has a range checked in which a reader has found an invalid batch. Never blocks.
      *
      * @param toOffset the last offset to check

@@ -4,6 +4,7 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.LogDamage;
 import io.millrace.storage.disk.BlockReader;
 import io.millrace.storage.segment.BatchCursor;
+import io.millrace.storage.segment.MissingRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -74,7 +75,8 @@ public final class DamageScan {
             position = search.behind(position, nextOffset);
             batch = new BatchCursor(file, position, limit, BatchCursor.SCAN_BYTES);
         }
-        boolean isMissing = limit < bounds.size() || (first == null && !bounds.mayEndWithGap());
+        boolean isMissing = limit < bounds.size()
+                || (first == null ? !bounds.mayEndWithGap() : MissingRecords.areAt(file, from, limit));
         position = bounds.size();
         add(from, position, bounds.endOffset(), isMissing ? LogDamage.Cause.MISSING : first);
         nextOffset = bounds.endOffset();

@@ -5,6 +5,7 @@ import io.millrace.storage.LogPosition;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.LogState;
+import io.millrace.storage.log.SealedSegments;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.segment.Segment;
@@ -44,9 +45,24 @@ final class ClosedLogState {
                         || segments.getLast().sizeInBytes() != end.position())) {
             return Optional.empty();
         }
+        if (point.lostBehind(segments.isEmpty() ? point.start().localOffset() : end.offset())
+                                .offset()
+                        >= 0
+                || (!segments.isEmpty()
+                        && segments.getFirst().baseOffset() > point.start().localOffset())
+                || !areAsListed(SegmentList.of(segments), SealedSegments.read(volume.disk(), path))) {
+            return Optional.empty();
+        }
         LogState state = new LogState(partition, path, config, point.start(), end);
         state.segments(SegmentList.of(segments));
         state.epochs(point.epochs());
         return Optional.of(state);
+    }
+
+    private static boolean areAsListed(SegmentList segments, SealedSegments listed) {
+        return listed.segments().stream().allMatch(entry -> {
+            int index = segments.floor(entry.baseOffset());
+            return index >= 0 && entry.matches(segments.get(index).sizeInBytes(), segments.endOf(index, -1));
+        });
     }
 }

@@ -387,7 +387,8 @@ final class LogScan {
 
     private static void rebuildTransactions(SegmentedLog log, Segment segment) {
         try {
-            ProducerLoader.rebuildTransactionIndex(log.volume(), log.state(), segment);
+            ProducerLoader.rebuildTransactionIndex(
+                    log.volume(), log.state().path(), log.state().segments().all(), segment);
         } catch (IOException e) {
             throw new KafkaStorageException("cannot rebuild a transaction index: " + e, e);
         }

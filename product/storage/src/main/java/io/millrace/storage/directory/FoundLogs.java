@@ -3,6 +3,7 @@ package io.millrace.storage.directory;
 import io.millrace.storage.disk.CorruptFileException;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
+import io.millrace.storage.journal.JournalEntry;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.LogNames;
 import io.millrace.storage.log.PartitionMetadata;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -36,7 +38,7 @@ public final class FoundLogs {
     private final Volume volume;
     private final Disk disk;
     private final Map<TopicIdPartition, Checkpoint.Point> points;
-    private final boolean outdated;
+    private boolean outdated;
     private final Map<TopicIdPartition, Path> futureLogs = new ConcurrentHashMap<>();
     private final List<Path> deleted = new ArrayList<>();
 
@@ -97,15 +99,46 @@ public final class FoundLogs {
         for (String name : names) {
             LogNames.prefixOfDeleted(name).ifPresent(deletedPrefixes::add);
         }
+        Set<TopicPartition> moving = Stream.concat(names.stream(), deletedPrefixes.stream())
+                .filter(LogNames::isFutureLog)
+                .flatMap(name -> LogNames.partition(name).stream())
+                .collect(Collectors.toSet());
+
+        Set<TopicIdPartition> renamed = renamedLogs();
         List<TopicIdPartition> logs = new ArrayList<>();
         for (TopicIdPartition log : points.keySet()) {
             String name = LogNames.of(log);
             boolean mayBeDeleted = deletedPrefixes.contains(LogNames.deletedPrefix(name));
-            if (!names.contains(name) || (mayBeDeleted && !isOwner(log))) {
+            if (mayBeDeleted
+                    ? !names.contains(name) || !isOwner(log)
+                    : !names.contains(name) && !isLost(log, moving, renamed)) {
                 logs.add(log);
             }
         }
         return logs;
+    }
+
+    /** Whether an entry without a directory had records, and neither a move nor a rename explains it.  */
+    private boolean isLost(TopicIdPartition log, Set<TopicPartition> moving, Set<TopicIdPartition> renamed) {
+        return point(log).lostBehind(0).offset() > 0
+                && !moving.contains(log.topicPartition())
+                && !renamed.contains(log);
+    }
+
+    /** Returns both names of the logs whose rename was interrupted. Their entries are equal, and one name is not that of a topic. */
+    private Set<TopicIdPartition> renamedLogs() {
+        Map<Integer, Map<Checkpoint.Point, List<TopicIdPartition>>> setAside = points.keySet().stream()
+                .filter(log -> log.topic().contains("~"))
+                .collect(Collectors.groupingBy(TopicIdPartition::partition, Collectors.groupingBy(this::point)));
+        Set<TopicIdPartition> renamed = new HashSet<>();
+        points.forEach((log, point) -> {
+            if (setAside.containsKey(log.partition())) {
+                setAside.get(log.partition()).getOrDefault(point, List.of()).stream()
+                        .filter(other -> !other.equals(log))
+                        .forEach(other -> renamed.addAll(List.of(log, other)));
+            }
+        });
+        return renamed;
     }
 
     private boolean isOwner(TopicIdPartition log) throws IOException {
@@ -116,7 +149,7 @@ public final class FoundLogs {
         return points;
     }
 
-    /** Whether the checkpoint on disk still has entries of deleted logs. */
+    /** Whether the checkpoint on disk still has entries of deleted logs, or lacks the offsets from the journal. */
     boolean isOutdated() {
         return outdated;
     }
@@ -142,6 +175,18 @@ public final class FoundLogs {
                 point(log).recoveryPoint().offset(), volume.cleanedOffsets().changedTo(log));
     }
 
+    /** Records that the journal has a log's records up to an offset. Returns false if the log is not in this directory. */
+    boolean journaled(JournalEntry entry) {
+        TopicIdPartition log = entry.partition();
+        if (!volume.has(log)) {
+            return false;
+        }
+        Checkpoint.Point point = point(log);
+        points.put(log, point.expecting(point.expected().atLeast(entry.endOffset())));
+        outdated = true;
+        return true;
+    }
+
     private void assignLogs() throws IOException {
         Map<String, TopicIdPartition> known = new HashMap<>();
         points.keySet().forEach(log -> known.put(LogNames.of(log), log));
@@ -157,6 +202,7 @@ public final class FoundLogs {
                 findOwner(name).ifPresent(owner -> assign(name, owner));
             }
         }
+        known.forEach(volume.assigned()::putIfAbsent); // the disk has lost their directories
     }
 
     private void assign(String name, TopicIdPartition log) {

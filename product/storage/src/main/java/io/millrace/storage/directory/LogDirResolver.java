@@ -64,6 +64,10 @@ public final class LogDirResolver {
 
     /** A log in one directory. Two copies have different names if the topic was deleted while one was offline. */
     private record Copy(TopicIdPartition log, LogDirectory directory) {
+        boolean exists() {
+            return directory.volume().disk().exists(directory.volume().pathOf(log));
+        }
+
         long generation() throws IOException {
             Volume volume = directory.volume();
             return LogDirGeneration.read(volume.disk(), volume.pathOf(log)).number();
@@ -71,6 +75,9 @@ public final class LogDirResolver {
     }
 
     private static boolean isNewer(Copy copy, Copy than, Set<Path> returning) throws IOException {
+        if (copy.exists() != than.exists() && !returning.contains((copy.exists() ? copy : than).directory.path())) {
+            return copy.exists();
+        }
         boolean wasAway = returning.contains(copy.directory.path());
         return wasAway == returning.contains(than.directory.path()) ? copy.generation() > than.generation() : !wasAway;
     }

@@ -34,7 +34,7 @@ public final class LogDirectory {
         this.lock = lock;
         this.found = new FoundLogs(volume);
         JournalReplay replay = new JournalReplay(volume.disk(), volume.journal(), found::settledTo, volume::pathOf);
-        replay.run();
+        replay.run(found::journaled);
         volume.helpers().execute(() -> finish(replay));
         Flusher flusher = new Flusher(volume, new Journal(volume, replay.generation()), replayed, threads);
         Appender appender = new Appender(volume, flusher.worker(), threads);

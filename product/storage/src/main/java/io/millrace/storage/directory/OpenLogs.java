@@ -5,6 +5,7 @@ import io.millrace.storage.LogConfig;
 import io.millrace.storage.append.LogDirWorkers;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.LogNames;
+import io.millrace.storage.log.PartitionMetadata;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.maintenance.MaintenanceTask;
 import io.millrace.storage.partition.LogOperations;
@@ -27,9 +28,13 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The open logs of a store. Opens logs when they are first used, and renames and deletes them. Safe for any thread. */
 public final class OpenLogs {
+    private static final Logger LOG = LoggerFactory.getLogger(OpenLogs.class);
+
     private final OpenLogDirs directories;
     private final LogPlacement placement;
     private final LogOperations operations;
@@ -106,7 +111,8 @@ public final class OpenLogs {
             directories.assign(partition, chosen);
             opening = nameIsFree.thenApply(nothing -> SegmentedLog.create(chosen.workers(), partition, config, 0));
         }
-        CompletableFuture<RelocatableLog> log = opening.thenApply(opened -> new RelocatableLog(opened, operations));
+        CompletableFuture<RelocatableLog> log =
+                opening.thenCompose(opened -> saveLostEnd(new RelocatableLog(opened, operations)));
         logs.put(partition, log);
         return log.whenComplete((opened, failure) -> {
             if (failure != null) {
@@ -124,6 +130,19 @@ public final class OpenLogs {
                         () -> deletions.getOrDefault(LogNames.of(partition), CompletableFuture.completedFuture(null)));
     }
 
+    /** The recovery point on disk must move back before the log takes appends. A reload does that. */
+    private static CompletableFuture<RelocatableLog> saveLostEnd(RelocatableLog log) {
+        if (log.lostEndOffset() < 0) {
+            return CompletableFuture.completedFuture(log);
+        }
+        LOG.error(
+                "The log in {} ends at offset {}, but it was flushed up to offset {}. Files are missing, too short or outdated. See: millrace doctor",
+                log.current().state().path(),
+                log.end().offset(),
+                log.lostEndOffset());
+        return log.reload().thenApply(_ -> log);
+    }
+
     private SegmentedLog load(LogDirectory directory, TopicIdPartition partition, LogConfig config) {
         Volume volume = directory.volume();
         if (!volume.isOnline()) {
@@ -132,6 +151,7 @@ public final class OpenLogs {
         try {
             return OsError.whenFilesCanBeOpened(() -> {
                 LogDirResolver.confirm(volume, partition, directories.areAllOnline());
+                PartitionMetadata.restore(volume, volume.pathOf(partition), partition.topicId());
                 Checkpoint.Point point = directory.found().point(partition);
                 return SegmentedLog.load(directory.workers(), partition, config, volume.pathOf(partition), point);
             });

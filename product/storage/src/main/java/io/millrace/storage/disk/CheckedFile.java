@@ -29,9 +29,14 @@ public record CheckedFile(int magic, short version) {
 
     /** Replaces the file durably. */
     public void write(Disk disk, Path file, ByteBuffer contents) throws IOException {
+        replace(disk, file, bytes(contents));
+    }
+
+    /** Returns the bytes of a file with these contents. */
+    public ByteBuffer bytes(ByteBuffer contents) {
         ByteBuffer bytes = ByteBuffer.allocate(CONTENTS + contents.remaining());
         bytes.putInt(magic).putShort(version).putInt(crc(contents)).put(contents.duplicate());
-        replace(disk, file, bytes.flip());
+        return bytes.flip();
     }
 
     /**

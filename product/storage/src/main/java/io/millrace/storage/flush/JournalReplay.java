@@ -4,23 +4,19 @@ import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.Reads;
 import io.millrace.storage.journal.JournalEntry;
 import io.millrace.storage.journal.JournalReader;
-import io.millrace.storage.log.PartitionMetadata;
 import io.millrace.storage.segment.SegmentName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +36,7 @@ public final class JournalReplay {
     private final Path journal;
     private final ToLongFunction<TopicIdPartition> settledTo;
     private final Function<TopicIdPartition, Path> pathOf;
-    private final Map<Path, Optional<Uuid>> owners = new HashMap<>();
+
     private final Set<Path> restored = new LinkedHashSet<>();
     private final List<Long> generations;
 
@@ -76,19 +72,26 @@ public final class JournalReplay {
         return generations.isEmpty() ? 0 : generations.getLast();
     }
 
-    /** Writes all entries back. */
-    public void run() throws IOException {
+    /**
+     * Writes all entries back.
+     *
+     * @param accepted is told of each entry, and returns whether its log is in the log directory
+     */
+    public void run(Predicate<JournalEntry> accepted) throws IOException {
         for (long generation : generations) {
-            JournalReader.read(disk, pathOf(journal, generation), this::restore);
+            JournalReader.read(disk, pathOf(journal, generation), entry -> {
+                if (accepted.test(entry)) {
+                    restore(entry);
+                }
+            });
         }
     }
 
     private void restore(JournalEntry entry) throws IOException {
         Path log = pathOf.apply(entry.partition());
         Path file = SegmentName.path(log, entry.segmentBaseOffset(), SegmentName.LOG);
-        if (entry.endOffset() <= settledTo.applyAsLong(entry.partition())
-                || !isOwner(log, entry)
-                || !disk.exists(file)) {
+        if (entry.endOffset() <= settledTo.applyAsLong(entry.partition()) || !disk.exists(file)) {
+
             return;
         }
         if (!contains(file, entry)) {
@@ -97,15 +100,6 @@ public final class JournalReplay {
             }
         }
         restored.add(file);
-    }
-
-    private boolean isOwner(Path log, JournalEntry entry) throws IOException {
-        Optional<Uuid> owner = owners.get(log);
-        if (owner == null) {
-            owner = disk.exists(log) ? PartitionMetadata.read(disk, log) : Optional.empty();
-            owners.put(log, owner);
-        }
-        return owner.equals(Optional.of(entry.partition().topicId()));
     }
 
     /** Whether the file has the entry's bytes already. It mostly does if only the process ended, not the machine. */

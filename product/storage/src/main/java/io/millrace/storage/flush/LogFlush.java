@@ -189,6 +189,7 @@ public final class LogFlush {
     /** Reports that the journal has made the log durable up to a position. */
     void journaled(LogPosition end) {
         covered = end;
+        state.journaledTo(end.offset());
         state.advanceDurable(end);
     }
 

@@ -42,8 +42,11 @@ import org.apache.kafka.common.Uuid;
  *  0  8  largest timestamp in the recovery point's segment when the checkpoint was written
  *  8  8  last offset of the first batch with it, -1 if unknown
  *
- * then for each log (only if a log has evicted records; otherwise this is the local start offset):
+ * then for each log (older files have it only if a log has evicted records):
  *  0  8  log start offset
+ *
+ * then for each log (missing in files older than feature level 9):
+ *  0     an {@link ExpectedEnd}
  * </pre>
  */
 public final class Checkpoint {
@@ -70,22 +73,43 @@ public final class Checkpoint {
             long indexedOffset,
             MaxTimestamp maxTimestamp,
             long committed,
-            LeaderEpochs epochs) {
+            LeaderEpochs epochs,
+            ExpectedEnd expected) {
         public Point(
                 LogStart start, LogPosition recoveryPoint, long indexedOffset, long committed, LeaderEpochs epochs) {
-            this(start, recoveryPoint, indexedOffset, MaxTimestamp.NONE, committed, epochs);
+            this(start, recoveryPoint, indexedOffset, MaxTimestamp.NONE, committed, epochs, ExpectedEnd.UNKNOWN);
+        }
+
+        /** Returns the offset before which no crash can have removed a record, -1 if unknown. */
+        public long flushedOffset() {
+            return Math.max(recoveryPoint.offset(), expected.offset());
+        }
+
+        /** Returns what a log with this end has lost, now or earlier. */
+        public LostEnd lostBehind(long endOffset) {
+            LostEnd earlier = expected.lost();
+            return (earlier.offset() >= flushedOffset() ? earlier : new LostEnd(flushedOffset(), epochs))
+                    .behind(endOffset);
+        }
+
+        public Point expecting(ExpectedEnd end) {
+            return new Point(start, recoveryPoint, indexedOffset, maxTimestamp, committed, epochs, end);
+        }
+
+        public Point withLostEnd(LostEnd lost) {
+            return expecting(new ExpectedEnd(expected.offset(), expected.transactionsChecksum(), lost));
         }
 
         public Point committedTo(long offset) {
-            return new Point(start, recoveryPoint, indexedOffset, maxTimestamp, offset, epochs);
+            return new Point(start, recoveryPoint, indexedOffset, maxTimestamp, offset, epochs, expected);
         }
 
         public Point startingAt(LogStart changed) {
-            return new Point(changed, recoveryPoint, indexedOffset, maxTimestamp, committed, epochs);
+            return new Point(changed, recoveryPoint, indexedOffset, maxTimestamp, committed, epochs, expected);
         }
 
         private Point with(MaxTimestamp known) {
-            return new Point(start, recoveryPoint, indexedOffset, known, committed, epochs);
+            return new Point(start, recoveryPoint, indexedOffset, known, committed, epochs, expected);
         }
     }
 
@@ -96,15 +120,14 @@ public final class Checkpoint {
     public static void write(Disk disk, Path file, Map<TopicIdPartition, Point> points) throws IOException {
         Map<TopicIdPartition, Point> copy = new HashMap<>(points);
         Map<String, byte[]> names = new HashMap<>();
-        boolean hasEvicted =
-                copy.values().stream().anyMatch(point -> point.start().hasEvicted());
-        int size = 4 + (hasEvicted ? LOG_START * copy.size() : 0);
+        int size = 4;
         for (Entry<TopicIdPartition, Point> entry : copy.entrySet()) {
             String topic = entry.getKey().topic();
             size += FIXED
                     + COMMITTED
                     + MAX_TIMESTAMP
                     + names.computeIfAbsent(topic, t -> t.getBytes(StandardCharsets.UTF_8)).length;
+            size += LOG_START + entry.getValue().expected().sizeInBytes();
             size += EPOCH * entry.getValue().epochs().starts().size();
         }
         ByteBuffer contents = ByteBuffer.allocate(size).putInt(copy.size());
@@ -116,9 +139,8 @@ public final class Checkpoint {
         copy.values()
                 .forEach(point -> contents.putLong(point.maxTimestamp().timestampMs())
                         .putLong(point.maxTimestamp().offset()));
-        if (hasEvicted) {
-            copy.values().forEach(point -> contents.putLong(point.start().offset()));
-        }
+        copy.values().forEach(point -> contents.putLong(point.start().offset()));
+        copy.values().forEach(point -> point.expected().writeTo(contents));
         FORMAT.write(disk, file, contents.flip());
     }
 
@@ -164,6 +186,10 @@ public final class Checkpoint {
                     log,
                     (same, point) -> point.startingAt(
                             new LogStart(contents.getLong(), point.start().localOffset()))));
+        }
+        if (contents.hasRemaining()) {
+            logs.forEach(
+                    log -> points.computeIfPresent(log, (same, point) -> point.expecting(ExpectedEnd.read(contents))));
         }
         return points;
     }

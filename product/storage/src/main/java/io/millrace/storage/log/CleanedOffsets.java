@@ -150,6 +150,15 @@ public final class CleanedOffsets {
         save();
     }
 
+    /** Takes {@link #changedTo} from its second copy, if this file has lost it. The file gets it with the next {@link #save}. */
+    public synchronized void restore(TopicIdPartition log, long changedTo) {
+        Progress before = of(log);
+        if (changedTo > before.changedTo) {
+            logs.put(nameless(log.topicId(), log.partition()), new Progress(before.cleanedTo, changedTo));
+            unsaved = true;
+        }
+    }
+
     /** Gives the progress of a log to its new topic id too. The file gets it with the next {@link #save}. */
     public synchronized void copy(TopicIdPartition from, TopicIdPartition to) {
         Progress progress = of(from);

@@ -35,6 +35,9 @@ public final class LogState {
     private volatile boolean newDirectory;
     private volatile UnstableTransactions.View unstable = UnstableTransactions.View.NONE;
     private volatile long committed;
+    private volatile long journaledOffset;
+    private volatile LostEnd lostEnd = LostEnd.NONE;
+    private volatile SealedSegments savedSegments = SealedSegments.NONE;
     private volatile long incompleteProducersFrom = Long.MAX_VALUE;
     private final CachedTail cachedTail;
     private volatile int leaderEpoch = -1;
@@ -169,6 +172,33 @@ public final class LogState {
         if (callback != null) {
             callback.run();
         }
+    }
+
+    /** The records before this offset survive a power failure, in the log's own files or in the journal. */
+    public long flushedOrJournaledOffset() {
+        return Math.max(journaledOffset, flushed.offset());
+    }
+
+    public void journaledTo(long offset) {
+        journaledOffset = offset;
+    }
+
+    /** See {@link io.millrace.storage.PartitionLog#lostEndOffset}. */
+    public LostEnd lostEnd() {
+        return lostEnd.behind(durable.offset());
+    }
+
+    public void lostEnd(LostEnd lost) {
+        lostEnd = lost;
+    }
+
+    /** The contents of the log's file {@link SealedSegments#FILE}. */
+    public SealedSegments savedSegments() {
+        return savedSegments;
+    }
+
+    public void savedSegments(SealedSegments saved) {
+        savedSegments = saved;
     }
 
     public boolean hasFlushCallback() {

@@ -9,10 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads and writes Kafka's file {@code partition.metadata}, which names the topic id of a log: two lines, for version and id. */
 public final class PartitionMetadata {
     public static final String NAME = "partition.metadata";
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionMetadata.class);
     private static final String HEAD = "version: 0\ntopic_id: ";
 
     private PartitionMetadata() {}
@@ -30,6 +33,17 @@ public final class PartitionMetadata {
     /** Changes the topic id, durably and atomically. */
     public static void replace(Disk disk, Path directory, Uuid topicId) throws IOException {
         CheckedFile.replace(disk, directory.resolve(NAME), bytes(topicId));
+    }
+
+    /** Creates a log's directory and this file again if the disk has lost or changed them. */
+    public static void restore(Volume volume, Path directory, Uuid topicId) throws IOException {
+        Disk disk = volume.disk();
+        if (!read(disk, directory).equals(Optional.of(topicId))) {
+            LOG.warn("{} is missing or damaged. Writing it again", directory.resolve(NAME));
+            disk.createDirectories(directory);
+            replace(disk, directory, topicId);
+            disk.syncDirectory(volume.topics());
+        }
     }
 
     private static ByteBuffer bytes(Uuid topicId) {

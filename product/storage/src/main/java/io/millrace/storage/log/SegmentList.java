@@ -114,7 +114,10 @@ public final class SegmentList {
         for (Segment old : earlier.segments) {
             int index = floor(old.baseOffset());
             if (index >= 0 && segments[index].baseOffset() == old.baseOffset()) {
-                segments[index].damage(old.damage().truncatedTo(segments[index].sizeInBytes(), logEnd));
+                Segment segment = segments[index];
+                segment.damage(old.damage()
+                        .truncatedTo(segment.sizeInBytes(), logEnd)
+                        .with(segment.damage().ranges()));
             }
         }
     }

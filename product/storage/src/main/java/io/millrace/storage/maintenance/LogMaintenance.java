@@ -2,16 +2,19 @@ package io.millrace.storage.maintenance;
 
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
+import io.millrace.storage.disk.OptionalFiles;
 import io.millrace.storage.disk.PatientDisk;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.LeaderEpochs;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.PartitionMetadata;
+import io.millrace.storage.log.SealedSegments;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.recovery.DamagedFiles;
 import io.millrace.storage.recovery.LogTruncationFiles;
 import io.millrace.storage.recovery.ProducerLoader;
 import io.millrace.storage.recovery.SegmentSwap;
+import io.millrace.storage.recovery.StartMark;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.work.Inbox;
@@ -200,9 +203,13 @@ public final class LogMaintenance implements Worker.Step {
             writeCheckpoint();
         }
         saved.forEach(log -> log.recoveryPoint(checkpoint.get(log.partition()).recoveryPoint()));
+        for (LogState log : saved) {
+            checkpoint.listSegments(log);
+        }
         saved.clear();
         for (MaintenanceTask.AdvanceStart newStart : newStarts) {
             deleteSegments(newStart);
+            checkpoint.listSegments(newStart.log);
             newStart.done.complete(newStart.log.logStartOffset());
         }
         newStarts.clear();
@@ -225,10 +232,7 @@ public final class LogMaintenance implements Worker.Step {
             if (!DiskFault.isDiskFull(e)) {
                 throw e;
             }
-            for (Segment segment : newStart.deleted) {
-                disk.delete(SegmentName.path(path, segment.baseOffset(), SegmentName.OFFSET_INDEX));
-                disk.delete(SegmentName.path(path, segment.baseOffset(), SegmentName.TIME_INDEX));
-            }
+            deleteIndexes(newStart);
             deletes.freeAll();
             ProducerLoader.makeIndependent(volume, path, newStart.deleted, newStart.firstBaseOffset);
         }
@@ -256,11 +260,23 @@ public final class LogMaintenance implements Worker.Step {
 
     /** Without the checkpoint, a power failure must not bring a segment back whose successor stays deleted: the log would have a gap. */
     private void deleteSegmentsInOrder(MaintenanceTask.AdvanceStart newStart) throws IOException {
+        if (!newStart.deleted.isEmpty() && disk.exists(newStart.log.path())) {
+            deleteIndexes(newStart); // some file systems need space for a name
+            StartMark.raise(disk, newStart.log.path(), newStart.firstBaseOffset);
+        }
         for (Segment segment : newStart.deleted) {
             if (disk.exists(SegmentName.path(segment.directory(), segment.baseOffset(), SegmentName.LOG))) {
                 disk.syncDirectory(segment.directory());
             }
             deletes.add(segment, volume.nowMs());
+        }
+    }
+
+    private void deleteIndexes(MaintenanceTask.AdvanceStart newStart) throws IOException {
+        Path path = newStart.log.path();
+        for (Segment segment : newStart.deleted) {
+            disk.delete(SegmentName.path(path, segment.baseOffset(), SegmentName.OFFSET_INDEX));
+            disk.delete(SegmentName.path(path, segment.baseOffset(), SegmentName.TIME_INDEX));
         }
     }
 
@@ -330,7 +346,8 @@ public final class LogMaintenance implements Worker.Step {
                         save.indexedOffset,
                         save.maxTimestamp,
                         save.committed,
-                        save.epochs));
+                        save.epochs,
+                        save.expected));
         saved.add(save.log);
     }
 
@@ -357,6 +374,8 @@ public final class LogMaintenance implements Worker.Step {
                 deletes.add(segment, atMs);
             }
             SegmentSwap.finish(disk, replace.by.directory());
+            replace.log.savedSegments(SealedSegments.NONE);
+            checkpoint.listSegments(replace.log);
             replace.done.complete(true);
         } catch (IOException | RuntimeException e) {
             replace.done.completeExceptionally(volume.offline());

@@ -2,7 +2,11 @@ package io.millrace.storage.maintenance;
 
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.log.Checkpoint;
+import io.millrace.storage.log.LogState;
+import io.millrace.storage.log.SealedSegments;
+import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
+import io.millrace.storage.segment.Segment;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,5 +53,20 @@ final class PendingCheckpoint {
     void write() throws IOException {
         Checkpoint.write(disk, volume.checkpointFile(), points);
         changed = false;
+    }
+
+    /** Writes the {@link SealedSegments} of a log if they have changed. */
+    void listSegments(LogState log) throws IOException {
+        SegmentList segments = log.segments(); // read first: a truncation closes the log, and then drops segments
+        if (log.refusal() != null
+                || segments.isEmpty()
+                || !segments.all().stream().allMatch(Segment::hasFinalNames)) {
+            return;
+        }
+        SealedSegments sealed = SealedSegments.of(
+                segments, get(log.partition()), volume.cleanedOffsets().changedTo(log.partition()));
+        if (!sealed.equals(log.savedSegments())) {
+            log.savedSegments(sealed.write(disk, log.path()) ? sealed : SealedSegments.NONE);
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.storage.maintenance;
 import io.millrace.storage.disk.CheckedFile;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
+import io.millrace.storage.disk.OptionalFiles;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.producer.LastRecord;
 import io.millrace.storage.producer.ProducerSnapshot;

@@ -30,8 +30,11 @@ final class RenamedLogs {
         this.checkpoint = checkpoint;
     }
 
-    void add(RenameLog task) {
+    void add(RenameLog task) throws IOException {
         Path path = volume.pathOf(task.from);
+        if (!disk.exists(path) && checkpoint.get(task.from).lostBehind(0).offset() > 0) {
+            disk.createDirectories(path); // the disk has lost it, and the entry must get the new name
+        }
         if (disk.exists(path)) {
             tasks.add(task);
         } else {

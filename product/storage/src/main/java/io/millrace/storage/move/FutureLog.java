@@ -200,6 +200,7 @@ final class FutureLog {
         LogState state = writer.state();
         state.start(last.start);
         state.epochs(last.epochs);
+        state.lostEnd(source.state().lostEnd());
         LogMaintenance maintenance = target.maintenance();
         maintenance.put(new MaintenanceTask.SaveProducers(state, last.endOffset, last.producers));
         SegmentWriter active = writer.active();
@@ -210,7 +211,8 @@ final class FutureLog {
             maintenance.put(save);
         }
         maintenance.put(new MaintenanceTask.AdvanceStart(state, List.of(), saved));
-        return new Checkpoint.Point(last.start, state.flushed(), indexedOffset, source.committed(), last.epochs);
+        return new Checkpoint.Point(last.start, state.flushed(), indexedOffset, source.committed(), last.epochs)
+                .withLostEnd(state.lostEnd());
     }
 
     /** Gives the completed log the name of the source, and opens it. Nothing is appended to either meanwhile. */

@@ -175,6 +175,11 @@ public final class LogDirMoves implements LogOperations, Worker.Step {
         return start(new LogTruncation(log, LogTruncation.RELOAD, false));
     }
 
+    @Override
+    public CompletableFuture<LogPosition> skipLostEnd(RelocatableLog log) {
+        return start(new LogTruncation(log, LogTruncation.SKIP_LOST_END, false));
+    }
+
     private CompletableFuture<LogPosition> start(LogTruncation truncation) {
         put(() -> startWhenPossible(truncation));
         return truncation.done();

@@ -21,6 +21,9 @@ public interface LogOperations {
     /** See {@link RelocatableLog#reload}. */
     CompletableFuture<LogPosition> reload(RelocatableLog log);
 
+    /** See {@link PartitionLog#skipLostEnd}. */
+    CompletableFuture<LogPosition> skipLostEnd(RelocatableLog log);
+
     /** Cancels the move of a log. Completes when neither a move nor a truncation of the log is in progress. */
     CompletableFuture<Void> cancel(RelocatableLog log);
 }

@@ -38,6 +38,9 @@ public final class LogTruncation {
     /** The offset of a truncation that removes nothing, and only opens the log again. */
     public static final long RELOAD = Long.MIN_VALUE;
 
+    /** The offset of a truncation that removes nothing, and lets the log continue at its lost end. */
+    public static final long SKIP_LOST_END = RELOAD + 1;
+
     private final RelocatableLog log;
     private final long offset;
     private final boolean deletesAll;
@@ -98,6 +101,10 @@ public final class LogTruncation {
         if (!deletesAll && offset >= paused.state().end().offset()) {
             return false;
         }
+        if (offset == SKIP_LOST_END
+                && paused.state().lostEnd().offset() <= paused.state().end().offset()) {
+            return false;
+        }
         paused.finishActive();
         return true;
     }
@@ -139,6 +146,14 @@ public final class LogTruncation {
     }
 
     private Point target(Disk disk, LogState state) throws IOException {
+        if (offset == SKIP_LOST_END) {
+            return LogTruncationFiles.skippedToLostEnd(state);
+        }
+        Point target = truncated(disk, state);
+        return target.withLostEnd(state.lostEnd().behind(target.recoveryPoint().offset()));
+    }
+
+    private Point truncated(Disk disk, LogState state) throws IOException {
         if (snapshot != null) {
             return LogTruncationFiles.restartedAt(state, snapshot);
         }
@@ -172,7 +187,7 @@ public final class LogTruncation {
     }
 
     private void complete(SegmentedLog before, SegmentedLog after) {
-        if (offset == RELOAD) {
+        if (offset == RELOAD || (offset == SKIP_LOST_END && !after.equals(before))) {
             log.relocated(after);
             before.giveUpFrom(LogTruncationFiles.emptyAt(0).recoveryPoint());
         } else if (!after.equals(before)) {

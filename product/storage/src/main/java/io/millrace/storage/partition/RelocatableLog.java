@@ -268,6 +268,21 @@ public final class RelocatableLog implements PartitionLog {
     }
 
     @Override
+    public long lostEndOffset() {
+        return location.log.state().lostEnd().offset();
+    }
+
+    @Override
+    public CompletableFuture<Void> forgetLostEnd() {
+        return whenResumed(SegmentedLog::forgetLostEnd);
+    }
+
+    @Override
+    public CompletableFuture<LogPosition> skipLostEnd() {
+        return operations.skipLostEnd(this);
+    }
+
+    @Override
     public List<LogDamage> damage() {
         LogState state = location.log.state();
         return state.segments().damageFrom(state.localStartOffset());

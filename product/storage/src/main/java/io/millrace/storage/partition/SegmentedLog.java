@@ -16,6 +16,7 @@ import io.millrace.storage.append.LogWriter;
 import io.millrace.storage.flush.LogFlush;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.LogState;
+import io.millrace.storage.log.LostEnd;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.producer.ActiveProducer;
@@ -50,7 +51,7 @@ public final class SegmentedLog {
     private volatile @Nullable Progress checkpointed;
 
     /** The part of a log's state that a checkpoint records and that changes with every append. */
-    private record Progress(LogPosition flushed, LogPosition end, long committed) {}
+    private record Progress(LogPosition flushed, LogPosition end, long committed, long journaledOffset) {}
 
     private SegmentedLog(LogDirWorkers directory, LogFlush flush, LogWriter writer) {
         this.directory = directory;
@@ -325,7 +326,7 @@ public final class SegmentedLog {
 
     /** Passes the log to the next checkpoint if it has changed since the last one. Called by the timer. */
     public void checkpointIfChanged(int snapshotBytes) {
-        Progress now = new Progress(state.flushed(), state.end(), state.committed());
+        Progress now = new Progress(state.flushed(), state.end(), state.committed(), state.flushedOrJournaledOffset());
         boolean changed = !now.equals(checkpointed) && !state.segments().isEmpty();
         checkpointed = now;
         if (changed || writer.isPreallocated()) {
@@ -357,6 +358,16 @@ public final class SegmentedLog {
                     log.finishCheckpoint();
                     return log;
                 }))
+                .thenCompose(_ -> advanceStart(0)) // changes nothing, and completes with the next checkpoint
+                .thenRun(() -> {});
+    }
+
+    CompletableFuture<Void> forgetLostEnd() {
+        return withWriter(log -> {
+                    state.lostEnd(LostEnd.NONE);
+                    log.finishCheckpoint();
+                    return log;
+                })
                 .thenCompose(_ -> advanceStart(0)) // changes nothing, and completes with the next checkpoint
                 .thenRun(() -> {});
     }

@@ -43,9 +43,13 @@ public final class DamagedFiles {
         for (Kept old : among(log, disk.list(log)).stream().skip(KEPT_MAX - 1).toList()) {
             disk.delete(old.path());
         }
-        Path kept = SegmentName.path(log, damaged.baseOffset(), "." + nowMs + SUFFIX);
+        Path kept = pathOf(log, damaged.baseOffset(), nowMs);
         disk.rename(damaged.log().path(), kept);
         disk.syncDirectory(log);
         return new Kept(kept, nowMs + KEPT_MS);
+    }
+
+    static Path pathOf(Path log, long baseOffset, long nowMs) {
+        return SegmentName.path(log, baseOffset, "." + nowMs + SUFFIX);
     }
 }

@@ -6,12 +6,14 @@ import io.millrace.storage.LogDamage;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.disk.CheckedFile;
 import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.DamageReports;
 import io.millrace.storage.log.LeaderEpochs;
 import io.millrace.storage.log.LogStart;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.PartitionMetadata;
+import io.millrace.storage.log.SealedSegments;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.recovery.ProducerLoader.IndexGap;
@@ -32,12 +34,14 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers a log from its files. Everything before the recovery point is trusted. Behind it every batch is checked, and the log
+ * Recovers a log from its files. Before the recovery point, {@link LostSegments} looks for missing files, and batches are trusted.
+ * Behind it every batch is checked, and the log
  * ends at the first write that a crash has interrupted. Damage before intact batches stays, see {@link DamageBehindRecoveryPoint}. Used once, by the thread that opens the log.
  */
 public final class LogLoader {
@@ -50,6 +54,10 @@ public final class LogLoader {
     private final Path path;
     private final List<Segment> segments = new ArrayList<>();
     private final Set<Long> transactionIndexes = new TreeSet<>();
+    private ExpectedFiles expected =
+            new ExpectedFiles(Checkpoint.NOTHING_KNOWN, SealedSegments.NONE, 0, new TreeSet<>());
+    private Set<Long> damagedEnds = Set.of();
+    private final List<Segment> wrongTransactions = new ArrayList<>();
     private IndexGap gap = IndexGap.NONE;
     private LeaderEpochs epochs = LeaderEpochs.NONE;
     private List<DamagedFiles.Kept> damagedFiles = List.of();
@@ -62,9 +70,6 @@ public final class LogLoader {
     private long endOffset;
     private long committed;
     private boolean deletedSegments;
-
-    /** Whether segments before the log's start were deleted, which can write a producer snapshot. */
-    private boolean deletedFirst;
 
     private LogPosition recoveryPoint = Checkpoint.NOTHING_KNOWN.recoveryPoint();
 
@@ -134,6 +139,8 @@ public final class LogLoader {
         state.segments(SegmentList.of(segments));
         state.epochs(epochs);
         state.recoveryPoint(recoveryPoint);
+        state.savedSegments(expected.saved());
+        state.lostEnd(expected.point().lostBehind(endOffset));
         state.committed(Math.min(committed, endOffset));
         state.incompleteProducersFrom(producers.incompleteFrom());
         return new RecoveredLog(
@@ -141,23 +148,77 @@ public final class LogLoader {
     }
 
     /** Loads segments and epochs, and returns the offsets of the producer snapshots. */
-    private NavigableSet<Long> load(Checkpoint.Point point) throws IOException {
+    private NavigableSet<Long> load(Checkpoint.Point entry) throws IOException {
         List<String> names = SegmentSwap.recover(disk, path);
         TreeSet<Long> bases = new TreeSet<>();
         for (String name : names) {
             SegmentName.offsetOf(name, SegmentName.LOG).ifPresent(bases::add);
             SegmentName.offsetOf(name, SegmentName.TXN_INDEX).ifPresent(transactionIndexes::add);
         }
+        Checkpoint.Point point = compareFiles(entry, names, bases);
         deleteStrayFiles(names, bases);
-        damagedFiles = DamagedFiles.among(path, names);
         markedIncomplete = IncompleteProducers.offsetIn(names);
         recoveryPoint = point.recoveryPoint();
         committed = point.committed();
-        epochs = point.equals(Checkpoint.NOTHING_KNOWN) ? epochsOfEvictedRecords(bases) : point.epochs();
+        epochs = recoveryPoint.offset() < 0 ? epochsOfEvictedRecords(bases) : point.epochs();
         loadSegments(bases, point);
         startAt(point.start());
         epochs = epochs.truncatedTo(endOffset).startingAt(start.offset());
-        return ProducerLoader.snapshots(deletedFirst ? disk.list(path) : names);
+        rebuildTransactionIndexes();
+        List<String> remaining = deletedSegments || !wrongTransactions.isEmpty() ? disk.list(path) : names;
+        damagedFiles = DamagedFiles.among(path, remaining);
+        return ProducerLoader.snapshots(remaining);
+    }
+
+    /** Adds the segments that stand for lost ones to the base offsets, and returns the entry to recover from. */
+    private Checkpoint.Point compareFiles(Checkpoint.Point entry, List<String> names, NavigableSet<Long> bases)
+            throws IOException {
+        expected = new ExpectedFiles(
+                entry.startingAt(raised(entry.start(), StartMark.offsetIn(names))),
+                SealedSegments.read(disk, path),
+                volume.cleanedOffsets().changedTo(partition),
+                bases);
+        volume.cleanedOffsets().restore(partition, expected.compactedTo());
+        long lastBase = entry.recoveryPoint().segmentBaseOffset();
+        if (entry.recoveryPoint().position() == 0
+                && !bases.isEmpty()
+                && bases.last() < lastBase
+                && expected.hasSegmentBefore(lastBase)) {
+            disk.openToWrite(SegmentName.path(path, lastBase, SegmentName.LOG)).close(); // it was empty
+            disk.syncDirectory(path);
+            bases.add(lastBase);
+        }
+        long gapsBefore = Math.max(expected.compactedTo(), config.cleanup().compacts() ? lastBase : 0);
+        damagedEnds =
+                new LostSegments(volume, path, expected.point(), expected.listed(), gapsBefore).mark(names, bases);
+        bases.addAll(damagedEnds);
+        return expected.point();
+    }
+
+    /** Rebuilds only the wrong indexes if their batches are intact. Otherwise the producers are loaded across the damage. */
+    private void rebuildTransactionIndexes() throws IOException {
+        for (Segment segment :
+                wrongTransactions.stream().filter(segments::contains).toList()) {
+            LOG.warn("{}: rebuilding the transaction index of the segment at {}", path, segment.baseOffset());
+            if (!segment.isSealed()
+                    || segment.baseOffset() >= Math.min(recoveryPoint.segmentBaseOffset(), gap.fromOffset())
+                    || !rebuildTransactionIndex(segment)) {
+                gap = gap.from(segment.baseOffset()).withMarkers();
+            }
+        }
+    }
+
+    private boolean rebuildTransactionIndex(Segment segment) throws IOException {
+        try {
+            ProducerLoader.rebuildTransactionIndex(volume, path, segments, segment);
+            return true;
+        } catch (CorruptRecordException | IOException e) {
+            if (e instanceof IOException failure && DiskFault.mayPass(failure)) {
+                throw failure;
+            }
+            LOG.warn("{}: {}", path, e.getMessage());
+            return false;
+        }
     }
 
     /** Without a checkpoint, only the file for Kafka's tools has the epochs before the first segment. It may lack the latest. */
@@ -188,8 +249,7 @@ public final class LogLoader {
         boolean truncated = false;
         for (long base : bases) {
             if (truncated || (!segments.isEmpty() && base < endOffset)) {
-                LOG.warn("{}: deleting the segment at {}, because the log ends at {}", path, base, endOffset);
-                deleteSegment(base);
+                putAside(base);
                 continue;
             }
             Long next = bases.higher(base);
@@ -199,7 +259,12 @@ public final class LogLoader {
                             <= Math.max(
                                     point.recoveryPoint().segmentBaseOffset(),
                                     point.start().localOffset())) {
-                segments.add(segment(base, true));
+                Segment segment = segment(base, true);
+                if (damagedEnds.contains(base)) {
+                    segment.damage(new SegmentDamage(
+                            SegmentEnd.scan(disk, segment, next).damage()));
+                }
+                segments.add(segment);
                 endOffset = next;
             } else {
                 truncated = !recoverSegment(base, next, point);
@@ -218,17 +283,16 @@ public final class LogLoader {
                 && base != endOffset
                 && base > recoveryPoint.segmentBaseOffset()
                 && !mayHaveGapBefore(base)) {
-            LOG.warn("{}: deleting the segment at {}, because the log ends at {}", path, base, endOffset);
-            deleteSegment(base);
+            putAside(base);
             return false;
         }
         Segment segment = segment(base, false);
-        boolean known = base == recoveryPoint.segmentBaseOffset() && segment.sizeInBytes() >= recoveryPoint.position();
+        boolean known = expected.hasRecoveryPointIn(segment) && !damagedEnds.contains(base);
         long checkedFrom = known ? recoveryPoint.offset() : base;
         gap = gap.from(checkedFrom);
         epochs = epochs.truncatedTo(checkedFrom); // the checked batches contain the later ones
         List<LogDamage> damage = new DamageBehindRecoveryPoint(
-                        disk, segment, known ? recoveryPoint.position() : 0, checkedFrom, recoveryPoint.offset())
+                        disk, segment, known ? recoveryPoint.position() : 0, checkedFrom, point.flushedOffset())
                 .find(next, next == null || mayHaveGapBefore(next));
         segment.damage(new SegmentDamage(damage));
         gap = damage.isEmpty() ? gap : gap.withMarkers();
@@ -258,7 +322,7 @@ public final class LogLoader {
 
     /** Compaction can leave a gap before a segment. Any other gap shows that the end of the previous segment was lost. */
     private boolean mayHaveGapBefore(long base) {
-        return volume.cleanedOffsets().mayHaveGapsBefore(base, partition, config);
+        return expected.hasSegmentBefore(base) || volume.cleanedOffsets().mayHaveGapsBefore(base, partition, config);
     }
 
     private void add(BatchCursor batch) {
@@ -281,11 +345,24 @@ public final class LogLoader {
         long size = disk.size(SegmentName.path(path, base, SegmentName.LOG));
         Segment segment =
                 new Segment(volume.openFiles(), path, base, Math.toIntExact(size), sealed, config.indexIntervalBytes());
-        if (transactionIndexes.contains(base) && !segment.transactions().resume(disk)) {
-            LOG.warn("{}: rebuilding the damaged transaction index of the segment at {}", path, base);
-            gap = gap.from(base).withMarkers();
+        boolean hasIndex = transactionIndexes.contains(base);
+        boolean mayBeLost =
+                !hasIndex && damagedEnds.contains(base) && !expected.listed().containsKey(base);
+        if (mayBeLost
+                || (hasIndex && !segment.transactions().resume(disk))
+                || expected.contradictsTransactionsOf(segment)) {
+            segment.transactions().discard();
+            wrongTransactions.add(segment);
         }
         return segment;
+    }
+
+    /** A power failure can leave segments behind the log's end. So can a faulty disk, and then their records were acknowledged. */
+    private void putAside(long base) throws IOException {
+        Path kept = DamagedFiles.pathOf(path, base, volume.nowMs());
+        LOG.warn("The log ends at {}, so its segment at {} is renamed to {}", endOffset, base, kept);
+        disk.rename(SegmentName.path(path, base, SegmentName.LOG), kept);
+        deleteSegment(base);
     }
 
     private void deleteSegment(long base) throws IOException {
@@ -297,11 +374,13 @@ public final class LogLoader {
     }
 
     /** Segments can be gone before the checkpoint says so. Those of a tiered log count as evicted, never as deleted. */
+    private LogStart raised(LogStart before, long offset) {
+        return before.hasEvicted() || config.tiering().enabled() ? before.evictedTo(offset) : before.deletedTo(offset);
+    }
+
     private void startAt(LogStart checkpointed) throws IOException {
         long firstBase = segments.isEmpty() ? 0 : segments.getFirst().baseOffset();
-        start = checkpointed.hasEvicted() || config.tiering().enabled()
-                ? checkpointed.evictedTo(firstBase)
-                : checkpointed.deletedTo(firstBase);
+        start = raised(checkpointed, firstBase);
         long startOffset = start.localOffset();
         if (startOffset > endOffset) {
             LOG.warn("{}: the log ends at {}, before its start {}. It is now empty", path, endOffset, startOffset);
@@ -324,7 +403,7 @@ public final class LogLoader {
         if (count == 0) {
             return;
         }
-        deletedFirst = true;
+
         List<Segment> deleted = List.copyOf(segments.subList(0, count));
         segments.subList(0, count).clear();
         ProducerLoader.makeIndependent(

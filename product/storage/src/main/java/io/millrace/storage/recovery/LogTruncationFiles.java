@@ -12,11 +12,14 @@ import io.millrace.storage.log.Checkpoint.Point;
 import io.millrace.storage.log.LeaderEpochs;
 import io.millrace.storage.log.LogStart;
 import io.millrace.storage.log.LogState;
+import io.millrace.storage.log.LostEnd;
 import io.millrace.storage.log.PartitionMetadata;
+import io.millrace.storage.log.SealedSegments;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.MaxTimestamp;
+import io.millrace.storage.segment.MissingRecords;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.segment.SegmentRecovery;
@@ -70,6 +73,19 @@ public final class LogTruncationFiles {
     public static Point restartedAt(LogState log, LogSnapshot snapshot) {
         LogStart start = log.start().truncatedTo(snapshot.offset()).evictedTo(snapshot.offset());
         return emptyAt(start, LeaderEpochs.of(snapshot.epochs()));
+    }
+
+    /** Returns the entry of a log that continues at its lost end. Only in such an entry the lost end equals the recovery point. */
+    public static Point skippedToLostEnd(LogState log) {
+        LostEnd lost = log.lostEnd();
+        long end = log.end().offset();
+        return new Point(
+                        log.start(),
+                        new LogPosition(lost.offset(), end, 0),
+                        -1,
+                        log.committed(),
+                        lost.appendedTo(log.epochs(), end))
+                .withLostEnd(lost);
     }
 
     /** Saves the producers that a log has after its restart at a snapshot. Changes nothing else. */
@@ -146,12 +162,15 @@ public final class LogTruncationFiles {
             throws IOException {
         Disk disk = files.disk();
         LogPosition end = target.recoveryPoint();
+        SealedSegments sealed = SealedSegments.read(disk, log).truncatedTo(target);
         for (String name : disk.list(log)) {
-            if (isBehind(name, end)) {
+            if (isBehind(name, end) || name.equals(SealedSegments.FILE) || name.endsWith(StartMark.SUFFIX)) {
                 disk.delete(log.resolve(name));
             }
         }
-        if (end.segmentBaseOffset() != NO_SEGMENT && end.segmentBaseOffset() < end.offset()) {
+        if (target.expected().lost().offset() == end.offset()) {
+            MissingRecords.createSegments(disk, log, end.segmentBaseOffset(), end.offset());
+        } else if (end.segmentBaseOffset() != NO_SEGMENT && end.segmentBaseOffset() < end.offset()) {
             shorten(files, log, end, repeated ? -1 : target.indexedOffset(), indexIntervalBytes);
         }
         Path producers = SegmentName.path(log, end.offset(), NEW_PRODUCERS);
@@ -163,8 +182,12 @@ public final class LogTruncationFiles {
             next.force(true);
         }
         disk.syncDirectory(log);
+        if (!sealed.equals(SealedSegments.NONE)) {
+            sealed.write(disk, log);
+        }
         LogPosition next = new LogPosition(end.offset(), end.offset(), 0);
-        return new Point(target.start(), next, -1, target.committed(), target.epochs());
+        return new Point(target.start(), next, -1, target.committed(), target.epochs())
+                .withLostEnd(target.expected().lost().behind(end.offset()));
     }
 
     private static boolean isBehind(String name, LogPosition end) {

@@ -99,18 +99,18 @@ public final class ProducerLoader {
     }
 
     /**
-     * Replaces the transaction index of a finished segment of an open log, from a producer snapshot and the batches behind it.
+     * Replaces the transaction index of a finished segment, from a producer snapshot and the batches behind it.
      *
      * @throws CorruptRecordException if one of these batches is damaged
      */
-    public static void rebuildTransactionIndex(Volume volume, LogState log, Segment segment) throws IOException {
-        List<Segment> segments = log.segments().all();
+    public static void rebuildTransactionIndex(Volume volume, Path path, List<Segment> segments, Segment segment)
+            throws IOException {
         ProducerStates producers =
                 new ProducerStates(volume.config().producers().perLogMax());
-        ProducerLoader loader = new ProducerLoader(volume, log.path(), segments, Long.MAX_VALUE, producers);
+        ProducerLoader loader = new ProducerLoader(volume, path, segments, Long.MAX_VALUE, producers);
         long first = Math.min(segments.getFirst().baseOffset(), segment.baseOffset());
         long from = loader.readNewestSnapshot(
-                snapshots(volume.disk().list(log.path())).subSet(first, true, segment.baseOffset(), true), first);
+                snapshots(volume.disk().list(path)).subSet(first, true, segment.baseOffset(), true), first);
         List<AbortedTransaction> aborted = new ArrayList<>();
         for (int i = 0; i < segments.size() && segments.get(i).baseOffset() <= segment.baseOffset(); i++) {
             if (loader.endOf(i) > from) {

@@ -4,6 +4,7 @@ import io.millrace.storage.disk.CheckedFile;
 import io.millrace.storage.disk.CorruptFileException;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.log.LogState;
+import io.millrace.storage.log.SealedSegments;
 import io.millrace.storage.segment.CleanedSegment;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentName;
@@ -64,6 +65,7 @@ public final class SegmentSwap {
     public static Optional<DamagedFiles.Kept> run(Disk disk, List<Segment> replaced, Segment by, long nowMs)
             throws IOException {
         disk.rename(by.directory().resolve(PREPARED), by.directory().resolve(FILE));
+        disk.delete(by.directory().resolve(SealedSegments.FILE));
         disk.syncDirectory(by.directory());
         replaced.getFirst().retire();
         Optional<DamagedFiles.Kept> kept = replaced.getFirst().damage().isEmpty()
@@ -92,6 +94,7 @@ public final class SegmentSwap {
         Optional<ByteBuffer> contents = names.contains(FILE) ? read(disk, log) : Optional.empty();
         if (contents.isPresent()) {
             disk.syncDirectory(log); // a killed process may have left the file's name in the page cache only
+            disk.delete(log.resolve(SealedSegments.FILE));
             redo(disk, log, contents.get());
             finish(disk, log);
             names = disk.list(log);

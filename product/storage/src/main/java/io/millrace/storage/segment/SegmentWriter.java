@@ -53,7 +53,7 @@ public final class SegmentWriter {
     /** State of the indexes before the first staged batch, null if no batch is staged. */
     private @Nullable Mark beforeStaged;
 
-    private record Mark(SegmentIndexes.Mark indexes, int transactions) {}
+    private record Mark(SegmentIndexes.Mark indexes, int transactions, long transactionsChecksum) {}
 
     private SegmentWriter(Disk disk, Segment segment, long createdMs) {
         this.disk = disk;
@@ -134,8 +134,10 @@ public final class SegmentWriter {
     /** Adds a batch to the indexes. The next {@link #write} has to write it behind all others. */
     public void stage(ByteBuffer batches, int at) throws IOException {
         if (beforeStaged == null) {
-            beforeStaged =
-                    new Mark(segment.indexes().mark(), segment.transactions().entries());
+            beforeStaged = new Mark(
+                    segment.indexes().mark(),
+                    segment.transactions().entries(),
+                    segment.transactions().checksum());
         }
         int bytes = RecordBatchFormat.sizeInBytes(batches, at);
         long timestamp = RecordBatchFormat.maxTimestamp(batches, at);
@@ -228,7 +230,7 @@ public final class SegmentWriter {
                 tail.removed();
             }
             if (beforeStaged != null) {
-                segment.transactions().revertTo(beforeStaged.transactions);
+                segment.transactions().revertTo(beforeStaged.transactions, beforeStaged.transactionsChecksum);
             }
         } finally {
             if (interrupted) {

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * The thread that appends adds entries. The flusher thread flushes them with the segment's batches. Any thread reads.
  */
 public final class TransactionIndex {
+    /** No index has this {@link #checksum}. */
+    public static final long UNKNOWN_CHECKSUM = -1;
+
     private static final short VERSION = 0;
     private static final int PRODUCER_ID = 2;
     private static final int FIRST_OFFSET = 10;
@@ -36,6 +40,7 @@ public final class TransactionIndex {
 
     private volatile SharedFile file;
     private volatile int entries;
+    private volatile long checksum;
     private volatile @Nullable FileChannel channel;
     private volatile boolean dirty;
     private volatile boolean created;
@@ -52,6 +57,41 @@ public final class TransactionIndex {
         return entries == 0;
     }
 
+    /** The sum of the CRC-32C of each entry, as it was written or loaded. Kafka's format has no room for it, so other files keep it. */
+    public long checksum() {
+        return checksum;
+    }
+
+    /** Returns the {@link #checksum} of the entries with markers before an offset. Reads the others. Called by the thread that appends. */
+    public long checksumBefore(long offset) throws IOException {
+        return checksum - checksumFrom(firstAtOrBehind(offset));
+    }
+
+    private long checksumFrom(int index) throws IOException {
+        long sum = 0;
+        for (int from = index; from < entries; from += CHUNK_ENTRIES) {
+            sum += checksumOf(read(from));
+        }
+        return sum;
+    }
+
+    private static long checksumOf(ByteBuffer chunk) {
+        long sum = 0;
+        CRC32C crc = new CRC32C();
+        for (int at = 0; at < chunk.limit(); at += ENTRY) {
+            crc.reset();
+            crc.update(chunk.array(), chunk.arrayOffset() + at, ENTRY);
+            sum += crc.getValue();
+        }
+        return sum;
+    }
+
+    /** Ignores the entries of a damaged file. Called before the log is open. */
+    public void discard() {
+        entries = 0;
+        checksum = 0;
+    }
+
     /** Continues with the entries of an existing file. Returns false if it is damaged. The index is then empty. */
     public boolean resume(Disk disk) throws IOException {
         if (!disk.exists(file.path())) {
@@ -62,7 +102,7 @@ public final class TransactionIndex {
         if (size % ENTRY == 0 && isReadableAndValid()) {
             return true;
         }
-        entries = 0;
+        discard();
         return false;
     }
 
@@ -79,8 +119,10 @@ public final class TransactionIndex {
 
     private boolean isValid() throws IOException {
         long last = -1;
+        long sum = 0;
         for (int from = 0; from < entries; from += CHUNK_ENTRIES) {
             ByteBuffer chunk = read(from);
+            sum += checksumOf(chunk);
             for (int at = 0; at < chunk.limit(); at += ENTRY) {
                 AbortedTransaction entry = entry(chunk, at);
                 if (chunk.getShort(at) != VERSION || !entry.isValid() || entry.lastOffset() <= last) {
@@ -89,6 +131,7 @@ public final class TransactionIndex {
                 last = entry.lastOffset();
             }
         }
+        checksum = sum;
         return true;
     }
 
@@ -98,6 +141,8 @@ public final class TransactionIndex {
         if (kept == entries && (kept > 0 || !disk.exists(file.path()))) {
             return;
         }
+        long remaining = checksum - checksumFrom(kept);
+        checksum = remaining;
         entries = kept;
         try (FileChannel opened = disk.openToWrite(file.path())) {
             opened.truncate((long) kept * ENTRY);
@@ -122,6 +167,8 @@ public final class TransactionIndex {
             open.write(bytes);
         }
         dirty = true;
+        long sum = checksum + checksumOf(bytes);
+        checksum = sum;
         entries = before + 1;
     }
 
@@ -131,6 +178,7 @@ public final class TransactionIndex {
         all.forEach(transaction -> contents.put(bytes(transaction)));
         file = file.replaceBy(contents.flip());
         entries = all.size();
+        checksum = checksumOf(contents);
     }
 
     /** Closes the file when its last reader is done. It is not replaced after this call. */
@@ -143,7 +191,8 @@ public final class TransactionIndex {
     }
 
     /** Removes the entries behind the first ones, and flushes. Called by the thread that appends. */
-    void revertTo(int kept) throws IOException {
+    void revertTo(int kept, long keptChecksum) throws IOException {
+        checksum = keptChecksum;
         FileChannel open = channel;
         entries = kept;
         if (open != null) {

@@ -15,6 +15,7 @@ import io.millrace.storage.TestStore;
 import io.millrace.storage.inspect.LogInspection;
 import io.millrace.storage.inspect.LogInspection.CheckOptions;
 import io.millrace.storage.inspect.LogItem;
+import io.millrace.storage.log.SealedSegments;
 import io.millrace.storage.maintenance.ProducerSnapshots;
 import io.millrace.storage.partition.RelocatableLog;
 import io.millrace.storage.partition.SegmentedLog;
@@ -422,6 +423,7 @@ class CompactionTest {
             store.disk.delete(SegmentName.path(store.path(0), bases.get(1), suffix));
         }
         store.disk.delete(CompactionStore.DATA.resolve("checkpoint"));
+        store.disk.delete(store.path(0).resolve(SealedSegments.FILE));
         store.restart(false);
         assertThat(store.log(0).end().offset()).isEqualTo(bases.get(1));
     }

@@ -392,6 +392,10 @@ final class ModelRun {
             for (LogModel model : models) {
                 PartitionLog log = log(model);
                 starts.check(model, log);
+                assertThat(log.lostEndOffset())
+                        .as("lost end of %s", model.partition)
+                        .isEqualTo(-1);
+                assertThat(log.damage()).isEmpty();
                 model.reopened(log, lostPageCache);
                 log.listen(model.listener());
             }

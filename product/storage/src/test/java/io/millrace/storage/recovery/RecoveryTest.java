@@ -10,6 +10,7 @@ import io.millrace.storage.SimStore;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.disk.CheckedFile;
+import io.millrace.storage.log.SealedSegments;
 import io.millrace.storage.segment.SegmentName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -160,7 +161,8 @@ class RecoveryTest {
     }
 
     @Test
-    void deletesSegmentsBehindATruncatedOne() throws Exception {
+    void putsSegmentsBehindAnInterruptedWriteAside() throws Exception {
+        Files.delete(files.resolve(SealedSegments.FILE));
         deleteCheckpoint();
         List<Long> bases = bases();
         try (FileChannel channel = FileChannel.open(file(bases.get(1), SegmentName.LOG), StandardOpenOption.WRITE)) {
@@ -168,6 +170,7 @@ class RecoveryTest {
         }
         assertLogHas(written.subList(0, (int) (bases.get(2) - 1)));
         assertThat(bases()).hasSize(2);
+        assertThat(files).isDirectoryContaining("glob:**.damaged");
     }
 
     @Test

@@ -1,18 +1,16 @@
-package io.millrace.storage.maintenance;
+package io.millrace.storage.disk;
 
-import io.millrace.storage.disk.Disk;
-import io.millrace.storage.disk.DiskFault;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /** Writes files that a log can do without. They are not flushed. */
-final class OptionalFiles {
+public final class OptionalFiles {
     private OptionalFiles() {}
 
     /** Writes a file. Without space the file is deleted, and the result is false. */
-    static boolean write(Disk disk, Path file, ByteBuffer contents) throws IOException {
+    public static boolean write(Disk disk, Path file, ByteBuffer contents) throws IOException {
         try (FileChannel channel = disk.openToWrite(file)) {
             channel.truncate(0);
             while (contents.hasRemaining()) {

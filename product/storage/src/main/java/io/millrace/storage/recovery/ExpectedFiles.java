@@ -1,0 +1,84 @@
+package io.millrace.storage.recovery;
+
+import io.millrace.storage.LogPosition;
+import io.millrace.storage.log.Checkpoint;
+import io.millrace.storage.log.SealedSegments;
+import io.millrace.storage.log.SealedSegments.Sealed;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.TransactionIndex;
+import java.io.IOException;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+
+/**
+ * Combines the records that say which files a log should have: its entry in the checkpoint, its {@link SealedSegments}, and the
+ * progress of compaction. Any one of them may be missing or outdated.
+ */
+final class ExpectedFiles {
+    private final SealedSegments saved;
+    private final NavigableMap<Long, Sealed> listed;
+    private final Checkpoint.Point point;
+    private final long compactedTo;
+
+    /** @param bases the base offsets of the segments that exist */
+    ExpectedFiles(Checkpoint.Point entry, SealedSegments saved, long compactedTo, NavigableSet<Long> bases) {
+        this.saved = saved;
+        this.listed = saved.unchangedBy(compactedTo);
+        // A list from before a truncation must neither delete a segment nor claim records.
+        long listedEnd =
+                saved.segments().isEmpty() ? -1 : saved.segments().getLast().endOffset();
+        boolean endsAtSegment = bases.contains(listedEnd);
+        boolean keepsSegments = bases.headSet(saved.start().localOffset(), true).size() <= 1;
+        this.compactedTo = endsAtSegment ? Math.max(compactedTo, saved.compactedTo()) : compactedTo;
+        this.point = entry.expecting(entry.expected().atLeast(endsAtSegment ? listedEnd : -1))
+                .startingAt(
+                        keepsSegments
+                                ? entry.start()
+                                        .deletedTo(saved.start().offset())
+                                        .evictedTo(saved.start().localOffset())
+                                : entry.start());
+    }
+
+    SealedSegments saved() {
+        return saved;
+    }
+
+    NavigableMap<Long, Sealed> listed() {
+        return listed;
+    }
+
+    /** The checkpoint's entry, with what the list knows beyond it. */
+    Checkpoint.Point point() {
+        return point;
+    }
+
+    long compactedTo() {
+        return compactedTo;
+    }
+
+    /** Whether the list has a segment that ends at an offset. */
+    boolean hasSegmentBefore(long offset) {
+        Map.Entry<Long, Sealed> before = listed.lowerEntry(offset);
+        return before != null && before.getValue().endOffset() == offset;
+    }
+
+    /** Whether the recovery point is a position in a segment. Compaction has passed it only if the checkpoint is outdated. */
+    boolean hasRecoveryPointIn(Segment segment) {
+        LogPosition recoveryPoint = point.recoveryPoint();
+        return segment.baseOffset() == recoveryPoint.segmentBaseOffset()
+                && segment.sizeInBytes() >= recoveryPoint.position()
+                && compactedTo <= segment.baseOffset();
+    }
+
+    /** Whether a segment's transaction index differs from its recorded checksum. */
+    boolean contradictsTransactionsOf(Segment segment) throws IOException {
+        long checksum = point.expected().transactionsChecksum();
+        if (hasRecoveryPointIn(segment) && checksum != TransactionIndex.UNKNOWN_CHECKSUM) {
+            return segment.transactions().checksumBefore(point.recoveryPoint().offset()) != checksum;
+        }
+        Sealed entry = listed.get(segment.baseOffset());
+        return entry != null
+                && entry.transactionsChecksum() != segment.transactions().checksum();
+    }
+}

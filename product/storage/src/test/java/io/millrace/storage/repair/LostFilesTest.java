@@ -1,0 +1,153 @@
+package io.millrace.storage.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.storage.Batches;
+import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogDamage;
+import io.millrace.storage.PartitionLog;
+import io.millrace.storage.SimStore;
+import io.millrace.storage.TestConfigs;
+import io.millrace.storage.log.SealedSegments;
+import io.millrace.storage.segment.CleanedSegment;
+import io.millrace.storage.segment.SegmentName;
+import io.millrace.storage.sim.SimulatedCrash;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Logs that have lost segments or their directory. Each segment has 8 offsets, and each leader epoch 6. */
+class LostFilesTest {
+    private static final LogConfig CONFIG = TestConfigs.segmentBytes(2048);
+    private static final Path LOG = Path.of("/a/data/topics/t-0");
+    private static final int END = 28;
+
+    private final Replica replica = new Replica(1, CONFIG);
+    private final Replica intact = new Replica(2, CONFIG);
+    private final SimStore sim = replica.sim();
+
+    LostFilesTest() throws IOException {
+        fill(replica, END);
+        fill(intact, END);
+        sim.restart();
+    }
+
+    private static void fill(Replica target, int end) {
+        for (int i = (int) target.log().end().offset(); i < end; i++) {
+            target.append(Batches.sized(i, 257), i / 6);
+        }
+    }
+
+    private void loseSegments(long... baseOffsets) throws IOException {
+        for (long base : baseOffsets) {
+            for (String suffix : CleanedSegment.SUFFIXES) {
+                sim.disk().delete(SegmentName.path(LOG, base, suffix));
+            }
+        }
+    }
+
+    private void loseDirectory() throws IOException {
+        for (String name : sim.disk().list(LOG)) {
+            sim.disk().delete(LOG.resolve(name));
+        }
+        sim.disk().delete(LOG);
+        sim.kill();
+    }
+
+    @Test
+    void keepsTheLostEndUntilTheLogHasReachedIt() throws IOException {
+        loseDirectory();
+        assertThat(replica.log().end().offset()).isZero();
+        fill(replica, 12);
+        replica.await(replica.log().truncate(10));
+        replica.checkpoint();
+        sim.losePower();
+        assertThat(replica.log().lostEndOffset()).isEqualTo(END);
+
+        fill(replica, END);
+        assertThat(replica.log().lostEndOffset()).isEqualTo(-1);
+        replica.await(replica.log().truncate(10));
+        sim.losePower();
+        assertThat(replica.log().lostEndOffset()).isEqualTo(-1);
+    }
+
+    @Test
+    void forgetsTheLostEndDurably() throws IOException {
+        loseSegments(24);
+        replica.await(replica.log().forgetLostEnd().thenApply(_ -> END));
+        sim.losePower();
+
+        assertThat(replica.log().lostEndOffset()).isEqualTo(-1);
+        assertThat(replica.log().end().offset()).isEqualTo(24);
+    }
+
+    @Test
+    void repairsASkippedEndFromAnotherReplica() throws IOException {
+        loseDirectory();
+        assertThat(replica.await(replica.log().skipLostEnd()).offset()).isEqualTo(END);
+        assertThat(sim.store().checks().damage()).containsKey(Replica.ID);
+        assertThat(replica.log().epochAt(13)).contains(2);
+
+        replica.repairFrom(intact);
+
+        assertThat(replica.bytes()).isEqualTo(intact.bytes());
+    }
+
+    @Test
+    void namesTheLostOffsetsAfterACrashAtAnyStep() throws IOException {
+        boolean crashed = true;
+        for (int change = 1; crashed; change++) {
+            crashed = new LostFilesTest().skipsAndGivesUp(change);
+        }
+    }
+
+    private boolean skipsAndGivesUp(int crashAt) throws IOException {
+        loseSegments(16, 24);
+        sim.disk().syncDirectory(LOG);
+        sim.disk().crashAtChange(crashAt);
+        try {
+            var _ = sim.store().open(Replica.ID, CONFIG).thenCompose(PartitionLog::skipLostEnd);
+            sim.runWorkers();
+        } catch (SimulatedCrash e) {
+            assertThat(sim.disk().hasCrashed()).isTrue();
+        }
+        boolean crashed = sim.disk().hasCrashed();
+        sim.losePower();
+        replica.await(replica.log().skipLostEnd());
+        assertThat(replica.damage()).as("crash at change %d", crashAt).containsExactly("16-27");
+        replica.giveUp(16, 27);
+        sim.restart();
+        assertThat(replica.damage()).isEmpty();
+        assertThat(Batches.values(replica.bytes())).hasSize(16);
+        assertThat(replica.log().end().offset()).isEqualTo(END);
+        return crashed;
+    }
+
+    @Test
+    void losesNothingWhenALogIsDeletedAndCreatedAgain() throws IOException {
+        loseDirectory();
+        replica.await(sim.store().delete(Replica.ID).thenApply(_ -> END));
+        sim.losePower();
+
+        assertThat(replica.log().lostEndOffset()).isEqualTo(-1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,true", "8,true", "0,false", "8,false"})
+    void repairsASegmentThatIsLostWithItsIndexes(long base, boolean isListed) throws IOException {
+        loseSegments(base);
+        if (!isListed) {
+            sim.disk().delete(LOG.resolve(SealedSegments.FILE));
+        }
+        replica.checkpoint();
+        sim.restart();
+
+        assertThat(replica.log().deletedOffset()).isZero();
+        assertThat(replica.log().damage())
+                .containsExactly(new LogDamage(base, 0, 62, base, base + 7, LogDamage.Cause.MISSING));
+        replica.repairFrom(intact);
+        assertThat(replica.bytes()).isEqualTo(intact.bytes());
+    }
+}

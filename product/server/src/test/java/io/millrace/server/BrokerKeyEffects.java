@@ -100,6 +100,21 @@ final class BrokerKeyEffects {
         add("log.preallocate.busy.enable", "false", config -> store(config).preallocates(), false);
         addValue("cordoned.log.dirs", "/a", values -> CordonedLogDirs.of(values).contains(Path.of("/a")), true);
         add("broker.heartbeat.interval.ms", "5", config -> config.node().heartbeatMs(), 5L);
+        add(
+                "controller.quorum.election.timeout.ms",
+                "8000",
+                config -> config.node().quorum().electionMin().toSeconds(),
+                8L);
+        add(
+                "controller.quorum.fetch.timeout.ms",
+                "8000",
+                config -> config.node().quorum().electionMax().toSeconds(),
+                8L);
+        add(
+                "controller.quorum.request.timeout.ms",
+                "8000",
+                config -> config.node().quorum().call().toSeconds(),
+                8L);
         add("broker.session.timeout.ms", "5", config -> controller(config).sessionNanos(), 5_000_000L);
         add("controlled.shutdown.enable", "false", config -> config.node().controlledShutdown(), false);
         add(

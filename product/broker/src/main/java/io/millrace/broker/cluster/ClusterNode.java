@@ -142,17 +142,12 @@ public final class ClusterNode implements AutoCloseable {
                 identity.clusterId(),
                 RatisSettings.peerId(identity),
                 new InetSocketAddress(0),
-                RatisSettings.Timing.DEFAULTS.call(),
+                settings.quorum().call(),
                 router.clientSockets(),
                 router.quorumSockets(),
                 (from, to) -> true);
         return new RatisSettings(
-                settings.metaDirectory(),
-                identity,
-                peers,
-                address,
-                RatisSettings.Timing.DEFAULTS,
-                RatisSettings.Limits.DEFAULTS);
+                settings.metaDirectory(), identity, peers, address, settings.quorum(), RatisSettings.Limits.DEFAULTS);
     }
 
     /** Whether the cluster has other brokers. */

@@ -3,6 +3,7 @@ package io.millrace.broker.cluster;
 import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
 import io.millrace.metadata.controller.ControllerTasks;
+import io.millrace.metadata.ratis.RatisSettings;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.Uuid;
  * @param heartbeatMs {@code broker.heartbeat.interval.ms}
  * @param controlledShutdown {@code controlled.shutdown.enable}
  * @param controller settings for the time in which this broker is the active controller
+ * @param quorum timeouts of the metadata quorum
  */
 public record NodeSettings(
         Path metaDirectory,
@@ -30,7 +32,8 @@ public record NodeSettings(
         boolean durable,
         long heartbeatMs,
         boolean controlledShutdown,
-        ControllerTasks.Settings controller) {
+        ControllerTasks.Settings controller,
+        RatisSettings.Timing quorum) {
     public NodeSettings {
         join = List.copyOf(join);
     }

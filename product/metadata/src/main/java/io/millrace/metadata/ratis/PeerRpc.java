@@ -1,11 +1,13 @@
 package io.millrace.metadata.ratis;
 
+import io.millrace.metadata.ratis.election.ElectionTimeouts;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -32,8 +34,12 @@ final class PeerRpc implements RaftServerRpc {
     /** The follower responds to the last part of a snapshot when the whole snapshot is on its disk. */
     private static final int SNAPSHOT_TIMEOUT_FACTOR = 10;
 
+    /** A vote that is too late for its election still shows how long the next election has to wait. */
+    private static final int VOTE_TIMEOUT_FACTOR = 10;
+
     private final PeerNetwork network;
     private final Duration timeout;
+    private final ElectionTimeouts timeouts;
     private final DurableFileNames names;
     private final Runnable onConfiguration;
     private final RaftServer server;
@@ -42,6 +48,7 @@ final class PeerRpc implements RaftServerRpc {
     PeerRpc(PeerRpcFactory.Dependencies dependencies, RaftServer server) {
         network = dependencies.network();
         timeout = dependencies.timeout();
+        timeouts = dependencies.timeouts();
         names = dependencies.names();
         onConfiguration = dependencies.onConfiguration();
         appenders = dependencies.appenders();
@@ -75,19 +82,33 @@ final class PeerRpc implements RaftServerRpc {
         onConfiguration.run();
     }
 
-    /** The candidate's vote for itself must be durable before other peers learn of the candidacy. */
+    /** The candidate's vote for itself must be durable before other peers learn of the candidacy. A pre-vote promises nothing. */
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         RatisProperties.increaseVoteTimeout(server.getProperties());
-        names.flush();
-        return RequestVoteReplyProto.parseFrom(
-                call(request.getServerRequest(), PeerRequestType.REQUEST_VOTE, request, timeout));
+        RaftRpcRequestProto header = request.getServerRequest();
+        PeerRequestType type = PeerRequestType.REQUEST_VOTE;
+        if (request.getPreVote()) {
+            return RequestVoteReplyProto.parseFrom(call(header, type, request, timeout));
+        }
+        long start = System.nanoTime();
+        Runnable measure = () -> timeouts.answered(request.getCandidateTerm(), start, System.nanoTime());
+        try {
+            names.flush();
+        } finally {
+            measure.run(); // Ratis interrupts the flush if the election ends first
+        }
+        CompletableFuture<byte[]> reply = send(header, type, request, timeout.multipliedBy(VOTE_TIMEOUT_FACTOR));
+        var _ = reply.thenRun(measure);
+        return RequestVoteReplyProto.parseFrom(await(header, type, reply));
     }
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
+        long start = System.nanoTime();
         AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(
                 call(request.getServerRequest(), PeerRequestType.APPEND_ENTRIES, request, timeout));
+        timeouts.answered(request.getLeaderTerm(), start, System.nanoTime());
         appenders.responded(reply.getTerm());
         return reply;
     }
@@ -125,10 +146,23 @@ final class PeerRpc implements RaftServerRpc {
 
     private byte[] call(RaftRpcRequestProto header, PeerRequestType type, MessageLite request, Duration responseTimeout)
             throws IOException {
+        return await(header, type, send(header, type, request, responseTimeout));
+    }
+
+    private CompletableFuture<byte[]> send(
+            RaftRpcRequestProto header, PeerRequestType type, MessageLite request, Duration responseTimeout) {
+        return network.call(
+                RaftPeerId.valueOf(header.getReplyId()).toString(),
+                type.code(),
+                request.toByteArray(),
+                responseTimeout);
+    }
+
+    private static byte[] await(RaftRpcRequestProto header, PeerRequestType type, CompletableFuture<byte[]> reply)
+            throws IOException {
         String peer = RaftPeerId.valueOf(header.getReplyId()).toString();
         try {
-            return network.call(peer, type.code(), request.toByteArray(), responseTimeout)
-                    .get();
+            return reply.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw (IOException) new InterruptedIOException("Interrupted during a request to peer " + peer).initCause(e);

@@ -1,5 +1,6 @@
 package io.millrace.metadata.ratis;
 
+import io.millrace.metadata.ratis.election.ElectionTimeouts;
 import io.millrace.metadata.ratis.listener.ListenerSupport;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
 import java.time.Duration;
@@ -20,6 +21,7 @@ final class PeerRpcFactory implements ServerFactory {
     record Dependencies(
             PeerNetwork network,
             Duration timeout,
+            ElectionTimeouts timeouts,
             LogAppenders appenders,
             DurableFileNames names,
             ListenerSupport listeners,

@@ -1,6 +1,7 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.controller.QuorumState;
+import io.millrace.metadata.ratis.election.ControllerAbsence;
 import io.millrace.metadata.ratis.observer.LeaderAnnouncement;
 import io.millrace.metadata.ratis.observer.MetadataFeed;
 import io.millrace.metadata.ratis.observer.ObserverContacts;
@@ -34,11 +35,15 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** This broker among the voters and observers of the metadata quorum: its network, its role, and its requests to the leader. Thread-safe. */
 final class QuorumPeer implements Closeable {
     /** An observer is out of contact when it has missed this many fetches. */
     private static final int MISSED_FETCHES = 3;
+
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumPeer.class);
 
     private final String self;
     private final RaftGroupId group;
@@ -48,6 +53,7 @@ final class QuorumPeer implements Closeable {
     private final QuorumRole role;
     private final MetadataFeed feed;
     private final ObserverContacts observers;
+    private final ControllerAbsence absence;
     private volatile ControllerRequestHandler controller =
             request -> CompletableFuture.failedFuture(new IOException("This broker is still starting"));
 
@@ -61,13 +67,14 @@ final class QuorumPeer implements Closeable {
         group = RaftNode.group(settings.identity().clusterId());
         timeout = settings.timing().call();
         this.applied = applied;
-        feed = new MetadataFeed(this::voter, this::view, settings.timing().fetchWait());
+        feed = new MetadataFeed(this::voter, this::view, settings.timing().toleratedSilence());
         network = new PeerNetwork(
                 settings.peers(),
                 new ConfirmedPositions(this::role, applied, listener),
                 new PeerRequestHandler(this::role, feed, request -> controller.handle(request)));
         role = new QuorumRole(settings, network, applied, listener, flusher);
 
+        absence = new ControllerAbsence(peer -> peer.equals(self) || network.isConnected(peer));
         observers = new ObserverContacts(
                 network,
                 feed,
@@ -128,6 +135,8 @@ final class QuorumPeer implements Closeable {
     void tick(long nowNanos) {
         role.tick();
         role.raft().ifPresent(node -> node.tick(nowNanos));
+        absence.update(view(), applied.get().term(), role.timeouts().areRequestsSlow(), nowNanos)
+                .ifPresent(LOG::warn);
         if (hasObservers()) {
             Map<String, String> brokers = QuorumMember.addresses(applied.get().image());
             feed.tick(brokers.keySet(), role.leader(), nowNanos);
@@ -144,7 +153,7 @@ final class QuorumPeer implements Closeable {
     /** Sends an entry to the leader. The future completes when it is ordered. If the future fails, it may have been ordered anyway. */
     CompletableFuture<Void> submit(ByteBuffer entry, ClientId client, long call) {
         return sendToLeader(LeaderRequest.submit(
-                timeout,
+                timeout.multipliedBy(role.timeouts().factor()),
                 leader -> RaftClientRequest.newBuilder()
                         .setClientId(client)
                         .setServerId(leader)

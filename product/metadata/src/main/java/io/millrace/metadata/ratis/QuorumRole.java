@@ -1,5 +1,6 @@
 package io.millrace.metadata.ratis;
 
+import io.millrace.metadata.ratis.election.ElectionTimeouts;
 import io.millrace.metadata.ratis.listener.ListenerSupport;
 import io.millrace.metadata.ratis.observer.LeaderAnnouncement;
 import io.millrace.metadata.ratis.observer.LeftGroupFile;
@@ -42,6 +43,7 @@ final class QuorumRole implements Closeable {
     private final Path group;
     private final Path observerDirectory;
     private final MetadataObserver observer;
+    private final ElectionTimeouts timeouts;
     private final Executor changes = new BlockingPool("metadata-role", 1);
     private final AtomicBoolean changing = new AtomicBoolean();
 
@@ -71,6 +73,7 @@ final class QuorumRole implements Closeable {
         this.applied = applied;
         this.listener = listener;
         this.flusher = flusher;
+        timeouts = new ElectionTimeouts(settings.timing().electionMin());
         group = RatisProperties.group(
                 settings.metaDirectory(), settings.identity().clusterId());
         observerDirectory = RatisProperties.observer(settings.metaDirectory());
@@ -91,6 +94,10 @@ final class QuorumRole implements Closeable {
         if (Files.isDirectory(group) && (left.isEmpty() || observer.position().index() < 0)) {
             var _ = startRaft(true);
         }
+    }
+
+    ElectionTimeouts timeouts() {
+        return timeouts;
     }
 
     /** Empty while Ratis does not run. */
@@ -169,7 +176,7 @@ final class QuorumRole implements Closeable {
         SnapshotFiles.requireSupportedFeatureLevel(RatisProperties.snapshots(group));
         ListenerSupport listeners = new ListenerSupport(
                 settings.metaDirectory(), group, () -> applied.get().hasObservers(), mayListen);
-        RaftNode node = new RaftNode(settings, network, listeners, listener, flusher);
+        RaftNode node = new RaftNode(settings, network, listeners, listener, flusher, timeouts);
         CompletableFuture<Void> start = new CompletableFuture<>();
         raftStart = start;
         try {
@@ -212,7 +219,8 @@ final class QuorumRole implements Closeable {
 
     /** Starts a change that is due, on another thread. */
     void tick() {
-        boolean isDue = hasRaftEnded() || mustObserve() || mustStopObserving() || mustLeaveGroup();
+        boolean isDue =
+                hasRaftEnded() || mustObserve() || mustStopObserving() || mustLeaveGroup() || mustChangeTimeouts();
         if (isDue && !closed && changing.compareAndSet(false, true)) {
             changes.execute(() -> {
                 try {
@@ -246,7 +254,26 @@ final class QuorumRole implements Closeable {
             if (hasRaftCaughtUp()) {
                 observer.deleteLog();
             }
+        } else if (mustChangeTimeouts()) {
+            changeTimeouts();
         }
+    }
+
+    private boolean mustChangeTimeouts() {
+        return !isShuttingDown
+                && applied.get().hasObservers()
+                && raft().filter(RaftNode::hasOutdatedTimeouts).isPresent();
+    }
+
+    private void changeTimeouts() throws IOException {
+        int factor = timeouts.factor();
+        LOG.info(
+                "Changing the election timeout of the metadata quorum to {} ms, because requests between voters are {}",
+                settings.timing().electionMin().toMillis() * factor,
+                factor == 1 ? "fast again" : "slow");
+        raft().ifPresent(RaftNode::closeForRestart);
+        stopRaft();
+        var _ = startRaft(false);
     }
 
     private boolean hasRaftEnded() {

@@ -1,5 +1,6 @@
 package io.millrace.metadata.ratis;
 
+import io.millrace.metadata.ratis.election.ElectionTimeouts;
 import io.millrace.metadata.ratis.listener.ListenerSupport;
 import io.millrace.metadata.ratis.observer.CommittedEntry;
 import io.millrace.metadata.ratis.observer.MetadataFeed;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -50,6 +52,9 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
 
     private final RaftPeerId self;
     private final RatisSettings.Timing timing;
+    private final ElectionTimeouts timeouts;
+    private final int timeoutFactor;
+    private final Duration toleratedSilence;
     private final PeerRequestGate peerRequests = new PeerRequestGate();
     private final MetadataStateMachine machine;
     private final LogAppenders appenders = new LogAppenders();
@@ -61,6 +66,8 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
     /** Owned by the thread that calls {@link #tick}. */
     private long healthyAtNanos = System.nanoTime();
 
+    private long heartbeatAtNanos = System.nanoTime();
+
     /**
      * Opens the files of the group. If there are none, the broker waits until the group adds it as a member.
      *
@@ -71,24 +78,28 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
             PeerNetwork network,
             ListenerSupport listeners,
             AppliedStateListener listener,
-            DurableFileNames.Flusher flusher)
+            DurableFileNames.Flusher flusher,
+            ElectionTimeouts timeouts)
             throws IOException {
         self = RaftPeerId.valueOf(settings.self());
-        timing = settings.timing();
+        this.timeouts = timeouts;
+        timeoutFactor = timeouts.factor();
+        timing = settings.timing().multipliedBy(timeoutFactor);
+        toleratedSilence = settings.timing().toleratedSilence();
         this.listeners = listeners;
         Uuid cluster = settings.identity().clusterId();
         DurableFileNames names =
                 new DurableFileNames(RatisProperties.group(settings.metaDirectory(), cluster), flusher);
         machine = new MetadataStateMachine(listener, names, this::membersChanged);
         PeerRpcFactory.Dependencies dependencies = new PeerRpcFactory.Dependencies(
-                network, timing.call(), appenders, names, listeners, this::configurationSet);
+                network, timing.call(), timeouts, appenders, names, listeners, this::configurationSet);
         server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(RaftGroup.valueOf(
                         group(cluster), listeners.initialPeers(settings.self(), settings.advertised())))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(machine)
-                .setProperties(RatisProperties.of(settings))
+                .setProperties(RatisProperties.of(settings.withTiming(timing)))
                 .setParameters(dependencies.parameters())
                 .build();
         division = server.getDivision(group(cluster));
@@ -119,7 +130,12 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
             if (!isAlive()) {
                 throw new IOException("Ratis has shut down on peer " + self);
             }
-            return requests.handle(type, body);
+            long start = System.nanoTime();
+            CompletableFuture<byte[]> response = requests.handle(type, body);
+            if (type == PeerRequestType.REQUEST_VOTE || type == PeerRequestType.APPEND_ENTRIES) {
+                timeouts.answered(division.getInfo().getCurrentTerm(), start, System.nanoTime());
+            }
+            return response;
         } finally {
             peerRequests.leave();
         }
@@ -259,11 +275,44 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
         return appenders.silentMs(peer);
     }
 
+    void tick(long nowNanos) {
+        if (leader().isPresent()) {
+            timeouts.withLeader(division.getInfo().getCurrentTerm(), nowNanos);
+        } else {
+            timeouts.withoutLeader();
+        }
+        sendHeartbeats(nowNanos);
+        checkLeadership(nowNanos);
+    }
+
+    /** Ratis sends heartbeats at half of its own election timeout, which is too rare for followers with a shorter one. */
+    private void sendHeartbeats(long nowNanos) {
+        if (!timing.electionMin().equals(toleratedSilence)
+                && nowNanos - heartbeatAtNanos > toleratedSilence.toNanos() / 3) {
+            heartbeatAtNanos = nowNanos;
+            appenders.announceCommit();
+        }
+    }
+
+    /** Whether this voter has to start again, because Ratis reads its timeouts only once. A leader keeps those that it has. */
+    boolean hasOutdatedTimeouts() {
+        return timeouts.factor() != timeoutFactor
+                && isVoter()
+                && !division.getInfo().isLeader();
+    }
+
+    /** Rejects further requests of peers, and waits for the running ones, whose writes {@link #close} would interrupt on a slow disk. */
+    private void finishRequests() {
+        var _ = peerRequests.close(CLOSE_WAIT).join();
+        RaftLog log = division.getRaftLog();
+        awaitWhile(() -> position().index() < log.getNextIndex() - 1);
+    }
+
     /**
      * Ends a leadership in which a peer can never catch up. Ratis ignores the newer term of a peer that it is adding, and treats a voter as such a
      * peer once its appender was restarted. It also stops sending to that voter when an addition fails. A new leader starts without both.
      */
-    void tick(long nowNanos) {
+    private void checkLeadership(long nowNanos) {
         if (!isLeader() || reachesAllPeers()) {
             healthyAtNanos = nowNanos;
         } else if (nowNanos - healthyAtNanos > timing.electionMin().toNanos()) {
@@ -308,8 +357,21 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
             LOG.warn("Cannot close the server of the metadata quorum cleanly", e);
         }
         // Ratis does not wait if it is shutting down by itself
+        awaitWhile(() -> division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING);
+    }
+
+    /** Closes this server for a successor in the same process. No write of this one is interrupted, or still runs afterwards. */
+    void closeForRestart() {
+        finishRequests();
+        close();
+        synchronized (division) { // the lock under which a candidate writes its term and vote
+            LOG.debug("Ratis has stopped at {}", position());
+        }
+    }
+
+    private static void awaitWhile(BooleanSupplier condition) {
         long deadline = System.nanoTime() + CLOSE_WAIT.toNanos();
-        while (division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING && System.nanoTime() - deadline < 0) {
+        while (condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(CLOSE_CHECK.toNanos());
         }
     }

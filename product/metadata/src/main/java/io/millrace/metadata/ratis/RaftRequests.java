@@ -68,7 +68,9 @@ final class RaftRequests {
             completeStart(request.getServerRequest());
             reply = raft.requestVote(request);
         }
-        names.flush();
+        if (!request.getPreVote()) {
+            names.flush();
+        }
         return reply.toBuilder().setShouldShutdown(false).build();
     }
 

@@ -35,6 +35,10 @@ public record RatisSettings(
         return QuorumMember.peerId(brokerId, directoryId);
     }
 
+    RatisSettings withTiming(Timing other) {
+        return new RatisSettings(metaDirectory, identity, peers, advertised, other, limits);
+    }
+
     static int brokerId(String peerId) {
         return Integer.parseInt(peerId.substring(0, peerId.indexOf('.')));
     }
@@ -62,6 +66,9 @@ public record RatisSettings(
             Duration submit,
             Duration heartbeat,
             Duration catchUp) {
+        /** Ratis needs the multiplied timeouts as an int. */
+        private static final long MAX_ELECTION_MS = 3_600_000;
+
         public static final Timing DEFAULTS = new Timing(
                 Duration.ofMillis(1000),
                 Duration.ofMillis(2000),
@@ -71,6 +78,36 @@ public record RatisSettings(
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(30));
+
+        /** The defaults, raised to Kafka's controller.quorum.election.timeout.ms, fetch.timeout.ms and request.timeout.ms. */
+        public static Timing of(long electionMs, long fetchMs, long requestMs) {
+            Duration min = Duration.ofMillis(
+                    Math.clamp(Math.max(electionMs, fetchMs / 2), DEFAULTS.electionMin.toMillis(), MAX_ELECTION_MS));
+            Duration call = Duration.ofMillis(Math.max(requestMs, Math.max(min.toMillis(), DEFAULTS.call.toMillis())));
+            return new Timing(
+                    min,
+                    min.multipliedBy(2),
+                    DEFAULTS.firstElectionMin,
+                    DEFAULTS.firstElectionMax,
+                    call,
+                    DEFAULTS.submit,
+                    DEFAULTS.heartbeat,
+                    DEFAULTS.catchUp);
+        }
+
+        /** Multiplies the timeouts of elections and requests. The first election then needs as long as any other. */
+        Timing multipliedBy(int factor) {
+            Duration min = electionMin.multipliedBy(factor);
+            Duration max = electionMax.multipliedBy(factor);
+            return factor == 1
+                    ? this
+                    : new Timing(min, max, min, max, call.multipliedBy(factor), submit, heartbeat, catchUp);
+        }
+
+        /** The longest silence that every peer tolerates, also one whose timeouts have not been raised. */
+        Duration toleratedSilence() {
+            return electionMin.compareTo(DEFAULTS.electionMin) < 0 ? electionMin : DEFAULTS.electionMin;
+        }
 
         /** The longest time that an observer's fetch waits for entries. */
         Duration fetchWait() {

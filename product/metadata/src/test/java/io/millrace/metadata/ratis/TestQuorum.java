@@ -10,6 +10,7 @@ import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.local.ClusterFile;
+import io.millrace.metadata.local.DurableFiles;
 import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.ratis.RatisSettings.Limits;
 import io.millrace.metadata.ratis.RatisSettings.Timing;
@@ -78,6 +79,7 @@ public final class TestQuorum implements AutoCloseable {
     private final Set<String> blocked = ConcurrentHashMap.newKeySet();
     private Timing timing = FAST;
     private volatile Duration delay = Duration.ZERO;
+    private final Map<Integer, Duration> flushDelays = new ConcurrentHashMap<>();
     private int copies;
 
     public TestQuorum(Path directory) {
@@ -134,6 +136,11 @@ public final class TestQuorum implements AutoCloseable {
     public void slowDown(Duration frameDelay, Timing newTiming) {
         delay = frameDelay;
         timing = newTiming;
+    }
+
+    /** Delays a broker's flushes of the directory with its vote and log. */
+    void delayFlushes(int broker, Duration flushDelay) {
+        flushDelays.put(broker, flushDelay);
     }
 
     private static int freePort() {
@@ -233,7 +240,13 @@ public final class TestQuorum implements AutoCloseable {
     }
 
     public RatisMetadataLog start(int broker) throws IOException {
-        RatisMetadataLog log = RatisMetadataLog.open(settings(broker));
+        RatisMetadataLog log = RatisMetadataLog.open(settings(broker), file -> {
+            if (file.endsWith("current")) {
+                LockSupport.parkNanos(
+                        flushDelays.getOrDefault(broker, Duration.ZERO).toNanos());
+            }
+            DurableFiles.flush(file);
+        });
         logs.put(broker, log);
         return log;
     }

@@ -23,6 +23,7 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.load.LoadReport;
 import io.millrace.metadata.local.NodeIdentity;
+import io.millrace.metadata.ratis.RatisSettings;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import io.millrace.network.NetworkConfig;
 import io.millrace.network.NetworkServer;
@@ -87,7 +88,8 @@ class ClusterNodeTest {
                 true,
                 100,
                 true,
-                new ControllerTasks.Settings(session.toNanos(), false, Long.MAX_VALUE));
+                new ControllerTasks.Settings(session.toNanos(), false, Long.MAX_VALUE),
+                RatisSettings.Timing.DEFAULTS);
     }
 
     /** Starts a single broker that serves clients. */

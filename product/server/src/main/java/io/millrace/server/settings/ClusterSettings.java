@@ -3,6 +3,7 @@ package io.millrace.server.settings;
 import io.millrace.broker.cluster.NodeSettings;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.StaticConfig;
+import io.millrace.metadata.config.keys.BrokerClusterKeys;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerTransactionKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
@@ -11,6 +12,7 @@ import io.millrace.metadata.controller.AutomationSettings;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
 import io.millrace.metadata.controller.ReplicaRepair;
+import io.millrace.metadata.ratis.RatisSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +39,11 @@ public final class ClusterSettings {
                 "disk".equals(values.string(TopicConfigs.DURABILITY)),
                 Math.max(1, values.intValue(BrokerConfigs.BROKER_HEARTBEAT_INTERVAL_MS)),
                 values.bool(BrokerConfigs.CONTROLLED_SHUTDOWN_ENABLE),
-                controller(config, values));
+                controller(config, values),
+                RatisSettings.Timing.of(
+                        values.intValue(BrokerClusterKeys.QUORUM_ELECTION_TIMEOUT_MS),
+                        values.intValue(BrokerClusterKeys.QUORUM_FETCH_TIMEOUT_MS),
+                        values.intValue(BrokerClusterKeys.QUORUM_REQUEST_TIMEOUT_MS)));
     }
 
     private static ControllerTasks.Settings controller(StaticConfig config, ConfigValues values) {

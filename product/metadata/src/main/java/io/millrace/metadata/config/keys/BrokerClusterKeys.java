@@ -7,8 +7,12 @@ import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 
 import java.util.List;
 
-/** Broker keys for heartbeats, controlled shutdown and preferred leaders. */
-final class BrokerClusterKeys {
+/** Broker keys for heartbeats, the metadata quorum, controlled shutdown and preferred leaders. */
+public final class BrokerClusterKeys {
+    public static final String QUORUM_ELECTION_TIMEOUT_MS = "controller.quorum.election.timeout.ms";
+    public static final String QUORUM_FETCH_TIMEOUT_MS = "controller.quorum.fetch.timeout.ms";
+    public static final String QUORUM_REQUEST_TIMEOUT_MS = "controller.quorum.request.timeout.ms";
+
     private BrokerClusterKeys() {}
 
     static List<ConfigKey> cluster() {
@@ -20,6 +24,17 @@ final class BrokerClusterKeys {
                         .doc("Time in milliseconds without a heartbeat after which the controller fences a broker"
                                 + " and elects other leaders. Raise it if brokers are fenced during short"
                                 + " pauses."),
+                broker(QUORUM_ELECTION_TIMEOUT_MS, INT, "1000", ValidValues.atLeast(0))
+                        .doc(
+                                "A voter waits between this many milliseconds and twice as long for the controller, and then"
+                                        + " for votes; at least 1000. The time grows by itself after slow elections. Raise it to"
+                                        + " avoid those on disks that are always slow."),
+                broker(QUORUM_FETCH_TIMEOUT_MS, INT, "2000", ValidValues.atLeast(0))
+                        .doc("Raises controller.quorum.election.timeout.ms to half of this many milliseconds. Raise it"
+                                + " if the controller changes during short pauses."),
+                broker(QUORUM_REQUEST_TIMEOUT_MS, INT, "2000", ValidValues.atLeast(0))
+                        .doc("Time in milliseconds that a broker waits for a response of a voter; it waits at least"
+                                + " 3000, and at least the election timeout. Raise it on a slow network."),
                 broker(BrokerConfigs.CONTROLLED_SHUTDOWN_ENABLE, BOOLEAN, "true", ValidValues.any())
                         .doc("Moves partition leadership to other brokers before the broker stops, so that clients"
                                 + " are hardly interrupted. Disable it only if a fast shutdown matters more."),

@@ -1,0 +1,5 @@
+/** Decisions about elections that fail: longer timeouts, and the warning that there is no controller. */
+@NullMarked
+package io.millrace.metadata.ratis.election;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,35 @@
+package io.millrace.metadata.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.FeatureLevel;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(300)
+class SlowElectionTest {
+    /** Longer than any configured election timeout. */
+    private static final Duration FLUSH = TestQuorum.FAST.electionMax().plusMillis(50);
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void electsALeaderAlthoughVotesTakeLongerThanTheTimeout(int slowVoters, @TempDir Path directory) throws Exception {
+        try (TestQuorum group = new TestQuorum(directory)) {
+            group.createCluster(FeatureLevel.LATEST);
+            group.join(1, 2);
+            assertThat(group.allocate(0)).isZero();
+            int leader = group.leader();
+            for (int i = 1; i <= slowVoters; i++) {
+                group.delayFlushes((leader + i) % 3, FLUSH);
+            }
+
+            group.kill(leader);
+
+            assertThat(group.allocate((leader + 1) % 3)).isEqualTo(1);
+        }
+    }
+}

@@ -38,7 +38,7 @@ final class ClusterChoice {
                     MigrationException.Kind.NOT_FOUND,
                     url
                             + " has no restore point of another cluster with topics. Check the URL: it is the remote.storage.url of that"
-                            + " cluster, without the cluster id.");
+                            + " cluster, without the cluster id. The target needs another cluster.id than the lost cluster.");
         }
         if (latest.size() > 1) {
             String clusters = latest.entrySet().stream()
@@ -49,7 +49,18 @@ final class ClusterChoice {
                     MigrationException.Kind.INVALID_ARGUMENT,
                     url + " has several clusters. Choose one with --cluster ID:" + clusters);
         }
-        return latest.keySet().iterator().next();
+        var only = latest.entrySet().iterator().next();
+        if (only.getValue()
+                .flatMap(PointSummary::origin)
+                .filter(origin -> origin.clusterId().equals(target))
+                .isPresent()) {
+            throw new MigrationException(
+                    MigrationException.Kind.INVALID_ARGUMENT,
+                    "The only other cluster in " + url + " was restored from " + target
+                            + ", which is the id of the target. To restore the original, start the target with another cluster.id."
+                            + " To restore the copy, add --cluster " + only.getKey() + '.');
+        }
+        return only.getKey();
     }
 
     private static String describe(PointSummary point) {

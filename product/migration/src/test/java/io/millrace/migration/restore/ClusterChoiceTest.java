@@ -52,6 +52,12 @@ class ClusterChoiceTest {
     }
 
     @Test
+    void doesNotChooseATrialBecauseTheTargetHasTheIdOfTheOriginal() {
+        assertThatThrownBy(() -> choose(original(TARGET, 1), restored(SECOND, TARGET, 10, true)))
+                .hasMessageContainingAll("another cluster.id", "--cluster " + SECOND);
+    }
+
+    @Test
     void doesNotOverlookAClusterWhoseTopicsAreOnlyInOlderPoints() {
         assertAsks(point(FIRST, 2, 0, Optional.empty()), original(FIRST, 1), restored(SECOND, FIRST, 10, true));
     }

@@ -101,6 +101,17 @@ final class AppendCheck {
                 && RecordBatchFormat.producerId(previous, 0) == RecordBatchFormat.producerId(batches, at);
         ProducerCheckResult result =
                 producers.check(batches, at, sameProducer ? previous : null, transaction.verification(), fromClient);
+        int sequence = RecordBatchFormat.baseSequence(batches, at);
+        if (result instanceof ProducerCheckResult.Accepted
+                && transaction.mayOvertake()
+                && sequence != 0
+                && !sameProducer
+                && !producers.knows(RecordBatchFormat.producerId(batches, at))) {
+            return refused(
+                    Errors.UNKNOWN_PRODUCER_ID,
+                    "the partition knows no batch of this producer before sequence " + sequence
+                            + ". Retry, starting with the oldest batch that is not acknowledged");
+        }
         if (at + size < batches.limit()) {
             previous = batches.slice(at, size);
         }

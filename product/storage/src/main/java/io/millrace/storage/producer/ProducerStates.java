@@ -59,6 +59,11 @@ public final class ProducerStates {
         return count;
     }
 
+    /** Whether the log has the state of a producer. */
+    public boolean knows(long producerId) {
+        return state(producerId) != null;
+    }
+
     /** The transaction verifications of this log, which other threads use too. */
     public Verifications verifications() {
         return verifications;

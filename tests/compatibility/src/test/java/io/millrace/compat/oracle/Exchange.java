@@ -83,6 +83,17 @@ final class Exchange implements AutoCloseable {
         return sendAndRecord(scenario.key(), version, request);
     }
 
+    /** Sends a batch, and again after NOT_ENOUGH_REPLICAS, as a producer does. Records the last response. */
+    void sendWithRetry(ProduceRequestData request) throws IOException {
+        var response = (ProduceResponseData) connection.send(scenario.key(), version, request);
+        var result = response.responses().iterator().next().partitionResponses().getFirst();
+        if (result.errorCode() == Errors.NOT_ENOUGH_REPLICAS.code()) {
+            send(request);
+        } else {
+            transcript.add(MessageJson.of(response, version));
+        }
+    }
+
     /** Sends a request of another API key at its latest version and records the response. */
     ApiMessage send(ApiKeys key, ApiMessage request) throws IOException {
         return sendAndRecord(key, key.latestVersion(false), request);

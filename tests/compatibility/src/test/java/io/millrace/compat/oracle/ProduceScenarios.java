@@ -168,7 +168,8 @@ final class ProduceScenarios {
                     }
                 }),
                 scenario("unknown producer with sequence number 7", e -> {
-                    e.send(request(e, e.createTopic("t"), 0, OracleBatches.idempotent(producerId(e), 0, 7, 1)));
+                    e.sendWithRetry(
+                            request(e, e.createTopic("t"), 0, OracleBatches.idempotent(producerId(e), 0, 7, 1)));
                 }),
                 scenario("higher and lower producer epochs", e -> {
                     var topic = e.createTopic("t");
@@ -188,7 +189,7 @@ final class ProduceScenarios {
                 scenario("sequence number overflow", e -> {
                     var topic = e.createTopic("t");
                     long id = producerId(e);
-                    e.send(request(e, topic, 0, OracleBatches.idempotent(id, 0, Integer.MAX_VALUE - 1, 1)));
+                    e.sendWithRetry(request(e, topic, 0, OracleBatches.idempotent(id, 0, Integer.MAX_VALUE - 1, 1)));
                     e.send(request(e, topic, 0, OracleBatches.idempotent(id, 0, 0, 4)));
                     e.send(request(e, topic, 0, OracleBatches.idempotent(id, 0, 4, 1)));
                 }));

@@ -2,6 +2,7 @@ package io.millrace.broker.api.records;
 
 import io.millrace.broker.api.ConnectionClosedException;
 import io.millrace.broker.api.RequestContext;
+import io.millrace.broker.api.records.UnknownProducers.Arrival;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.ProduceAcknowledgement;
@@ -59,6 +60,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
     private final @Nullable String transactionalId;
     private final TransactionVerifier verifier;
     private final SchemaValidations schemas;
+    private final UnknownProducers unknownProducers;
     private final List<TopicProduceResponse> topics;
     private final AtomicInteger pendingPartitions = new AtomicInteger(1);
     /** The results of the topic that is being added. */
@@ -75,7 +77,9 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
             Supplier<ClusterImage> image,
             Semaphore conversionPermits,
             TransactionVerifier verifier,
-            SchemaValidations schemas) {
+            SchemaValidations schemas,
+            UnknownProducers unknownProducers) {
+        this.unknownProducers = unknownProducers;
         this.schemas = schemas;
         this.transactionalId = request.transactionalId();
         this.verifier = verifier;
@@ -129,14 +133,15 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
             reject(partition, result, rejected);
             return;
         }
+        Arrival arrival = unknownProducers.arrived(partition.id(), batch, context.startedNanos());
         context.retainBody();
         if (validation == null) {
-            appendValid(partition, result, batch);
+            appendValid(partition, result, batch, arrival);
             return;
         }
         validation.finish(context.connectionId(), batch, invalid -> {
             if (invalid == null) {
-                appendValid(partition, result, batch);
+                appendValid(partition, result, batch, arrival);
             } else {
                 context.releaseBody();
                 reject(partition, result, invalid);
@@ -144,15 +149,15 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
         });
     }
 
-    private void appendValid(Partition partition, PartitionProduceResponse result, ByteBuffer batch) {
+    private void appendValid(Partition partition, PartitionProduceResponse result, ByteBuffer batch, Arrival arrival) {
         String transaction = transactionalId;
         if (origin == Origin.IMPORT) {
-            partition.append(new Append(partition, result, batch, TransactionVerificationState.NONE));
+            partition.append(new Append(partition, result, batch, TransactionVerificationState.NONE, arrival));
         } else if (transaction != null && TransactionalBatch.isTransactional(batch)) {
             verifier.verify(new TransactionalBatch(context, partition, transaction, batch) {
                 @Override
                 public void proceed(TransactionVerificationState terms) {
-                    append(new Append(partition, result, batch, terms), batch);
+                    append(new Append(partition, result, batch, terms, arrival), batch);
                 }
 
                 @Override
@@ -162,7 +167,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
                 }
             });
         } else {
-            append(new Append(partition, result, batch, TransactionVerificationState.NONE), batch);
+            append(new Append(partition, result, batch, TransactionVerificationState.NONE, arrival), batch);
         }
     }
 
@@ -187,7 +192,8 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
     private void convertAndAppend(Append append, ByteBuffer batch, RecordConversion conversion) {
         switch (convert(batch, conversion)) {
             case Converted.Batch converted -> {
-                Append next = new Append(append.partition, append.result, converted.batch(), append.transactionTerms());
+                Append next =
+                        new Append(append.partition, append.result, converted.batch(), append.terms, append.arrival);
                 next.memory = converted.memory();
                 append.partition.append(next);
             }
@@ -288,6 +294,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
         private final Partition partition;
         private final PartitionProduceResponse result;
         private final TransactionVerificationState terms;
+        private final Arrival arrival;
         private final int bytes;
         private final int records;
         /** That of a converted batch. Set before the append starts. */
@@ -297,11 +304,14 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
                 Partition partition,
                 PartitionProduceResponse result,
                 ByteBuffer batch,
-                TransactionVerificationState terms) {
+                TransactionVerificationState terms,
+                Arrival arrival) {
             super(batch, origin, acks);
             this.partition = partition;
             this.result = result;
-            this.terms = terms;
+            this.arrival = arrival;
+            // A producer that gets no responses does not retry.
+            this.terms = terms.withMayOvertake(arrival.mayOvertake() && acks != ACKS_NONE);
             this.bytes = batch.remaining();
             this.records = origin == Origin.IMPORT
                     ? RecordImport.recordCount(batch)
@@ -334,6 +344,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
         @Override
         protected void completed(Errors error, @Nullable String message, long baseOffset, long appendTimeMs) {
             if (error == Errors.NONE) {
+                unknownProducers.appended(arrival);
                 partition.traffic().received(bytes, records);
                 boolean replicated = acks == ACKS_ALL
                         && partition.leaderAndEpoch().image().inSync().size() > 1;
@@ -342,6 +353,10 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
                         .setLogAppendTimeMs(appendTimeMs)
                         .setLogStartOffset(logStartOffset(partition));
                 partitionCompleted();
+            } else if (error == Errors.UNKNOWN_PRODUCER_ID) {
+                // All clients retry after this error. Those about sequences are fatal for some.
+                unknownProducers.refused(arrival);
+                fail(result, Errors.NOT_ENOUGH_REPLICAS, message);
             } else {
                 if (error == Errors.NOT_LEADER_OR_FOLLOWER) {
                     addLeader(partition.id().topic(), result.index(), result);

@@ -40,6 +40,7 @@ public final class ProduceHandler implements ApiHandler<ProduceBatches> {
     private static final int CONVERSIONS_MAX = Math.max(2, Runtime.getRuntime().availableProcessors());
 
     private final Semaphore conversionPermits = new Semaphore(CONVERSIONS_MAX);
+    private final UnknownProducers unknownProducers = new UnknownProducers();
     private final Replicas replicas;
     private final Supplier<ClusterImage> image;
     private final TransactionVerifier verifier;
@@ -65,7 +66,8 @@ public final class ProduceHandler implements ApiHandler<ProduceBatches> {
 
     @Override
     public CompletionStage<@Nullable ApiMessage> handle(RequestContext context, ProduceBatches request) {
-        PendingProduce pending = new PendingProduce(context, request, image, conversionPermits, verifier, schemas);
+        PendingProduce pending =
+                new PendingProduce(context, request, image, conversionPermits, verifier, schemas, unknownProducers);
         Errors error = requestError(context.access(), request);
         for (TopicBatches topic : request.topics()) {
             pending.topic(topic);

@@ -206,6 +206,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     void identified(Peer identified) {
         peer = identified;
         access = access(identified);
+        if (identified.equals(Peer.BROKER)) {
+            ChannelSlot.of(channel).provedBroker();
+        }
         if (login != null && identified.mayBeBroker()) {
             login.cancelTimeout();
         }
@@ -310,7 +313,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    private void resumeClient() {
+        if (state instanceof Unidentified) {
+            serveClient();
+            requests.handleReceived();
+            channel.pipeline().fireChannelReadComplete();
+        }
+    }
+
     private void serveClient() {
+        if (!ChannelSlot.of(channel).tryServe(this::resumeClient)) {
+            return;
+        }
         if (login == null || peer.mayBeBroker()) {
             serveAll();
         } else {

@@ -6,14 +6,13 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts the connections of one listener within the connection quotas. While a quota is reached, new connections wait
- * in the backlog of the operating system. Owned by the event loop of the listener, except for {@link #quotaChanged}.
+ * Accepts the connections of one listener, and passes them to the {@link ConnectionSlots}. While their rate is too high, new
+ * connections wait in the backlog of the operating system. Owned by the event loop of the listener.
  */
 final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionAcceptor.class);
@@ -25,24 +24,26 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ConnectionCounts counts;
+    private final ConnectionSlots slots;
     private final AcceptRates rates;
     private final ClientQuotas quotas;
     private final String listenerName;
     private final Channel listener;
     private final Runnable onCountChange;
-    private volatile boolean paused;
-    private boolean resumeScheduled;
+    private boolean paused;
     private int delayed;
 
-    /** @param onCountChange runs when a connection has been accepted or closed, on any thread */
+    /** @param onCountChange runs when a connection is served, has started to wait or has been closed, on any thread */
     ConnectionAcceptor(
             ConnectionCounts counts,
+            ConnectionSlots slots,
             AcceptRates rates,
             ClientQuotas quotas,
             String listenerName,
             Channel listener,
             Runnable onCountChange) {
         this.counts = counts;
+        this.slots = slots;
         this.rates = rates;
         this.quotas = quotas;
         this.listenerName = listenerName;
@@ -65,19 +66,14 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
             closeAfter(waitNanos, accepted);
             return;
         }
-        if (!counts.tryAdd(listenerName, address)) {
+        if (!new ChannelSlot(slots, listenerName, address, accepted, onCountChange).tryAdd()) {
             REFUSALS.info("Refused a connection from {}: {}", address, "max.connections.per.ip is reached");
             accepted.unsafe().closeForcibly();
             return;
         }
-        var _ = accepted.closeFuture().addListener(_ -> {
-            counts.remove(listenerName, address);
-            onCountChange.run();
-        });
         rates.accepted(listenerName);
-        pauseIfFull();
+        pauseIfTooFast();
         context.fireChannelRead(message);
-        onCountChange.run();
     }
 
     /** Delays clients that would connect again at once. They get no answer until then. */
@@ -97,59 +93,27 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
                         TimeUnit.NANOSECONDS);
     }
 
-    private void pauseIfFull() {
-        if (paused) {
-            return;
-        }
-        if (!counts.hasRoom(listenerName)) {
-            pause(counts.total() + " are open, which is the limit of max.connections, of open files (ulimit -n)"
-                    + " or of the heap (-Xmx)");
-        } else if (rateDelayNanos() > 0) {
-            pause("max.connection.creation.rate is exceeded");
+    private void pauseIfTooFast() {
+        if (!paused && rateDelayNanos() > 0) {
+            REFUSALS.info(
+                    "Listener {} accepts no more connections for now: {}",
+                    listenerName,
+                    "max.connection.creation.rate is exceeded");
+            applyRate();
         }
     }
 
-    private void pause(String reason) {
-        REFUSALS.info("Listener {} accepts no more connections for now: {}", listenerName, reason);
-        paused = true;
-        listener.config().setAutoRead(false);
-        resumeIfRoom(); // another thread may have closed a connection since the check
-    }
-
-    private void resumeIfRoom() {
-        if (!paused || resumeScheduled || !counts.hasRoom(listenerName)) {
-            return;
-        }
+    private void applyRate() {
         long delay = rateDelayNanos();
-        if (delay == 0) {
-            paused = false;
-            listener.config().setAutoRead(true);
-        } else {
-            resumeScheduled = true;
-            Runnable resume = () -> {
-                resumeScheduled = false;
-                resumeIfRoom();
-            };
+        paused = delay > 0;
+        listener.config().setAutoRead(!paused);
+        if (paused) {
             // Checks at least each second, because the limit may have been raised.
-            var _ = listener.eventLoop().schedule(resume, Math.min(delay, SECOND_NANOS), TimeUnit.NANOSECONDS);
+            var _ = listener.eventLoop().schedule(this::applyRate, Math.min(delay, SECOND_NANOS), TimeUnit.NANOSECONDS);
         }
     }
 
     private long rateDelayNanos() {
         return rates.delayNanos(listenerName, counts.isProtected(listenerName));
-    }
-
-    /** Pauses or resumes after a change of the quotas or of the number of connections. Safe for any thread. */
-    void quotaChanged() {
-        if (paused == counts.hasRoom(listenerName)) {
-            try {
-                listener.eventLoop().execute(() -> {
-                    pauseIfFull();
-                    resumeIfRoom();
-                });
-            } catch (RejectedExecutionException stopped) {
-                LOG.debug("Listener {} has been closed", listenerName);
-            }
-        }
     }
 }

@@ -3,9 +3,10 @@ package io.millrace.network;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * Counts connections by listener and by address, and compares them with the {@link ConnectionQuota}. If there are
+ * Counts the connections of clients by listener and by address, and compares them with the {@link ConnectionQuota}. If there are
  * several listeners, the first one is protected, because other brokers use it: it accepts connections above the
  * broker's limit as long as another listener has connections that can be closed instead. Safe for any thread.
  */
@@ -37,7 +38,7 @@ final class ConnectionCounts {
 
     /** Counts a connection, unless its address has reached its limit. */
     synchronized boolean tryAdd(String listener, InetAddress address) {
-        if (byAddress.getOrDefault(address, 0) >= quota.maxOf(address)) {
+        if (!hasRoomFor(address)) {
             return false;
         }
         total++;
@@ -55,8 +56,32 @@ final class ConnectionCounts {
     /** Whether a listener may accept one more connection. */
     synchronized boolean hasRoom(String listener) {
         int ofListener = byListener.getOrDefault(listener, 0);
-        return ofListener < quota.maxOf(listener)
-                && (total < quota.max() || (isProtected(listener) && ofListener < total));
+        return isBelowListenerLimit(listener)
+                && (isBelowBrokerLimit() || (isProtected(listener) && ofListener < total));
+    }
+
+    synchronized boolean hasRoomFor(InetAddress address) {
+        return of(address) < quota.maxOf(address);
+    }
+
+    synchronized boolean isBelowBrokerLimit() {
+        return total < quota.max();
+    }
+
+    synchronized boolean isBelowListenerLimit(String listener) {
+        return byListener.getOrDefault(listener, 0) < quota.maxOf(listener);
+    }
+
+    synchronized int of(InetAddress address) {
+        return byAddress.getOrDefault(address, 0);
+    }
+
+    /** The address that has more than half of the broker's limit. */
+    synchronized Optional<InetAddress> addressWithMajority() {
+        return byAddress.entrySet().stream()
+                .filter(each -> each.getValue() > quota.max() / 2)
+                .map(Map.Entry::getKey)
+                .findAny();
     }
 
     /** Number of connections above the broker's limit. */

@@ -35,7 +35,6 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,6 +44,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +66,7 @@ public final class NetworkServer implements AutoCloseable {
     private final FrameMemory frameMemory;
     private final ResponseMemory responseMemory;
     private final ConnectionCounts counts;
+    private final ConnectionSlots slots;
     private final AcceptRates rates;
     private final ClientQuotas quotas;
     private final NetworkTraffic traffic = new NetworkTraffic();
@@ -75,7 +76,6 @@ public final class NetworkServer implements AutoCloseable {
     private final ByteBufAllocator allocator;
     private final EventLoopGroup eventLoops;
     private final List<Channel> listeners = new CopyOnWriteArrayList<>();
-    private final List<ConnectionAcceptor> acceptors = new CopyOnWriteArrayList<>();
     private final Map<Channel, Connection> connections = new ConcurrentHashMap<>();
     private final Map<String, ListenerStats> listenerStats = new ConcurrentHashMap<>();
     private final Map<String, TlsListener> tlsListeners = new ConcurrentHashMap<>();
@@ -109,6 +109,7 @@ public final class NetworkServer implements AutoCloseable {
         this.responseMemory = new ResponseMemory(config.queuedRequestBytesMax());
         ConnectionLimits limits = config.connections();
         this.counts = new ConnectionCounts(new ConnectionQuota(limits.connectionsMax(), limits.connectionsPerIpMax()));
+        this.slots = new ConnectionSlots(counts);
         this.rates = new AcceptRates(limits.quotaWindows(), System::nanoTime);
         this.quotas = new ClientQuotas(blocking, System::nanoTime, limits.quotaWindows());
         IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
@@ -208,8 +209,13 @@ public final class NetworkServer implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         ConnectionAcceptor acceptor = new ConnectionAcceptor(
-                                counts, rates, quotas, listener.name(), channel, NetworkServer.this::countChanged);
-                        acceptors.add(acceptor);
+                                counts,
+                                slots,
+                                rates,
+                                quotas,
+                                listener.name(),
+                                channel,
+                                NetworkServer.this::countChanged);
                         channel.pipeline().addLast(acceptor);
                     }
                 })
@@ -233,6 +239,7 @@ public final class NetworkServer implements AutoCloseable {
         FrameReader reader = new FrameReader(config.requestBytesMax(), frameMemory);
         Connection connection = new Connection(listener, channel, address, reader);
         connections.put(channel, connection);
+        ChannelSlot.of(channel).registered();
         statsOf(listener.name()).track(channel);
         var _ = channel.closeFuture().addListener(_ -> connections.remove(channel));
         if (tls == null) {
@@ -255,24 +262,40 @@ public final class NetworkServer implements AutoCloseable {
      */
     public void updateQuota(ConnectionQuota quota) {
         counts.updateQuota(quota);
+        slots.resumeWaiting();
         rates.limit(quota.rates());
         countChanged();
     }
 
     private void countChanged() {
-        acceptors.forEach(ConnectionAcceptor::quotaChanged);
-        if (counts.excess() > 0) {
+        if (counts.excess() > 0 || slots.addressToShrink().isPresent()) {
             closeExcess();
         }
     }
 
     private synchronized void closeExcess() {
+        // Counted first: a connection that ends meanwhile then leads to too few closes, and to another call.
+        int ending = (int) closing.stream()
+                .filter(channel -> ChannelSlot.of(channel).isClient())
+                .count();
+        int excess = counts.excess();
+        if (excess > ending) {
+            closeIdleLongest(excess - ending, connection -> !counts.isProtected(connection.listenerName()));
+        } else if (ending == 0) {
+            slots.addressToShrink()
+                    .ifPresent(address ->
+                            closeIdleLongest(1, each -> each.clientAddress().equals(address)));
+        }
+    }
+
+    private void closeIdleLongest(int count, Predicate<Connection> eligible) {
         long now = System.nanoTime();
         List<Channel> idleLongest = connections.entrySet().stream()
                 .filter(each -> each.getValue().isOpen() && !closing.contains(each.getKey()))
-                .filter(each -> !counts.isProtected(each.getValue().listenerName()))
-                .sorted(Comparator.comparingLong(each -> each.getValue().lastProgressNanos() - now))
-                .limit(Math.max(0, counts.excess() - closing.size()))
+                .filter(each -> ChannelSlot.of(each.getKey()).isClient() && eligible.test(each.getValue()))
+                .map(each -> Map.entry(each.getKey(), each.getValue().lastProgressNanos() - now))
+                .sorted(Map.Entry.comparingByValue())
+                .limit(count)
                 .map(Map.Entry::getKey)
                 .toList();
         closing.addAll(idleLongest);
@@ -317,7 +340,7 @@ public final class NetworkServer implements AutoCloseable {
         return expiry;
     }
 
-    /** Number of open connections. */
+    /** Number of open connections of clients, without those that wait. */
     public int connectionCount() {
         return counts.total();
     }

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Divides the file descriptors that the process may open ({@code ulimit -n}) between logs and connections, so that
  * connections cannot use up those that logs need.
  *
- * @param connections how many connections may be open
+ * @param connections how many connections of clients may be open
  */
 record FileDescriptors(OpenFileLimits logFiles, int connections) {
     private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);
@@ -24,6 +24,9 @@ record FileDescriptors(OpenFileLimits logFiles, int connections) {
 
     /** For event loops, other brokers, metadata, metrics, and files that are open for a moment. */
     private static final int RESERVED = 64;
+
+    /** For connections to and from other brokers, and those that wait at the limit. A small limit leaves fewer. */
+    private static final int BROKER_CONNECTIONS = 4_096;
 
     private static final int LOG_FILES_MIN = 4;
     private static final int CONNECTIONS_MIN = 8;
@@ -40,7 +43,7 @@ record FileDescriptors(OpenFileLimits logFiles, int connections) {
         long eighth = (free - (long) kept * perLogFile) / 8;
         return new FileDescriptors(
                 new OpenFileLimits(kept, Math.clamp(kept + eighth, 2 * LOG_FILES_MIN, Integer.MAX_VALUE)),
-                Math.clamp(7 * eighth, CONNECTIONS_MIN, Integer.MAX_VALUE));
+                Math.clamp(7 * eighth - Math.min(eighth, BROKER_CONNECTIONS), CONNECTIONS_MIN, Integer.MAX_VALUE));
     }
 
     /** Divides the descriptors of this process. Its event loops must be open already. */

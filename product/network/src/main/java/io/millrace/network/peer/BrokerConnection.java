@@ -8,22 +8,23 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to another broker, which has one request in flight at a time. The socket is read into a buffer of the
- * response's size, from which records are written to their logs. Owned by its event loop, except for the methods marked
- * as safe for any thread.
+ * A connection to another broker, which responds in the order of the requests. The socket is read into a buffer of the
+ * response's size, from which records are written to their logs. Owned by its event loop.
  */
 final class BrokerConnection extends ChannelInboundHandlerAdapter {
     private final FrameReader reader = FrameReader.unlimited();
     private final boolean authenticated;
-    private final Consumer<BrokerConnection> onIdle;
-    private final AtomicReference<@Nullable Pending> pending = new AtomicReference<>();
-    private volatile @Nullable Channel channel;
+    private final Runnable onRoom;
+    private final Queue<Pending> pending = new ArrayDeque<>();
+    private @Nullable Channel channel;
+    private boolean ending;
+    private long lastResponseNanos = System.nanoTime();
 
     private record Pending(ResponseFuture<?> response, long sentNanos) {}
 
@@ -37,10 +38,15 @@ final class BrokerConnection extends ChannelInboundHandlerAdapter {
 
     static final class ResponseFuture<T> extends CompletableFuture<T> {
         private final ResponseDecoder<T> decoder;
+        private final long createdNanos = System.nanoTime();
         private volatile boolean arriving;
 
         ResponseFuture(ResponseDecoder<T> decoder) {
             this.decoder = decoder;
+        }
+
+        long createdNanos() {
+            return createdNanos;
         }
 
         /** Whether a part of the response has been received. */
@@ -57,11 +63,11 @@ final class BrokerConnection extends ChannelInboundHandlerAdapter {
 
     /**
      * @param authenticated whether this broker proves to the other one that it is a broker
-     * @param onIdle called before a response is completed, when the connection can take the next request
+     * @param onRoom called before a response is completed, and when the connection has been closed
      */
-    BrokerConnection(boolean authenticated, Consumer<BrokerConnection> onIdle) {
+    BrokerConnection(boolean authenticated, Runnable onRoom) {
         this.authenticated = authenticated;
-        this.onIdle = onIdle;
+        this.onRoom = onRoom;
     }
 
     /** Supplies the buffers for reads from the socket or from TLS. */
@@ -69,13 +75,12 @@ final class BrokerConnection extends ChannelInboundHandlerAdapter {
         return reader;
     }
 
-    // ---- safe for any thread
-
     boolean isAuthenticated() {
         return authenticated;
     }
 
     void close() {
+        ending = true;
         Channel present = channel;
         if (present != null) {
             var _ = present.close();
@@ -84,21 +89,20 @@ final class BrokerConnection extends ChannelInboundHandlerAdapter {
 
     boolean isOpen() {
         Channel present = channel;
-        return present != null && present.isActive();
+        return !ending && present != null && present.isActive();
     }
 
     /**
-     * Sends a request. The previous one must have been answered.
+     * Sends a request.
      *
      * @param frame the request with its size field
      */
-    <T> CompletableFuture<T> send(ByteBuffer frame, ResponseDecoder<T> decoder) {
-        ResponseFuture<T> response = new ResponseFuture<>(decoder);
+    void send(ByteBuffer frame, ResponseFuture<?> response) {
         Channel present = channel;
-        pending.set(new Pending(response, System.nanoTime()));
+        pending.add(new Pending(response, System.nanoTime()));
         if (present == null || !present.isActive()) {
             fail(new IOException("The connection to the broker has been closed"));
-            return response;
+            return;
         }
         var _ = present.writeAndFlush(Unpooled.wrappedBuffer(frame)).addListener(sent -> {
             if (!sent.isSuccess()) {
@@ -106,26 +110,30 @@ final class BrokerConnection extends ChannelInboundHandlerAdapter {
                 var _ = present.close();
             }
         });
-        return response;
     }
 
-    /** Closes the connection if a response has not arrived within the given time. */
-    void closeIfTimedOut(long responseNanosMax) {
-        Pending present = pending.get();
-        Channel open = channel;
-        if (present != null && open != null && System.nanoTime() - present.sentNanos > responseNanosMax) {
-            var _ = open.close();
+    /** Number of requests without a response. */
+    int inFlight() {
+        return pending.size();
+    }
+
+    /** Closes the connection if a response has not arrived in time, or if it has been unused for too long. */
+    void closeIfTimedOut(long nowNanos, long responseNanosMax, long idleNanosMax) {
+        Pending oldest = pending.peek();
+        if (oldest == null
+                ? nowNanos - lastResponseNanos > idleNanosMax
+                : nowNanos - oldest.sentNanos > responseNanosMax) {
+            close();
         }
     }
 
+    /** The connection takes no further request, which would get the response to a failed one. */
     private void fail(Throwable cause) {
-        Pending present = pending.getAndSet(null);
-        if (present != null) {
-            present.response.completeExceptionally(cause);
+        ending = true;
+        while (!pending.isEmpty()) {
+            pending.remove().response.completeExceptionally(cause);
         }
     }
-
-    // ---- event loop
 
     /** Runs before the connection is handed to its first user. */
     @Override
@@ -136,7 +144,7 @@ final class BrokerConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         reader.received((ByteBuf) message);
-        Pending present = pending.get();
+        Pending present = pending.peek();
         if (present != null) {
             present.response.arriving = true;
         }
@@ -150,7 +158,7 @@ final class BrokerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void received(ByteBuf frame) {
-        Pending present = pending.getAndSet(null);
+        Pending present = pending.poll();
         if (present == null) {
             frame.release();
             return;
@@ -162,7 +170,8 @@ final class BrokerConnection extends ChannelInboundHandlerAdapter {
             present.response.completeExceptionally(malformed);
             throw malformed;
         }
-        onIdle.accept(this);
+        lastResponseNanos = System.nanoTime();
+        onRoom.run();
         completion.run();
     }
 
@@ -175,6 +184,7 @@ final class BrokerConnection extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext context) {
         reader.release();
         fail(new IOException("The broker at " + context.channel().remoteAddress() + " has closed the connection"));
+        onRoom.run();
     }
 
     @Override

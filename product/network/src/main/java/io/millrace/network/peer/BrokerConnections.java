@@ -3,13 +3,16 @@ package io.millrace.network.peer;
 import io.millrace.network.frame.FrameAllocator;
 import io.millrace.network.peer.BrokerConnection.ResponseDecoder;
 import io.millrace.network.peer.BrokerConnection.ResponseFuture;
+import io.millrace.network.peer.RequestKind.Sender;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.ForwardedUser;
 import io.millrace.protocol.RequestFrame;
+import io.millrace.replication.follower.CopyRequest;
 import io.millrace.replication.follower.FetchedRecords;
 import io.millrace.replication.follower.LeaderEndpoints;
 import io.millrace.security.BrokerKey;
 import io.millrace.security.tls.BrokerTls;
+import io.millrace.system.BlockingPool;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -37,11 +40,9 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -54,10 +55,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to other brokers. A connection has one request in flight at a time, because a broker answers in order;
- * idle connections are reused. All connections to one broker share an event loop, so its responses are handled one at a time. The
- * event loops start with the first request. Safe for any
- * thread.
+ * Sends requests to other brokers, with a {@link BrokerConnectionPool} for each broker and {@link RequestKind}. All connections to
+ * one broker share an event loop, so its responses are handled one at a time. The event loops start with the first request. Safe
+ * for any thread.
  */
 public final class BrokerConnections implements LeaderEndpoints, BrokerRequests, AutoCloseable {
     private static final int CONNECT_MS_MAX = 5_000;
@@ -69,17 +69,17 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     private final @Nullable BrokerKey key;
     private final long responseNanosMax;
     private final int eventLoopsMax;
-    private final Map<Integer, Queue<BrokerConnection>> idle = new ConcurrentHashMap<>();
-    private final Set<BrokerConnection> open = ConcurrentHashMap.newKeySet();
+    private final Map<Integer, Destination> destinations = new ConcurrentHashMap<>();
+
+    /** Resolving a host name can block. */
+    private final Executor resolver = new BlockingPool("broker-address", BlockingPool.MANY_TASKS);
+
     /** Also has the channels that are still connecting. */
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
 
     private final AtomicInteger correlationIds = new AtomicInteger();
     /** Null before the first request. Guarded by this object. */
     private @Nullable EventLoopGroup eventLoops;
-
-    /** By broker id. Guarded by this object. */
-    private final Map<Integer, EventLoop> assignedLoops = new HashMap<>();
 
     /** Senders share this lock, so that none of them uses an event loop that has stopped. Guards {@link #closed}. */
     private final ReadWriteLock closing = new ReentrantReadWriteLock();
@@ -107,8 +107,9 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
 
     @Override
     public CompletableFuture<FetchedRecords> fetch(int leaderId, FetchRequestData request) {
-        return send(
+        return submit(
                 leaderId,
+                new RequestKind(CopyRequest.of(request) == null ? Sender.FOLLOWER : Sender.REPAIR, ApiKeys.FETCH),
                 encode(ApiKeys.FETCH, FETCH_VERSION, FOLLOWER_CLIENT_ID, null, request),
                 FetchedFrame::decode);
     }
@@ -140,24 +141,35 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     @Override
     public <T extends ApiMessage> CompletableFuture<T> send(
             int brokerId, ApiKeys key, short version, ApiMessage request, T response) {
-        return sendFor(null, brokerId, key, version, request, response);
+        return exchange(null, brokerId, new RequestKind(Sender.BROKER, key), version, request, response);
     }
 
-    /** Like {@link #send}, in the name of a user unless that is null. */
+    /** Like {@link #send}, for the console and the schema registry: in the name of a user unless that is null. */
     public <T extends ApiMessage> CompletableFuture<T> sendFor(
             @Nullable ForwardedUser user, int brokerId, ApiKeys key, short version, ApiMessage request, T response) {
+        RequestKind kind = new RequestKind(user == null ? Sender.REGISTRY : Sender.USER, key);
+        return exchange(user, brokerId, kind, version, request, response);
+    }
+
+    private <T extends ApiMessage> CompletableFuture<T> exchange(
+            @Nullable ForwardedUser user,
+            int brokerId,
+            RequestKind kind,
+            short version,
+            ApiMessage request,
+            T response) {
         ByteBuffer encoded;
         try {
-            encoded = encode(key, version, BROKER_CLIENT_ID, user, request);
+            encoded = encode(kind.key(), version, BROKER_CLIENT_ID, user, request);
         } catch (RuntimeException notEncodable) {
             return CompletableFuture.failedFuture(notEncodable);
         }
-        return send(brokerId, encoded, frame -> {
+        return submit(brokerId, kind, encoded, frame -> {
             // Fields of the response can refer to these bytes for as long as the response is used.
             ByteBuffer bytes = ByteBuffer.allocate(frame.readableBytes());
             frame.readBytes(bytes);
             frame.release();
-            RequestFrame.decode(key, version, bytes.flip(), response);
+            RequestFrame.decode(kind.key(), version, bytes.flip(), response);
             return response;
         });
     }
@@ -167,50 +179,87 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
         return RequestFrame.encode(key, version, correlationIds.getAndIncrement(), clientId, user, request);
     }
 
-    private <T> CompletableFuture<T> send(int brokerId, ByteBuffer frame, ResponseDecoder<T> decoder) {
+    private <T> CompletableFuture<T> submit(
+            int brokerId, RequestKind kind, ByteBuffer frame, ResponseDecoder<T> decoder) {
         closing.readLock().lock();
         try {
-            return closed
-                    ? CompletableFuture.failedFuture(new IOException(
-                            "Cannot send a request to broker " + brokerId + ": this broker is shutting down"))
-                    : sendOnIdleConnection(brokerId, frame, decoder);
+            if (closed) {
+                return CompletableFuture.failedFuture(shuttingDown(brokerId));
+            }
+            ResponseFuture<T> response = new ResponseFuture<>(decoder);
+            Destination broker = destinations.computeIfAbsent(brokerId, id -> new Destination(id, nextEventLoop()));
+            broker.loop.execute(() -> broker.pool(kind).send(frame, response));
+            return response;
         } finally {
             closing.readLock().unlock();
         }
     }
 
-    private <T> CompletableFuture<T> sendOnIdleConnection(int brokerId, ByteBuffer frame, ResponseDecoder<T> decoder) {
-        Queue<BrokerConnection> ofBroker = idle.computeIfAbsent(brokerId, _ -> new ConcurrentLinkedQueue<>());
-        for (BrokerConnection next = ofBroker.poll(); next != null; next = ofBroker.poll()) {
-            if (next.isAuthenticated() != canAuthenticate()) {
-                next.close(); // the brokers have agreed on a key since
-            } else if (next.isOpen()) {
-                return next.send(frame, decoder);
+    private static IOException shuttingDown(int brokerId) {
+        return new IOException("Cannot send a request to broker " + brokerId + ": this broker is shutting down");
+    }
+
+    /** The pools of one broker. Owned by its event loop. */
+    private final class Destination implements BrokerConnectionPool.Connector {
+        private final int brokerId;
+        private final EventLoop loop;
+        private final Map<RequestKind, BrokerConnectionPool> pools = new HashMap<>();
+        private boolean stopped;
+
+        Destination(int brokerId, EventLoop loop) {
+            this.brokerId = brokerId;
+            this.loop = loop;
+        }
+
+        BrokerConnectionPool pool(RequestKind kind) {
+            if (pools.isEmpty()) {
+                var _ = loop.scheduleWithFixedDelay(
+                        this::expire, TIMEOUT_CHECK_MS, TIMEOUT_CHECK_MS, TimeUnit.MILLISECONDS);
             }
+            return pools.computeIfAbsent(kind, _ -> new BrokerConnectionPool(brokerId, kind, this));
         }
-        return connect(brokerId, ofBroker).thenCompose(connection -> connection.send(frame, decoder));
-    }
 
-    private boolean canAuthenticate() {
-        return tls != null || (key != null && key.isAgreed());
-    }
-
-    private CompletableFuture<BrokerConnection> connect(int brokerId, Queue<BrokerConnection> ofBroker) {
-        Optional<InetSocketAddress> address = addresses.apply(brokerId);
-        if (address.isEmpty()) {
-            return CompletableFuture.failedFuture(
-                    new IOException("Cannot connect to broker " + brokerId + ": its address is not known"));
+        private void expire() {
+            pools.values().forEach(pool -> pool.expire(System.nanoTime(), responseNanosMax));
         }
-        BrokerConnection connection = new BrokerConnection(canAuthenticate(), ofBroker::add);
-        CompletableFuture<BrokerConnection> connected = new CompletableFuture<>();
-        var _ = bootstrap(brokerId, connection).connect(address.get()).addListener((ChannelFutureListener)
-                done -> opened(done, connection, connected));
-        return connected;
+
+        void stop() {
+            stopped = true;
+            pools.values().forEach(pool -> pool.failWaiting(shuttingDown(brokerId)));
+        }
+
+        @Override
+        public boolean canAuthenticate() {
+            return tls != null || (key != null && key.isAgreed());
+        }
+
+        /** Without a file descriptor there is no channel, and Netty reports that on another thread. */
+        @Override
+        public CompletableFuture<BrokerConnection> connect(Runnable onRoom) {
+            return CompletableFuture.supplyAsync(() -> addresses.apply(brokerId), resolver)
+                    .thenComposeAsync(address -> connect(address, onRoom), loop)
+                    .whenCompleteAsync((_, _) -> {}, loop);
+        }
+
+        private CompletableFuture<BrokerConnection> connect(Optional<InetSocketAddress> address, Runnable onRoom) {
+            if (stopped) {
+                return CompletableFuture.failedFuture(shuttingDown(brokerId));
+            }
+            if (address.isEmpty()) {
+                return CompletableFuture.failedFuture(
+                        new IOException("Cannot connect to broker " + brokerId + ": its address is not known"));
+            }
+            BrokerConnection connection = new BrokerConnection(canAuthenticate(), onRoom);
+            CompletableFuture<BrokerConnection> connected = new CompletableFuture<>();
+            var _ = bootstrap(loop, connection).connect(address.get()).addListener((ChannelFutureListener)
+                    done -> opened(done, connection, connected));
+            return connected;
+        }
     }
 
-    private Bootstrap bootstrap(int brokerId, BrokerConnection connection) {
+    private Bootstrap bootstrap(EventLoop loop, BrokerConnection connection) {
         return new Bootstrap()
-                .group(eventLoop(brokerId))
+                .group(loop)
                 .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
@@ -234,7 +283,6 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
             connected.completeExceptionally(done.cause());
             return;
         }
-        open.add(connection);
         var _ = authenticate(done.channel(), connection).whenComplete((_, failure) -> {
             if (failure == null) {
                 connected.complete(connection);
@@ -253,24 +301,12 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
                 : CompletableFuture.completedFuture(null);
     }
 
-    private synchronized EventLoop eventLoop(int brokerId) {
-        EventLoopGroup group = eventLoops == null ? startEventLoops() : eventLoops;
-        eventLoops = group;
-        return assignedLoops.computeIfAbsent(brokerId, _ -> group.next());
-    }
-
-    private EventLoopGroup startEventLoops() {
-        IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        EventLoopGroup group =
-                new MultiThreadIoEventLoopGroup(eventLoopsMax, new DefaultThreadFactory("brokers", true), io);
-        var _ = group.scheduleWithFixedDelay(
-                this::checkTimeouts, TIMEOUT_CHECK_MS, TIMEOUT_CHECK_MS, TimeUnit.MILLISECONDS);
-        return group;
-    }
-
-    private void checkTimeouts() {
-        open.removeIf(connection -> !connection.isOpen());
-        open.forEach(connection -> connection.closeIfTimedOut(responseNanosMax));
+    private synchronized EventLoop nextEventLoop() {
+        if (eventLoops == null) {
+            IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+            eventLoops = new MultiThreadIoEventLoopGroup(eventLoopsMax, new DefaultThreadFactory("brokers", true), io);
+        }
+        return eventLoops.next();
     }
 
     /** Fails the requests in flight, and all later ones. */
@@ -288,6 +324,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
             eventLoops = null;
         }
         if (group != null) {
+            destinations.values().forEach(broker -> broker.loop.execute(broker::stop));
             // An event loop that stops does not close the channels that its last tasks open.
             group.forEach(loop -> loop.execute(() -> {
                 var _ = channels.close(channel -> channel.eventLoop().inEventLoop());

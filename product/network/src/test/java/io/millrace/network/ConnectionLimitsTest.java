@@ -1,0 +1,141 @@
+package io.millrace.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.broker.api.RequestDispatcher;
+import io.millrace.broker.cluster.join.PeerConnections;
+import io.millrace.network.TestHandlers.EchoHandler;
+import io.millrace.network.TestHandlers.ManualFetchHandler;
+import io.millrace.network.peer.BrokerConnections;
+import io.millrace.security.BrokerKey;
+import io.millrace.system.BlockingPool;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Brokers and clients at one port. */
+class ConnectionLimitsTest {
+    private static final short VERSION = 4;
+
+    private final ManualFetchHandler fetches = new ManualFetchHandler();
+    private final List<TestClient> clients = new ArrayList<>();
+    private NetworkServer server;
+    private InetSocketAddress address;
+    private BrokerConnections broker;
+
+    private record Peers(BrokerKey key) implements PeerConnections {
+        @Override
+        public void accepted(long magic, Socket socket) {}
+    }
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        BrokerKey key = BrokerKey.open(directory, Optional.empty(), true);
+        key.agreeOn(key.getOrCreate());
+        server = new NetworkServer(
+                NetworkConfig.DEFAULTS, new Peers(key), new BlockingPool("request", BlockingPool.MANY_TASKS));
+        server.serve(new RequestDispatcher(List.of(new EchoHandler(), fetches)));
+        address = server.listen("PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        server.updateQuota(new ConnectionQuota(2, 1_000));
+        broker = new BrokerConnections(_ -> Optional.of(address), null, key, 600_000, 1);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        for (TestClient client : clients) {
+            client.close();
+        }
+        broker.close();
+        server.close(0);
+    }
+
+    private TestClient connect() throws IOException {
+        TestClient client = new TestClient(address);
+        clients.add(client);
+        client.send(ApiKeys.HEARTBEAT, VERSION, 7, new HeartbeatRequestData());
+        return client;
+    }
+
+    private static void assertServed(TestClient client) throws IOException {
+        assertThat(client.receive(ApiKeys.HEARTBEAT, VERSION, new HeartbeatResponseData()))
+                .isEqualTo(7);
+    }
+
+    private void assertBrokerIsServed(int brokerId) {
+        assertThat(broker.send(
+                        brokerId, ApiKeys.HEARTBEAT, VERSION, new HeartbeatRequestData(), new HeartbeatResponseData()))
+                .succeedsWithin(60, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void servesBrokersWhileClientsExceedTheLimit() throws IOException {
+        for (int i = 0; i < 3 * ConnectionSlots.WAITING_MAX; i++) {
+            connect();
+        }
+
+        assertBrokerIsServed(1);
+        assertThat(server.connectionCount()).isEqualTo(2);
+    }
+
+    @Test
+    void servesBrokersWhileClientsAtTheirAddressHaveReachedItsLimit() throws IOException {
+        server.updateQuota(new ConnectionQuota(10, 1));
+        assertBrokerIsServed(1);
+        assertServed(connect());
+
+        assertBrokerIsServed(2);
+        assertThat(connect().isClosedByServer()).isTrue();
+    }
+
+    @Test
+    void servesClientsFollowersAndOtherRequestsBesideSlowRequestsOfABroker() throws IOException {
+        for (int i = 0; i < 100; i++) {
+            var _ = broker.send(1, ApiKeys.FETCH, (short) 12, new FetchRequestData(), new FetchResponseData());
+        }
+        await().until(() -> fetches.pending.size() == 8);
+
+        assertServed(connect());
+        assertServed(connect());
+        assertBrokerIsServed(1);
+        var _ = broker.fetch(1, new FetchRequestData());
+        await().until(() -> fetches.pending.size() == 9);
+    }
+
+    @Test
+    void takesAConnectionFromTheAddressWithMostForAClientAtAnother() {
+        var slots = new ConnectionSlots(new ConnectionCounts(new ConnectionQuota(4, 1_000)));
+        InetAddress busy = InetAddress.ofLiteral("192.0.2.1");
+        List<String> events = new ArrayList<>();
+        var first = new ConnectionSlots.Slot("A", busy, () -> {});
+        var other = new ConnectionSlots.Slot("A", InetAddress.ofLiteral("192.0.2.2"), () -> events.add("closed"));
+        slots.tryAdd(first);
+        for (int i = 0; i < 200; i++) {
+            var next = i == 100 ? other : new ConnectionSlots.Slot("A", busy, () -> {});
+            slots.tryAdd(next);
+            slots.tryServe(next, () -> events.add("resumed"));
+            assertThat(slots.addressToShrink()).isEqualTo(i < 100 ? Optional.empty() : Optional.of(busy));
+        }
+
+        slots.remove(first);
+
+        assertThat(other.isClient()).isTrue();
+        assertThat(events).containsExactly("resumed");
+        assertThat(slots.addressToShrink()).isEmpty();
+    }
+}

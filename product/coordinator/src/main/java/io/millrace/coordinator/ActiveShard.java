@@ -125,9 +125,7 @@ final class ActiveShard<C, R> {
         }
         Optional<Admission> admission = result.changes().isEmpty() ? Optional.empty() : shard.admission(command);
         long[] undoMarks = replay(result.changes());
-        if (admission.isPresent()
-                && !budget.hasRoom(
-                        undo.heapBytes() - countedBytes, admission.get().priority())) {
+        if (admission.isPresent() && !admission.get().fits(budget, undo.heapBytes() - countedBytes)) {
             undo.undoTo(undoMarks[0]);
             return replyHandles.isEmpty() ? postpone(command, admission.get(), now) : refuse(admission.get());
         }

@@ -28,6 +28,7 @@ public final class ShareSessions {
     private final SharePartitions partitions;
     private final int sessionsMax;
     private final StateBudget budget;
+    private final ReleasedRoom released = new ReleasedRoom();
     /** Guarded by this. */
     private final Map<Member, ShareSession> sessions = new HashMap<>();
     /** @param sessionsMax {@code group.share.max.share.sessions} */
@@ -60,7 +61,8 @@ public final class ShareSessions {
     public synchronized Result next(Member member, int epoch, RequestContext request) {
         ShareSession known = sessions.get(member);
         if (isInitial(epoch)) {
-            if (known == null && (sessions.size() >= sessionsMax || !admits(heapBytes(member, 0), Priority.NEW))) {
+            Priority priority = released.has(member.groupId(), 1, 0) ? Priority.RESUMED : Priority.NEW;
+            if (known == null && (sessions.size() >= sessionsMax || !admits(heapBytes(member, 0), priority))) {
                 return Result.failed(Errors.SHARE_SESSION_LIMIT_REACHED);
             }
             ShareSession created = new ShareSession(request);
@@ -68,6 +70,7 @@ public final class ShareSessions {
                 scheduleConnectionCheck();
             }
             budget.add(heapBytes(member, 0) - (known == null ? 0 : heapBytes(member, known.size())));
+            released.changed(member.groupId(), known == null ? 1 : 0, known == null ? 0 : -known.size());
             sessions.put(member, created);
             return new Result(Errors.NONE, created);
         }
@@ -90,13 +93,22 @@ public final class ShareSessions {
         }
         long growth = HeapSizes.sum(
                 added, key -> session.has(key) ? 0 : partitionBytes(member) + partitions.bytesToOpen(key));
-        if (!admits(growth, session.size() == 0 ? Priority.NEW : Priority.ONGOING)) {
+        if (growth > 0 && !admits(growth, priority(member, session, added))) {
             return Errors.SHARE_SESSION_LIMIT_REACHED;
         }
         int before = session.size();
         session.update(added, removed);
+        released.changed(member.groupId(), 0, session.size() - before);
         budget.add((session.size() - before) * partitionBytes(member));
         return Errors.NONE;
+    }
+
+    private Priority priority(Member member, ShareSession session, Collection<SharePartitionKey> added) {
+        int further = (int) added.stream().filter(key -> !session.has(key)).count();
+        if (released.has(member.groupId(), 0, further)) {
+            return Priority.RESUMED;
+        }
+        return session.size() == 0 ? Priority.NEW : Priority.ONGOING;
     }
 
     private boolean admits(long bytes, Priority priority) {
@@ -125,6 +137,7 @@ public final class ShareSessions {
             if (!sessions.remove(member, session)) {
                 return;
             }
+            released.changed(member.groupId(), -1, -session.size());
             budget.add(-heapBytes(member, session.size()));
         }
         var _ = partitions

@@ -15,6 +15,7 @@ import io.millrace.protocol.state.HeapSizes;
 import io.millrace.protocol.state.StateBudget.Priority;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
@@ -27,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 final class ShareCoordinatorShard implements CoordinatorShard<ShareStateCommand, ShareStateRecord> {
     private static final int STATE_BYTES = 220;
     private static final int BATCH_BYTES = 40;
+
+    /** Members that acknowledge out of order leave a few ranges for a short time. */
+    private static final int USUAL_BATCHES = 16;
+
     private static final Admission NEW_PARTITION =
             new Admission(Priority.NEW, Errors.POLICY_VIOLATION, "a further partition of a share group");
     private static final Admission WRITE = Admission.ongoing("acknowledgements of a share group");
@@ -58,8 +63,17 @@ final class ShareCoordinatorShard implements CoordinatorShard<ShareStateCommand,
     @Override
     public Optional<Admission> admission(ShareStateCommand command) {
         return command instanceof Serve serve
-                ? Optional.of(states.get(serve.request().partition()) == null ? NEW_PARTITION : WRITE)
+                ? Optional.of(admissionOf(serve.request().partition()))
                 : Optional.empty();
+    }
+
+    private Admission admissionOf(SharePartitionKey key) {
+        return states.get(key) == null
+                ? NEW_PARTITION
+                : WRITE.resumingIf(() -> Objects.requireNonNullElse(states.get(key), ShareState.NONE)
+                                .batches()
+                                .size()
+                        <= USUAL_BATCHES);
     }
 
     private record Decision(ShareStateResult result, List<ShareStateRecord> changes) {

@@ -17,11 +17,13 @@ import io.millrace.coordinator.transaction.TransactionShardCommand.ExpiryDue;
 import io.millrace.coordinator.transaction.TransactionShardCommand.ListAll;
 import io.millrace.coordinator.transaction.TransactionShardCommand.MarkersDue;
 import io.millrace.coordinator.transaction.TransactionShardCommand.TimeoutDue;
+import io.millrace.coordinator.transaction.record.TransactionStatus;
 import io.millrace.protocol.state.HeapSizes;
 import io.millrace.protocol.state.StateBudget.Priority;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -41,8 +43,11 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
      */
     private static final int MIN_TIMEOUT_AFTER_LOAD_MS = 10_000;
 
-    /** The transaction, its producers, its entry and its timer. */
-    private static final int TRANSACTION_BYTES = 350;
+    /** The transaction, its producers, its entries and its timer. */
+    private static final int TRANSACTION_BYTES = 400;
+
+    /** Assumed of an id that has completed a transaction. Compaction removes the records that name its partitions. */
+    private static final int EARLIER_PARTITIONS_MIN = 16;
 
     /** Mostly what the log of the partition keeps of an open transaction. It cannot evict that, so the coordinator bounds it. */
     private static final int PARTITION_BYTES = 400;
@@ -53,6 +58,10 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
 
     private final TransactionConfig config;
     private final UndoMap<String, Transaction> transactions;
+
+    /** The most partitions that an ended transaction of each id had. Has all ids, so that it shares their strings. */
+    private final UndoMap<String, Integer> earlierPartitions;
+
     private final EndTxn endTxn;
     private final InitProducerId initProducerId;
 
@@ -60,6 +69,7 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
     TransactionCoordinatorShard(TransactionConfig config, UndoLog undo, Consumer<Transaction> markerWriter) {
         this.config = config;
         this.transactions = new UndoMap<>(undo, TransactionCoordinatorShard::heapBytes);
+        this.earlierPartitions = new UndoMap<>(undo);
         this.endTxn = new EndTxn(markerWriter);
         this.initProducerId = new InitProducerId(endTxn);
     }
@@ -79,7 +89,18 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
         if (command instanceof TransactionShardCommand.Init init && transactions.get(init.id()) == null) {
             return Optional.of(NEW_ID);
         }
-        return command instanceof TransactionShardCommand.Add ? Optional.of(PARTITIONS) : Optional.empty();
+        return command instanceof TransactionShardCommand.Add add
+                ? Optional.of(PARTITIONS.resumingIf(() -> hasEarlierSize(add.id())))
+                : Optional.empty();
+    }
+
+    private boolean hasEarlierSize(String id) {
+        Transaction current = transactions.get(id);
+        return current != null && partitionCount(current) <= Objects.requireNonNullElse(earlierPartitions.get(id), 0);
+    }
+
+    private static int partitionCount(Transaction transaction) {
+        return transaction.partitions().values().stream().mapToInt(List::size).sum();
     }
 
     @Nullable
@@ -187,13 +208,23 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
         switch (change) {
             case Logged logged -> put(logged.transaction());
             case InMemory inMemory -> put(inMemory.transaction());
-            case Removed removed -> transactions.remove(removed.id());
+            case Removed removed -> {
+                transactions.remove(removed.id());
+                earlierPartitions.remove(removed.id());
+            }
         }
     }
 
     private void put(Transaction next) {
         LOG.debug("{} is {}, {}", next.id(), next.status().text(), next.producer());
         transactions.put(next.id(), next);
+        Integer earlier = earlierPartitions.get(next.id());
+        int ended = next.isOngoing() || next.status() == TransactionStatus.EMPTY
+                ? 0
+                : Math.max(EARLIER_PARTITIONS_MIN, partitionCount(next));
+        if (earlier == null || ended > earlier) {
+            earlierPartitions.put(next.id(), ended);
+        }
     }
 
     @Override

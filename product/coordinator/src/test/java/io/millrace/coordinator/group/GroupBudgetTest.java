@@ -150,7 +150,7 @@ class GroupBudgetTest {
     @ValueSource(strings = {"classic", "consumer", "share", "streams"})
     void refusesNewGroupsBeforeNewMembersAndFreesEverythingAfterwards(String type) {
         int groups = untilRefused(Errors.GROUP_MAX_SIZE_REACHED, i -> join(type, "g" + i, "first"));
-        int members = untilRefused(Errors.GROUP_MAX_SIZE_REACHED, i -> join(type, "g0", "m" + i));
+        int members = untilRefused(Errors.COORDINATOR_NOT_AVAILABLE, i -> join(type, "g0", "m" + i));
 
         assertThat(groups).isGreaterThan(10);
         assertThat(members).isPositive();
@@ -169,7 +169,7 @@ class GroupBudgetTest {
         consumerHeartbeat("g", "first", -1);
         long empty = budget.usedBytes();
 
-        untilRefused(Errors.GROUP_MAX_SIZE_REACHED, i -> join("consumer", "g", "m" + i));
+        untilRefused(Errors.COORDINATOR_NOT_AVAILABLE, i -> join("consumer", "g", "m" + i));
         world.advance(100_000);
 
         assertThat(budget.usedBytes()).isEqualTo(empty);
@@ -275,5 +275,59 @@ class GroupBudgetTest {
 
         assertThat(commit("g", 0)).isNotEqualTo(Errors.NONE);
         assertThat(budget.usedBytes()).isZero();
+    }
+
+    private void fillBudget() {
+        budget.add(budget.limitBytes() - budget.usedBytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer", "share", "streams"})
+    void replacesCrashedMembersButAddsNoneWhileTheBudgetIsFull(String type) {
+        join(type, "g", "a");
+        join(type, "g", "b");
+        for (int restart = 0; restart < 3; restart++) {
+            fillBudget();
+            assertThat(join(type, "g", "early")).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+            world.advance(100_000);
+            fillBudget();
+
+            assertThat(untilRefused(Errors.COORDINATOR_NOT_AVAILABLE, i -> join(type, "g", "restarted-" + i)))
+                    .isEqualTo(2);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer", "share", "streams"})
+    void letsAMemberReturnToALoadedGroupWhileTheBudgetIsFull(String type) {
+        join(type, "g", "a");
+        world.advance(100_000);
+        IntStream.range(0, SHARDS).forEach(coordinator::onResignation);
+        lead();
+        fillBudget();
+
+        assertThat(join(type, "g", "b")).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void commitsKnownOffsetsInATransactionWhileTheBudgetIsFull() {
+        commit("g", 0);
+        fillBudget();
+
+        assertThat(error(coordinator.commitInTransaction(
+                        CLIENT, new TransactionalProducer(1, (short) 0, null), offset("g", 0))))
+                .isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void leavesRoomForRebalancesWhenIdleGroupsEnlargeTheirMetadata() {
+        untilRefused(Errors.INVALID_COMMIT_OFFSET_SIZE, i -> commit("g" + i, 0));
+        untilRefused(Errors.COORDINATOR_NOT_AVAILABLE, i -> {
+            var larger = offset("g" + i, 0);
+            larger.topics().getFirst().partitions().getFirst().setCommittedMetadata("m".repeat(4_000));
+            return error(coordinator.commitOffsets(CLIENT, larger));
+        });
+
+        assertThat(budget.usedBytes()).isLessThanOrEqualTo(90_000);
     }
 }

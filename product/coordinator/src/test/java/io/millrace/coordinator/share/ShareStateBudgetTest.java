@@ -41,9 +41,12 @@ class ShareStateBudgetTest {
 
         assertThat(IntStream.range(0, 100).mapToObj(this::initialize).distinct())
                 .containsExactly(Errors.NONE, Errors.POLICY_VIOLATION);
+        long others = budget.limitBytes() - budget.usedBytes();
+        budget.add(others);
         var acknowledged = new StateBatch(5, 9, StateBatch.ACKNOWLEDGED, (short) 1);
         assertThat(submit(new ShareStateRequest.Write(key(0), 0, 0, 0, 5, List.of(acknowledged))))
                 .isEqualTo(Errors.NONE);
+        budget.add(-others);
         assertThat(submit(new ShareStateRequest.Delete(key(0)))).isEqualTo(Errors.NONE);
         assertThat(initialize(99)).isEqualTo(Errors.NONE);
     }

@@ -100,4 +100,10 @@ final class SingleTransactionShard {
     void writeMarkers() {
         execute(new Marked(ID, state().producer(), PARTITIONS));
     }
+
+    /** Whether the open transaction would get room in a full memory budget. */
+    boolean resumes() {
+        var add = new Add(ID, state().producer(), PARTITIONS, (short) 0, new ReplyHandle<>(error -> error));
+        return shard.admission(add).orElseThrow().resumes().getAsBoolean();
+    }
 }

@@ -25,6 +25,8 @@ public final class StateBudget {
         ADDITION(0.9),
         /** The usual work of an existing client, such as a rebalance. */
         ONGOING(1),
+        /** A return to an earlier size, such as the restart of a consumer. Clients that only add state cannot fill this part. */
+        RESUMED(1.15),
         /** A step towards freeing state that first adds some, such as the new assignment after a member has left. */
         CLEANUP(1.25);
 

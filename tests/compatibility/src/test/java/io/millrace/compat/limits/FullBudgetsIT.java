@@ -152,12 +152,20 @@ class FullBudgetsIT {
         while (((FetchResponseData) raw.send(ApiKeys.FETCH, (short) 12, fetch)).sessionId() != 0) {
             assertThat(++sessions).isLessThan(20);
         }
+        var running = new ShareFetchRequestData().setGroupId("r" + LONG_NAME).setMemberId("first");
+        raw.send(ApiKeys.SHARE_FETCH, (short) 1, running);
+        raw.send(ApiKeys.SHARE_FETCH, (short) 1, running.duplicate().setShareSessionEpoch(-1));
         short error = 0;
         for (int i = 0; i < ATTEMPTS_MAX && error == 0; i++) {
             var request = new ShareFetchRequestData().setGroupId(LONG_NAME).setMemberId("member-" + i);
             error = ((ShareFetchResponseData) raw.send(ApiKeys.SHARE_FETCH, (short) 1, request)).errorCode();
         }
         assertThat(Errors.forCode(error)).isEqualTo(Errors.SHARE_SESSION_LIMIT_REACHED);
+        assertThat(List.of("restarted", "additional"))
+                .map(member ->
+                        (ShareFetchResponseData) raw.send(ApiKeys.SHARE_FETCH, (short) 1, running.setMemberId(member)))
+                .map(response -> Errors.forCode(response.errorCode()))
+                .containsExactly(Errors.NONE, Errors.SHARE_SESSION_LIMIT_REACHED);
     }
 
     private void assertReported(StartedBroker broker) throws IOException {

@@ -16,29 +16,41 @@ import io.millrace.coordinator.group.GroupShardCommand.StreamsHeartbeatRequest;
 import io.millrace.coordinator.group.GroupShardCommand.Sync;
 import io.millrace.coordinator.group.consumer.ScheduledCheck;
 import io.millrace.coordinator.group.share.ShareGroupCheck;
+import io.millrace.coordinator.group.state.ClassicGroup;
 import io.millrace.coordinator.group.state.Group;
+import io.millrace.coordinator.group.state.GroupFootprint;
 import io.millrace.coordinator.group.state.GroupStore;
 import io.millrace.coordinator.group.streams.StreamsGroupCheck;
 import io.millrace.protocol.state.StateBudget.Priority;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Ranks the commands that make groups grow, for a full memory budget. New groups are refused first, then new members and
  * offsets of further partitions. Deleting and ending a transaction are never refused. Timers count too: a new topic
- * can enlarge the assignments of all groups at once.
+ * can enlarge the assignments of all groups at once. Members that replace earlier ones have room of their own.
  */
 final class GroupAdmission {
+    /** Clients such as Kafka Streams keep a timestamp in the metadata of an offset. */
+    private static final int USUAL_METADATA_CHARS = 32;
+
     private static final Admission NEW_GROUP =
             new Admission(Priority.NEW, Errors.GROUP_MAX_SIZE_REACHED, "a new group");
+
+    /** Retriable: the member may replace one that has crashed, and has room when that session has expired. */
     private static final Admission NEW_MEMBER =
-            new Admission(Priority.ADDITION, Errors.GROUP_MAX_SIZE_REACHED, "a new member of a group");
+            new Admission(Priority.ADDITION, Errors.COORDINATOR_NOT_AVAILABLE, "a new member of a group");
+
     private static final Admission OFFSETS_OF_NEW_GROUP =
             new Admission(Priority.NEW, Errors.INVALID_COMMIT_OFFSET_SIZE, "the offsets of a new group");
     private static final Admission NEW_OFFSETS = new Admission(
             Priority.ADDITION, Errors.INVALID_COMMIT_OFFSET_SIZE, "the offsets of further partitions of a group");
+    private static final Admission LARGER_OFFSETS =
+            new Admission(Priority.ADDITION, Errors.COORDINATOR_NOT_AVAILABLE, "larger metadata of offsets");
     private static final Admission COMMIT = Admission.ongoing("an offset commit");
     private static final Admission REBALANCE = Admission.ongoing("a subscription or an assignment of a group");
     private static final Admission REMOVAL = new Admission(
@@ -48,9 +60,7 @@ final class GroupAdmission {
 
     static Optional<Admission> of(GroupStore store, GroupShardCommand command) {
         return switch (command) {
-            case Join join ->
-                Optional.of(
-                        ofMember(store, join.request().groupId(), join.request().memberId()));
+            case Join join -> Optional.of(ofJoin(store, join.request()));
             case ConsumerHeartbeat heartbeat -> {
                 var request = heartbeat.request();
                 yield ofHeartbeat(store, request.groupId(), request.memberId(), request.memberEpoch());
@@ -67,15 +77,23 @@ final class GroupAdmission {
             case CommitInTransaction commit -> Optional.of(ofCommit(store, commit.request()));
             case ChangeSharePartitions change ->
                 Optional.of(store.group(change.groupId()) == null ? OFFSETS_OF_NEW_GROUP : REBALANCE);
-            case Sync _ -> Optional.of(REBALANCE);
+            case Sync sync ->
+                Optional.of(resumable(REBALANCE, store, sync.request().groupId()));
             case Leave _ -> Optional.of(REMOVAL);
             case ConsumerGroupCheck due ->
-                ofCheck(due.check() instanceof ScheduledCheck.SessionTimeout
-                        || due.check() instanceof ScheduledCheck.RebalanceTimeout);
-            case ShareGroupCheckDue due -> ofCheck(due.check() instanceof ShareGroupCheck.SessionTimeout);
+                ofCheck(
+                        store,
+                        due.groupId(),
+                        due.check() instanceof ScheduledCheck.SessionTimeout
+                                || due.check() instanceof ScheduledCheck.RebalanceTimeout);
+            case ShareGroupCheckDue due ->
+                ofCheck(store, due.groupId(), due.check() instanceof ShareGroupCheck.SessionTimeout);
             case StreamsGroupCheckDue due ->
-                ofCheck(due.check() instanceof StreamsGroupCheck.SessionTimeout
-                        || due.check() instanceof StreamsGroupCheck.RebalanceTimeout);
+                ofCheck(
+                        store,
+                        due.groupId(),
+                        due.check() instanceof StreamsGroupCheck.SessionTimeout
+                                || due.check() instanceof StreamsGroupCheck.RebalanceTimeout);
             default -> Optional.empty();
         };
     }
@@ -87,8 +105,8 @@ final class GroupAdmission {
                 : timer;
     }
 
-    private static Optional<Admission> ofCheck(boolean removesMember) {
-        return Optional.of(removesMember ? REMOVAL : REBALANCE);
+    private static Optional<Admission> ofCheck(GroupStore store, String groupId, boolean removesMember) {
+        return Optional.of(removesMember ? REMOVAL : resumable(REBALANCE, store, groupId));
     }
 
     /** A member leaves with a negative epoch. */
@@ -101,21 +119,52 @@ final class GroupAdmission {
         if (group == null) {
             return NEW_GROUP;
         }
-        return GroupMembership.isMember(group, memberId) ? REBALANCE : NEW_MEMBER;
+        return resumable(GroupMembership.isMember(group, memberId) ? REBALANCE : NEW_MEMBER, store, groupId);
     }
 
+    /** A static member takes the place of its predecessor in one step. */
+    private static Admission ofJoin(GroupStore store, JoinGroupRequestData request) {
+        String groupId = request.groupId();
+        if (request.groupInstanceId() != null
+                && request.memberId().isEmpty()
+                && store.group(groupId) instanceof ClassicGroup group
+                && group.members().staticMembers().containsKey(request.groupInstanceId())) {
+            long bytesMax = store.footprint(groupId).peakBytes() + GroupFootprint.SLACK_BYTES;
+            return REBALANCE.resumingIf(() -> store.footprint(groupId).bytes() <= bytesMax);
+        }
+        return ofMember(store, groupId, request.memberId());
+    }
+
+    private static Admission resumable(Admission admission, GroupStore store, String groupId) {
+        GroupFootprint before = store.footprint(groupId);
+        return admission.resumingIf(() -> store.footprint(groupId).resumes(before));
+    }
+
+    /** A transaction needs room for one pending copy of the offsets that it replaces, and gives it back at its end. */
     private static Admission ofCommit(GroupStore store, OffsetCommitRequestData request) {
         if (store.group(request.groupId()) == null) {
             return OFFSETS_OF_NEW_GROUP;
         }
+        boolean fromMember = request.generationIdOrMemberEpoch() >= 0;
+        boolean isLarger = false;
+        boolean replacesOnly = true;
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
-                if (store.offset(request.groupId(), new TopicPartition(topic.name(), partition.partitionIndex()))
-                        == null) {
-                    return NEW_OFFSETS;
+                var id = new TopicPartition(topic.name(), partition.partitionIndex());
+                var known = store.offset(request.groupId(), id);
+                if (known == null) {
+                    return fromMember ? COMMIT : NEW_OFFSETS;
                 }
+                int chars = Objects.requireNonNullElse(partition.committedMetadata(), "")
+                        .length();
+                isLarger |=
+                        chars > Math.max(USUAL_METADATA_CHARS, known.metadata().length());
+                replacesOnly &= chars <= known.metadata().length() && !store.hasPendingOffset(request.groupId(), id);
             }
         }
-        return COMMIT;
+        if (replacesOnly) {
+            return COMMIT.resumingIf(() -> true);
+        }
+        return isLarger && !fromMember ? LARGER_OFFSETS : COMMIT;
     }
 }

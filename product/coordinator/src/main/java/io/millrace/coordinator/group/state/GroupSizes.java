@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * again, and the cost of a heartbeat does not grow with the group.
  */
 final class GroupSizes {
-    private static final int GROUP = 600;
+    private static final int GROUP = 630;
 
     /** The maps and timers of a classic group with members. */
     private static final int CLASSIC_MEMBERS = 700;

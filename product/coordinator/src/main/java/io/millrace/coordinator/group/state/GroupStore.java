@@ -33,18 +33,22 @@ public final class GroupStore {
     private final PendingOffsets pendingOffsets;
 
     /** The estimated heap of each group, without its offsets. */
-    private final UndoMap<String, Long> groupBytes;
+    private final UndoMap<String, GroupFootprint> footprints;
 
     public GroupStore(UndoLog undo) {
         this.undo = undo;
         this.groups = new UndoMap<>(undo);
-        this.groupBytes = new UndoMap<>(undo, (_, bytes) -> bytes);
+        this.footprints = new UndoMap<>(undo, (_, footprint) -> footprint.bytes());
         this.offsets = new UndoMap<>(undo);
         this.pendingOffsets = new PendingOffsets(undo);
     }
 
     public @Nullable Group group(String groupId) {
         return groups.get(groupId);
+    }
+
+    public GroupFootprint footprint(String groupId) {
+        return Objects.requireNonNullElse(footprints.get(groupId), GroupFootprint.NONE);
     }
 
     /** All groups, as an unmodifiable view. */
@@ -157,18 +161,19 @@ public final class GroupStore {
     /** @param record the record that has changed a part of the group, if any */
     private void putGroup(Group group, @Nullable GroupRecord record) {
         String groupId = group.groupId();
-        long before = Objects.requireNonNullElse(groupBytes.get(groupId), 0L);
-        long after = GroupSizes.after(groups.get(groupId), before, group, record);
+        GroupFootprint before = footprint(groupId);
+        GroupFootprint after =
+                before.after(group, GroupSizes.after(groups.get(groupId), before.bytes(), group, record));
         groups.put(groupId, group);
-        if (after != before) {
-            groupBytes.put(groupId, after);
+        if (!after.equals(before)) {
+            footprints.put(groupId, after);
         }
     }
 
     /** Removes a group. If it has offsets, an empty classic group takes its place. */
     private void removeGroup(String groupId) {
         groups.remove(groupId);
-        groupBytes.remove(groupId);
+        footprints.remove(groupId);
         if (offsets.get(groupId) != null) {
             createGroupIfAbsent(groupId);
         }

@@ -70,6 +70,9 @@ public interface LogStore extends AutoCloseable {
     /** Changes {@code producer.id.expiration.ms}. */
     void expireProducersAfter(long idleMs);
 
+    /** Lets tiered logs evict only what a guard confirms. */
+    default void guardEvictions(EvictionGuard guard) {}
+
     /** Flushes all logs, writes the checkpoints, and stops all threads of the store. */
     @Override
     void close();

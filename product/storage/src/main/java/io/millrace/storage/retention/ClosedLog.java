@@ -58,8 +58,10 @@ final class ClosedLog {
 
     private long expirationMs(long base, long retentionMs) throws IOException {
         Disk disk = volume.disk();
-        long latest = TimeIndexEnd.read(disk, path, base)
-                .orElse(disk.lastModifiedMs(SegmentName.path(path, base, SegmentName.LOG)));
+        long latest = TimeIndexEnd.read(disk, path, base).orElse(-1L);
+        if (!RetentionRules.givesAge(latest, config, volume.nowMs())) {
+            latest = disk.lastModifiedMs(SegmentName.path(path, base, SegmentName.LOG));
+        }
         long expiration = latest + retentionMs + 1;
         return expiration < latest ? NEVER_MS : expiration;
     }

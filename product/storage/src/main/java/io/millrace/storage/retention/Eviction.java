@@ -1,5 +1,6 @@
 package io.millrace.storage.retention;
 
+import io.millrace.storage.EvictionGuard;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.Tiering.RemoteRange;
 import io.millrace.storage.log.LogState;
@@ -40,7 +41,12 @@ final class Eviction {
      * @param mayRoll whether an active segment that is past the local retention is sealed, so that it can be uploaded
      */
     static CompletableFuture<?> apply(
-            SegmentedLog log, LogConfig config, SegmentList segments, List<SegmentAge> ages, boolean mayRoll) {
+            SegmentedLog log,
+            LogConfig config,
+            SegmentList segments,
+            List<SegmentAge> ages,
+            boolean mayRoll,
+            EvictionGuard guard) {
         if (segments.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -55,6 +61,10 @@ final class Eviction {
         }
         long start = state.localStartOffset();
         long newStart = RetentionRules.newStart(ages, config, start, Math.min(activeBase, limit(state, remote)), nowMs);
+        if (newStart > start) {
+            long confirmed = Math.min(newStart, guard.confirmedEnd(state.partition(), start, newStart));
+            newStart = RetentionRules.newStart(ages, config, start, confirmed, nowMs);
+        }
         if (newStart > start) {
             LOG.info(
                     "Evicting the records of {} before offset {}, which are in the object store",

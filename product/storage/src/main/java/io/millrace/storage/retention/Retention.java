@@ -1,5 +1,6 @@
 package io.millrace.storage.retention;
 
+import io.millrace.storage.EvictionGuard;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.log.LogState;
@@ -24,16 +25,16 @@ final class Retention {
     private Retention() {}
 
     /** Deletes or evicts the segments of a log that are past their retention. */
-    static CompletableFuture<?> apply(SegmentedLog log) {
-        return apply(log, true);
+    static CompletableFuture<?> apply(SegmentedLog log, EvictionGuard guard) {
+        return apply(log, true, guard);
     }
 
     /** As {@link #apply}, for a tiered log whose remote range has changed. Starts no segment, which would be uploaded in turn. */
-    static CompletableFuture<?> evict(SegmentedLog log) {
-        return apply(log, false);
+    static CompletableFuture<?> evict(SegmentedLog log, EvictionGuard guard) {
+        return apply(log, false, guard);
     }
 
-    private static CompletableFuture<?> apply(SegmentedLog log, boolean mayRoll) {
+    private static CompletableFuture<?> apply(SegmentedLog log, boolean mayRoll, EvictionGuard guard) {
         LogState state = log.state();
         LogConfig config = state.config();
         LogPosition durable = state.durable();
@@ -54,7 +55,7 @@ final class Retention {
             }
         }
         if (config.tiering().enabled()) {
-            return Eviction.apply(log, config, segments, ages, mayRoll);
+            return Eviction.apply(log, config, segments, ages, mayRoll, guard);
         }
         long newStart = RetentionRules.newStart(
                 ages, config, start, durable.offset(), log.volume().nowMs());
@@ -77,7 +78,7 @@ final class Retention {
         return new RetentionRules.SegmentAge(
                 endOffset,
                 segment.sizeInBytes(),
-                latest >= 0
+                RetentionRules.givesAge(latest, log.config(), volume.nowMs())
                         ? latest
                         : volume.disk().lastModifiedMs(segment.log().path()));
     }

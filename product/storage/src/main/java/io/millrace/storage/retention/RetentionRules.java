@@ -25,7 +25,7 @@ final class RetentionRules {
      * A segment with its age.
      *
      * @param endOffset offset behind the segment
-     * @param latestMs its largest timestamp, or the time of its last change if it has none
+     * @param latestMs its largest timestamp, or the time of its last change unless that timestamp {@link #givesAge}
      */
     record SegmentAge(long endOffset, long sizeInBytes, long latestMs) {}
 
@@ -59,5 +59,10 @@ final class RetentionRules {
     static boolean isTooOld(long latestMs, LogConfig config, long nowMs) {
         long limitMs = Limits.of(config).ms();
         return limitMs >= 0 && nowMs - latestMs > limitMs;
+    }
+
+    /** Whether the age of a segment follows from its largest timestamp. One in the future delays deletion, but not eviction. */
+    static boolean givesAge(long timestampMs, LogConfig config, long nowMs) {
+        return timestampMs >= 0 && (timestampMs <= nowMs || !config.tiering().enabled());
     }
 }

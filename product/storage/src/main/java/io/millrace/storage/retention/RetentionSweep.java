@@ -1,6 +1,7 @@
 package io.millrace.storage.retention;
 
 import io.millrace.protocol.ErrorMapping;
+import io.millrace.storage.EvictionGuard;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.Tiering;
@@ -14,7 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
@@ -39,12 +42,29 @@ public final class RetentionSweep {
     /** The tiered logs at the last {@link #evictUploaded}. */
     private Map<SegmentedLog, Evictable> evictable = Map.of();
 
+    /** The logs with segments that are due for eviction, and that the guard has not confirmed. */
+    private final Set<TopicIdPartition> unconfirmed = ConcurrentHashMap.newKeySet();
+
+    private volatile EvictionGuard guard = EvictionGuard.NONE;
+
     private record Evictable(Tiering tiering, long limitOffset) {}
 
     public RetentionSweep(OpenLogDirs directories, OpenLogs logs, LogStoreConfig config) {
         this.directories = directories;
         this.logs = logs;
         this.config = config;
+    }
+
+    public void guardEvictions(EvictionGuard next) {
+        guard = next;
+    }
+
+    private long confirmedEnd(TopicIdPartition partition, long startOffset, long endOffset) {
+        long confirmed = guard.confirmedEnd(partition, startOffset, endOffset);
+        if (confirmed < endOffset) {
+            unconfirmed.add(partition);
+        }
+        return confirmed;
     }
 
     /** Starts a sweep, unless the last one still runs. */
@@ -69,24 +89,27 @@ public final class RetentionSweep {
         }
     }
 
-    /** Evicts from the tiered logs that have more uploaded records or another configuration than at the last call. */
+    /** Evicts from the tiered logs that have more uploaded records or another configuration than at the last call, or wait for the guard. */
     public void evictUploaded(List<SegmentedLog> open) {
         Map<SegmentedLog, Evictable> seen = new HashMap<>();
+        Set<TopicIdPartition> waiting = Set.copyOf(unconfirmed);
+        unconfirmed.removeAll(waiting);
         for (SegmentedLog log : open) {
             Tiering tiering = log.config().tiering();
             if (tiering.enabled() && log.volume().isOnline()) {
                 Evictable now = new Evictable(tiering, Eviction.limit(log.state(), tiering.remote()));
                 seen.put(log, now);
-                if (!now.equals(evictable.get(log)) && tiering.remote().endOffset() > 0) {
-                    var _ = logged(log, Retention.evict(log));
+                boolean isDue = !now.equals(evictable.get(log)) || waiting.contains(log.partition());
+                if (isDue && tiering.remote().endOffset() > 0) {
+                    var _ = logged(log, Retention.evict(log, this::confirmedEnd));
                 }
             }
         }
         evictable = seen;
     }
 
-    private static CompletableFuture<?> apply(SegmentedLog log) {
-        return logged(log, Retention.apply(log));
+    private CompletableFuture<?> apply(SegmentedLog log) {
+        return logged(log, Retention.apply(log, this::confirmedEnd));
     }
 
     private static CompletableFuture<?> logged(SegmentedLog log, CompletableFuture<?> applied) {

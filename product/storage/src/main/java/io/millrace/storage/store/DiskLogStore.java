@@ -2,6 +2,7 @@ package io.millrace.storage.store;
 
 import io.millrace.storage.AlterLogDirs;
 import io.millrace.storage.CleanerConfig;
+import io.millrace.storage.EvictionGuard;
 import io.millrace.storage.FlushTimes;
 import io.millrace.storage.KeptLogs;
 import io.millrace.storage.LogChecks;
@@ -237,6 +238,11 @@ public final class DiskLogStore implements LogStore {
     public void checkpoint() {
         directories.all().forEach(directory -> directory.workers().openWriters().closeAllExcess());
         logs.all().forEach(log -> log.checkpointIfChanged(config.checkpointBytes()));
+    }
+
+    @Override
+    public void guardEvictions(EvictionGuard guard) {
+        retention.guardEvictions(guard);
     }
 
     /** Deletes what is past its retention, unless the last call is still at work. */

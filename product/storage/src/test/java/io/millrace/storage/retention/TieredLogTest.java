@@ -8,6 +8,7 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.Batches;
+import io.millrace.storage.EvictionGuard;
 import io.millrace.storage.LocalSegment;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.LogConfig;
@@ -385,5 +386,33 @@ class TieredLogTest {
         try (InputStream in = range.stream().open()) {
             assertThat(ByteBuffer.wrap(in.readAllBytes())).isEqualTo(TestStore.bytes(range.batches()));
         }
+    }
+
+    @Test
+    void evictsOnlyWhatTheGuardConfirmsAndAsksAgain() {
+        sim.store().guardEvictions((_, _, _) -> 3);
+        fillAndEvict();
+        assertThat(starts()).containsExactly(0L, 2L);
+
+        sim.store().guardEvictions(EvictionGuard.NONE);
+        configure(config);
+        assertThat(starts()).containsExactly(0L, 4L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void evictsSegmentWithFutureTimestampByTheAgeOfItsFile(boolean isClosed) throws IOException {
+        config = NOT_TIERED.with(Tiering.withLocalRetention(5_000, -1));
+        List.of("0", "1", "2").forEach(value -> append(Batches.batch(Long.MAX_VALUE / 2, value), 1));
+        log().committed(3);
+        configure(config.with(new RemoteRange(0, 2, 1)));
+        assertThat(starts()).containsExactly(0L, 0L);
+
+        if (isClosed) {
+            sim.restart();
+        }
+        nowMs += 10_000;
+        sweep();
+        assertThat(starts()).containsExactly(0L, 2L);
     }
 }

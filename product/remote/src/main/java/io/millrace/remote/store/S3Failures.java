@@ -7,6 +7,7 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
@@ -34,6 +35,12 @@ final class S3Failures {
         return failure.awsErrorDetails() == null
                 ? ""
                 : Objects.requireNonNullElse(failure.awsErrorDetails().errorCode(), "");
+    }
+
+    /** Whether a bucket with Object Lock may have rejected an upload for its lack of a checksum. A large upload gets no error code. */
+    static boolean mayAskForChecksum(S3Exception failure) {
+        return failure.statusCode() == 400
+                && Set.of("", "InvalidRequest", "MissingContentMD5").contains(code(failure));
     }
 
     /** @param permission the action of IAM that the request needs */

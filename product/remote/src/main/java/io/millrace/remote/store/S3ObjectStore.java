@@ -14,6 +14,7 @@ import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
@@ -46,6 +47,9 @@ final class S3ObjectStore implements ObjectStore {
     private volatile @Nullable S3Client client;
     private volatile boolean closed;
 
+    /** Amazon S3 always gets checksums with uploads. Another server gets them once it asks for them, since some cannot read them. */
+    private volatile boolean sendsChecksums;
+
     S3ObjectStore(StoreLocation location) {
         this(location, TIMEOUT, KEYS_PER_REQUEST);
     }
@@ -58,6 +62,7 @@ final class S3ObjectStore implements ObjectStore {
         this.failures = new S3Failures(location, bucket);
         this.timeout = timeout;
         this.keysPerRequest = keysPerRequest;
+        this.sendsChecksums = location.endpoint().isEmpty();
         // The JDK keeps five idle connections to a server, and parallel downloads would open the others again and
         // again.
         System.getProperties().putIfAbsent("http.maxConnections", "128");
@@ -70,6 +75,22 @@ final class S3ObjectStore implements ObjectStore {
 
     @Override
     public void put(String key, long sizeInBytes, Content content) throws IOException {
+        boolean withChecksum = sendsChecksums;
+        try {
+            upload(key, sizeInBytes, content, withChecksum);
+        } catch (IOException e) {
+            if (withChecksum
+                    || !(e.getCause() instanceof S3Exception rejected)
+                    || !S3Failures.mayAskForChecksum(rejected)) {
+                throw e;
+            }
+            upload(key, sizeInBytes, content, true);
+            sendsChecksums = true;
+        }
+    }
+
+    /** The checksum follows the body, so the content is read only once. */
+    private void upload(String key, long sizeInBytes, Content content, boolean withChecksum) throws IOException {
         String name = name(key);
         String action = "write " + key + " to";
         try (UploadBody body = new UploadBody(content, sizeInBytes)) {
@@ -78,7 +99,9 @@ final class S3ObjectStore implements ObjectStore {
                         action,
                         "s3:PutObject",
                         s3 -> s3.putObject(
-                                request -> request.bucket(bucket).key(name),
+                                request -> request.bucket(bucket)
+                                        .key(name)
+                                        .checksumAlgorithm(withChecksum ? ChecksumAlgorithm.CRC32 : null),
                                 RequestBody.fromContentProvider(body, sizeInBytes, "application/octet-stream")));
             } catch (IOException e) {
                 Exception cause = body.failure().orElseThrow(() -> e);

@@ -160,6 +160,37 @@ class S3ObjectStoreTest {
     }
 
     @Test
+    void addsChecksumsOnceABucketWithObjectLockAsksForThem() throws IOException {
+        ObjectStore store = store(exchange -> {
+            boolean hasChecksum = exchange.getRequestHeaders().containsKey("x-amz-trailer");
+            answer(exchange, hasChecksum ? 200 : 400, hasChecksum ? "" : error("InvalidRequest"));
+        });
+
+        store.put("c/a", bytes(10));
+        store.put("c/b", bytes(10));
+
+        assertThat(requests)
+                .extracting(headers -> headers.containsKey("x-amz-trailer"))
+                .containsExactly(false, true, true);
+    }
+
+    @Test
+    void sendsUploadWithChecksumWhileItIsRead() throws IOException {
+        CompletableFuture<Void> arriving = new CompletableFuture<>();
+        ObjectStore store = store(exchange -> {
+            if (requests.size() == 3) {
+                arriving.complete(null);
+            }
+            answer(exchange, requests.size() == 1 ? 400 : 200, "");
+        });
+        store.put("c/a", bytes(10));
+
+        store.put("c/b", 64 << 20, zeros(arriving::join));
+
+        assertThat(requests.getLast().getFirst("x-amz-trailer")).isEqualTo("x-amz-checksum-crc32");
+    }
+
+    @Test
     void sendsUploadWhileItIsRead() throws IOException {
         CompletableFuture<Void> arriving = new CompletableFuture<>();
         ObjectStore store = store(exchange -> {

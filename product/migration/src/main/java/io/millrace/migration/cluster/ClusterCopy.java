@@ -102,7 +102,12 @@ public final class ClusterCopy {
                 .mapToLong(batch -> RecordBatchFormat.maxTimestamp(batch, 0))
                 .filter(timestamp -> timestamp >= 0)
                 .min()
-                .ifPresent(oldest -> oldestTimestamps.merge(topic, oldest, Math::min));
+                .ifPresent(oldest -> noteTimestamp(topic, oldest));
+    }
+
+    /** Lets {@link #warnOfExpiredRecords} know of records, also of those that the target gets without a copy. */
+    public void noteTimestamp(String topic, long timestampMs) {
+        oldestTimestamps.merge(topic, timestampMs, Math::min);
     }
 
     /** Warns of the topics whose retention is going to delete copied records at once. */

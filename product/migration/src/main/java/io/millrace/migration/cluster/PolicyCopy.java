@@ -13,12 +13,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -125,6 +127,7 @@ final class PolicyCopy {
     private void copyConfig(ConfigResource resource, Map<String, String> values, Map<String, String> present) {
         String owner = resource.type() == ConfigResource.Type.BROKER ? "all brokers" : resource.name();
         Map<String, String> before = copied.configs().getOrDefault(resource, Map.of());
+        List<AlterConfigOp> missing = new ArrayList<>();
         values.forEach((key, value) -> {
             String existing = present.get(key);
             if (value.equals(existing)) {
@@ -135,14 +138,30 @@ final class PolicyCopy {
                 warnings.add(
                         "The target keeps its own value instead of " + setting + ". 'millrace config set' changes it.");
             } else {
-                changes.send(
-                        "settings",
-                        List.of(List.of(TopicCopy.set(key, value))),
-                        one -> admin.incrementalAlterConfigs(Map.of(resource, one))
-                                .values(),
-                        _ -> setting);
+                missing.add(TopicCopy.set(key, value));
             }
         });
+        if (missing.size() > 1 && setTogether(resource, missing)) {
+            return;
+        }
+        for (AlterConfigOp change : missing) {
+            changes.send(
+                    "settings",
+                    List.of(List.of(change)),
+                    one -> admin.incrementalAlterConfigs(Map.of(resource, one)).values(),
+                    _ -> change.configEntry().name() + '='
+                            + change.configEntry().value() + " for " + owner);
+        }
+    }
+
+    /** Some values are valid only together. Returns false if the target rejects them. */
+    private boolean setTogether(ConfigResource resource, List<AlterConfigOp> values) {
+        try {
+            await(admin.incrementalAlterConfigs(Map.of(resource, values)).all());
+            return true;
+        } catch (ApiException reportedForEachValue) {
+            return false;
+        }
     }
 
     private void copyQuotas(ClusterPolicies source) {

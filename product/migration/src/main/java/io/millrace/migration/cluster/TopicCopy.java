@@ -67,8 +67,11 @@ final class TopicCopy {
 
     private boolean targetAccepts(Map<String, String> configs) {
         return accepted.computeIfAbsent(configs, _ -> {
+            Map<String, String> values = new HashMap<>(configs);
+            SettingConflicts.resolve(withPresent(configs, defaults))
+                    .forEach(each -> values.put(each.key(), each.value()));
             try {
-                probe(configs);
+                probe(values);
                 return true;
             } catch (InvalidConfigurationException refused) {
                 return false;
@@ -184,7 +187,26 @@ final class TopicCopy {
         // Turning tiered storage off would delete records that are only in the target's store.
         values.computeIfPresent(TIERED, (_, value) -> Boolean.parseBoolean(value.strip()) ? value : null);
         values.entrySet().removeIf(setting -> !canCopy(topic, setting.getKey(), setting.getValue(), present));
+        resolveConflicts(topic, values, present);
         return values;
+    }
+
+    private void resolveConflicts(TopicDefinition topic, Map<String, String> values, Config present) {
+        Map<String, String> all = withPresent(values, present);
+        for (SettingConflicts.Replacement each : SettingConflicts.resolve(all)) {
+            values.put(each.key(), each.value());
+            warnings.add("Topic " + topic.name() + " gets " + each.key() + "='" + each.value() + "' instead of '"
+                    + all.get(each.key()) + "', which conflicts with " + each.conflictingKey() + '='
+                    + all.get(each.conflictingKey()) + '.');
+        }
+    }
+
+    private static Map<String, String> withPresent(Map<String, String> values, Config present) {
+        Map<String, String> all = new HashMap<>(values);
+        present.entries().stream()
+                .filter(entry -> entry.value() != null)
+                .forEach(entry -> all.putIfAbsent(entry.name(), entry.value()));
+        return all;
     }
 
     private boolean needsSetting(String key, @Nullable String inherited) {

@@ -76,8 +76,7 @@ final class DamagedReplica {
             }
             RepairRound round =
                     new RepairRound(services.environment().metadata().image(), image(), services.brokerId());
-            if (services.remote().isPresent()
-                    && !partition.settings().log().tiering().remote().isEmpty()) {
+            if (services.remote().isPresent() && services.remote().get().mayHaveRecords(id)) {
                 round.addObjectStore();
             }
             return ask(round).thenCompose(_ -> end(round)).thenApply(_ -> round);
@@ -96,7 +95,7 @@ final class DamagedReplica {
             return CompletableFuture.completedFuture(null);
         }
         LogRepairs.Source source = attempt.brokerId() == RepairRound.OBJECT_STORE
-                ? services.remote().orElseThrow().source(id)
+                ? services.remote().orElseThrow().source(id, isCompacted())
                 : (from, end) -> new CopyRequest(id.topicId(), id.partition(), from, end)
                         .send(services.environment().leaders(), services.brokerId(), attempt.brokerId());
         return services.logs()
@@ -118,6 +117,11 @@ final class DamagedReplica {
                     return round;
                 })
                 .thenCompose(this::ask);
+    }
+
+    private boolean isCompacted() {
+        PartitionLog log = partition.logIfOpen();
+        return log == null || log.config().cleanup().compacts() || log.compactedTo() > 0;
     }
 
     private CompletableFuture<Void> end(RepairRound round) {
@@ -146,7 +150,7 @@ final class DamagedReplica {
                         + FeatureLevel.SELF_REPAIR + ". 'millrace cluster upgrade' shows how to raise it";
             case WAITING_FOR_REPLICA, REPAIRING ->
                 round.undecided().isEmpty()
-                        ? "the object store has remote records, but they could not be read. See the log of broker "
+                        ? "the object store may have them in a segment or a restore point, but they could not be copied. See the log of broker "
                                 + services.brokerId()
                         : "the brokers " + round.undecided()
                                 + " may have an intact copy, but it could not be copied. Start them, or see the log of broker "

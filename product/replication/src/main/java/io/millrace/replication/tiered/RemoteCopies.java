@@ -1,6 +1,8 @@
 package io.millrace.replication.tiered;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.config.TopicTiering;
+import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.remote.log.DamagedObjectException;
@@ -8,6 +10,7 @@ import io.millrace.remote.log.ManifestPages;
 import io.millrace.remote.log.RemoteLogReader;
 import io.millrace.remote.log.RemoteSegment;
 import io.millrace.remote.log.SegmentIndex;
+import io.millrace.remote.store.MissingObjectException;
 import io.millrace.remote.store.ObjectStore;
 import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.LogCopy;
@@ -26,6 +29,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Reads what a replica needs from the object store. Safe for any thread; never blocks.
@@ -79,9 +83,38 @@ public record RemoteCopies(ObjectStore store, Executor blocking, Supplier<Cluste
                 .orElseThrow(() -> new DamagedObjectException(log.manifest(), "it lacks offset " + offset));
     }
 
-    /** Returns the remote records of a partition as the source of a repair. A part is at most one block. */
-    public LogRepairs.Source source(TopicIdPartition id) {
-        return (from, end) -> read(id, log -> copy(log, from, end));
+    /** Whether the store may have records of a partition, in segments or in restore points. */
+    public boolean mayHaveRecords(TopicIdPartition id) {
+        ClusterImage now = image.get();
+        boolean isInPoints = now.remote().topic(id.topicId()).isPresent()
+                || TopicTiering.isTrue(
+                        now.configs(new ConfigResource(ConfigResource.Type.TOPIC, id.topic())),
+                        TopicConfigs.RESTORE_POINT_ENABLE);
+        return (isInPoints && now.remote().restorePoints().latest().isPresent())
+                || !now.remote()
+                        .log(id.topicId(), id.partition())
+                        .orElse(RemoteLog.NONE)
+                        .isEmpty();
+    }
+
+    /**
+     * Returns the remote segments of a partition and its tails in restore points as the source of one repair. A part is at most one block.
+     *
+     * @param compacted whether compaction may have removed records of the partition
+     */
+    public LogRepairs.Source source(TopicIdPartition id, boolean compacted) {
+        PointCopies points = new PointCopies(store, id, compacted);
+        return (from, end) -> read(id, log -> {
+            LogCopy uploaded;
+            try {
+                uploaded = copy(log, from, end);
+            } catch (DamagedObjectException | MissingObjectException e) {
+                return points.copy(image.get(), from, end).orElseThrow(() -> e);
+            }
+            return from < log.endOffset()
+                    ? uploaded
+                    : points.copy(image.get(), from, end).orElse(uploaded);
+        });
     }
 
     private LogCopy copy(RemoteLog log, long from, long end) throws IOException {
@@ -121,7 +154,7 @@ public record RemoteCopies(ObjectStore store, Executor blocking, Supplier<Cluste
     }
 
     /** Returns the batches of a block that have offsets of a range. */
-    private static ByteBuffer batchesOf(ByteBuffer block, long from, long to) {
+    static ByteBuffer batchesOf(ByteBuffer block, long from, long to) {
         int first = 0;
         int at = 0;
         while (at < block.limit() && RecordBatchFormat.baseOffset(block, at) < to) {

@@ -11,6 +11,7 @@ import io.millrace.formats.registry.RegistryExport;
 import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerRemoteKeys;
+import io.millrace.metadata.config.keys.BrokerVerifyKeys;
 import io.millrace.monitoring.tiering.TieringSources;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.remote.RemoteSettings;
@@ -27,11 +28,15 @@ import io.millrace.remote.upload.CopyQuota;
 import io.millrace.remote.upload.RemoteUploads;
 import io.millrace.remote.upload.UploadEnvironment;
 import io.millrace.remote.upload.UploadLoop;
+import io.millrace.remote.verify.CheckEnvironment;
+import io.millrace.remote.verify.ObjectChecks;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.Replication;
 import io.millrace.replication.UploadedReplica;
+import io.millrace.replication.partition.Partition;
 import io.millrace.server.StartupStages.Metadata;
 import io.millrace.server.settings.DynamicBrokerConfig;
+import io.millrace.storage.PartitionLog;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,6 +48,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Wires tiered storage into a broker that has {@code remote.storage.url}. Nothing here waits for the object store. */
 final class RemoteStorageSetup {
@@ -56,6 +64,9 @@ final class RemoteStorageSetup {
     private final ClusterStore store;
     private final StoreCheck check;
     private final CopyQuota copyQuota = new CopyQuota(() -> settings().copyBytesPerSecond(), System::nanoTime);
+    private final ObjectChecks objects;
+    private volatile Optional<Replicas> hosted = Optional.empty();
+    private volatile long verifyIntervalMs = -1;
     private volatile RemoteSettings settings;
     private volatile Optional<RestorePointScheduler> restorePoints = Optional.empty();
 
@@ -63,6 +74,14 @@ final class RemoteStorageSetup {
         this.requests = new CountingStore(opened.add(location.open()));
         this.store = new ClusterStore(requests, location, metadata.brokerId(), metadata.log());
         this.check = opened.add(new StoreCheck(store));
+        this.objects = opened.add(new ObjectChecks(new CheckEnvironment(
+                metadata.brokerId(),
+                metadata.log(),
+                store,
+                this::openLog,
+                copyQuota,
+                key -> restorePoints.ifPresent(points -> points.replacePack(key)),
+                System::nanoTime)));
         this.settings =
                 RemoteSettings.of(metadata.config().brokerValues(metadata.log().image()));
     }
@@ -97,11 +116,23 @@ final class RemoteStorageSetup {
     private void followSettings(Metadata metadata) {
         metadata.log()
                 .subscribe(new DynamicBrokerConfig(
-                        metadata.config(), List.of(values -> settings = RemoteSettings.of(values))));
+                        metadata.config(),
+                        List.of(
+                                values -> settings = RemoteSettings.of(values),
+                                values -> verifyIntervalMs = values.longValue(BrokerVerifyKeys.INTERVAL_MS))));
     }
 
-    /** Lets clients read remote records. */
+    private CompletableFuture<PartitionLog> openLog(TopicIdPartition id) {
+        return hosted.map(replicas -> replicas.partition(id.topic(), id.partition()))
+                .filter(partition -> partition.id().equals(id))
+                .map(Partition::logAfterTruncation)
+                .orElseGet(() -> CompletableFuture.failedFuture(Errors.REPLICA_NOT_AVAILABLE.exception()));
+    }
+
+    /** Lets clients read remote records, and lets logs evict only those that can be read. */
     void openReads(BrokerConfig config, Metadata metadata, LocalLogDirs logDirs, OpenedResources opened) {
+        hosted = Optional.of(logDirs.replicas());
+        logDirs.logs().guardEvictions(objects);
         Set<Path> failed = logDirs.failed();
         Path first = logDirs.directories().getFirst(); // the broker stops without this one
         var space = ReadEnvironment.Space.onDisk(
@@ -178,9 +209,15 @@ final class RemoteStorageSetup {
                 restorePoints.filter(points -> points.hasReleased(folder)).isPresent());
         metadata.log().subscribe(uploads);
         var _ = check.run();
+        opened.add(objects); // once more: checks must end before the logs are closed
+        metadata.log().subscribe(objects);
+        long tickMs = settings.taskIntervalMs();
+        var _ = loop.scheduleWithFixedDelay(
+                () -> objects.tick(verifyIntervalMs), tickMs, tickMs, TimeUnit.MILLISECONDS);
         return new TieringSources(
                 requests,
                 check,
+                objects,
                 this::settings,
                 uploads::status,
                 () -> restorePoints.map(RestorePointScheduler::status));

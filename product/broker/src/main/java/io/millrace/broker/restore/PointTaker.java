@@ -259,4 +259,9 @@ final class PointTaker {
         }
         return applied.image();
     }
+
+    /** Safe for any thread. */
+    void replacePack(String key) {
+        packCheck.addDamaged(key);
+    }
 }

@@ -234,6 +234,11 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
                 .thenApply(response -> PointReport.decode(RestoreField.POINT_STEP.contents(response)));
     }
 
+    /** Lets the next point upload the contents of a damaged pack again. Safe for any thread. */
+    public void replacePack(String key) {
+        taker.replacePack(key);
+    }
+
     @Override
     public void close() {
         thread.interrupt();

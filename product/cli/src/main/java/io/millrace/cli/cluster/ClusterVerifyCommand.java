@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
@@ -26,11 +27,13 @@ import picocli.CommandLine.Option;
 /** {@code millrace cluster verify}. */
 @Command(
         name = "verify",
-        header = "Check all records on the disks of all brokers now.",
+        header = "Check all records on the disks of all brokers and in the object store now.",
         description = """
         Each broker reads its segments and indexes, as its background check does. Damaged
         records are repaired from other replicas, and damaged indexes are rebuilt.
-        If the command is interrupted, the brokers stop after a minute.\
+        If the command is interrupted, the brokers stop after a minute.
+                With tiered storage they also download the remote segments and the latest restore point, and upload again
+                what is missing or damaged there.\
         """,
         footer = """
         Examples:
@@ -63,6 +66,12 @@ final class ClusterVerifyCommand extends AdminCommand {
             description = "How long to wait for repairs in progress after the check. Default: 60.")
     int waitSeconds = 60;
 
+    @Option(
+            names = "--no-download",
+            description =
+                    "Look for all objects in the object store and read their indexes, but do not download their records.")
+    boolean skipsDownloads;
+
     private long pollMs = POLL_MS_MIN;
     private long progressNanos = System.nanoTime();
 
@@ -81,37 +90,51 @@ final class ClusterVerifyCommand extends AdminCommand {
                     UnknownTopicOrPartitionException.class,
                     CliException.topicNotFound(topic));
         }
-        VerifyProgress progress = check(admin);
+        VerifyProgress progress = check(admin, Subject.VERIFY);
         ActivityReport<DamageRow> damage = awaitRepairs(admin);
         List<VerifyRow> brokers = progress.results();
         show(brokers, damage.rows());
-        List<Integer> unchecked = brokers.stream()
-                .filter(row ->
-                        !row.failure().isEmpty() || damage.missingBrokers().contains(row.broker()))
-                .map(VerifyRow::broker)
+        var store = StoreVerification.run(admin, topic, !skipsDownloads, subject -> check(admin, subject));
+        showStore(store);
+        List<Integer> unchecked = Stream.concat(
+                        store.unchecked().stream(),
+                        brokers.stream()
+                                .filter(row -> !row.failure().isEmpty()
+                                        || damage.missingBrokers().contains(row.broker()))
+                                .map(VerifyRow::broker))
+                .distinct()
+                .sorted()
                 .toList();
-        if (!damage.rows().isEmpty() || !unchecked.isEmpty()) {
-            throw new CliException(ExitCode.FAILED, failure(damage, unchecked));
+        if (!damage.rows().isEmpty() || !unchecked.isEmpty() || store.lost() > 0) {
+            throw new CliException(ExitCode.FAILED, failure(damage, store.lost(), unchecked));
         }
         if (!json) {
+            String intact = skipsDownloads && !store.brokers().isEmpty()
+                    ? "\nAll local records are intact, and all remote segments exist.\n"
+                    : "\nAll records are intact.\n";
             print(
-                    progress.sum(VerifyRow::damagedRanges) == 0
-                            ? "\nAll records are intact.\n"
+                    progress.sum(VerifyRow::damagedRanges) == 0 && !store.hasRepaired()
+                            ? intact
                             : "\nAll damaged records are repaired.\n");
         }
     }
 
-    private VerifyProgress check(Admin admin) {
+    private VerifyProgress check(Admin admin, Subject subject) {
         String argument = new VerifyRow.Request(
                         ThreadLocalRandom.current().nextLong(1L << 59), (long) throttleMib << 20, topic)
                 .argument();
         VerifyProgress progress = new VerifyProgress();
+        pollMs = POLL_MS_MIN;
         while (true) {
-            progress.add(read(admin, Subject.VERIFY, argument, VerifyRow.class));
+            progress.add(read(admin, subject, argument, VerifyRow.class));
             if (progress.hasEnded()) {
                 return progress;
             }
-            pause(progress.text());
+            pause(
+                    subject == Subject.VERIFY
+                            ? progress.text()
+                            : "Checking the object store. Downloaded "
+                                    + Amounts.bytes((double) progress.sum(VerifyRow::bytes)) + '.');
         }
     }
 
@@ -174,6 +197,15 @@ final class ClusterVerifyCommand extends AdminCommand {
                 row -> print('\n' + Table.printable(row.finding()) + "\n-> " + Table.printable(row.action()) + '\n'));
     }
 
+    private void showStore(StoreVerification store) {
+        if (json) {
+            store.brokerFields().forEach(this::printJson);
+            store.losses().rows().forEach(row -> printJson("lostObjects", row));
+        } else {
+            print(store.text());
+        }
+    }
+
     private void printJson(String type, Record row) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put("type", type);
@@ -181,11 +213,14 @@ final class ClusterVerifyCommand extends AdminCommand {
         printJson(object);
     }
 
-    private static String failure(ActivityReport<DamageRow> damage, List<Integer> unchecked) {
+    private static String failure(ActivityReport<DamageRow> damage, long lost, List<Integer> unchecked) {
         List<String> parts = new ArrayList<>();
         if (!damage.rows().isEmpty()) {
             parts.add("Damaged ranges that are not repaired: " + (damage.truncated() ? "more than " : "")
                     + damage.rows().size() + '.');
+        }
+        if (lost > 0) {
+            parts.add("Losses in the object store: " + lost + '.');
         }
         if (!unchecked.isEmpty()) {
             parts.add("Brokers that were not checked completely: " + unchecked

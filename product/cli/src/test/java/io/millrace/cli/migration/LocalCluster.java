@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.cli.Main;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.formats.registry.RegistryClient;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.RawBatches;
 import io.millrace.server.BrokerConfig;
@@ -56,6 +57,10 @@ public final class LocalCluster implements AutoCloseable {
 
     public String bootstrap() {
         return bootstrap;
+    }
+
+    public ClusterImage image() {
+        return broker.image();
     }
 
     public RegistryClient registry() {

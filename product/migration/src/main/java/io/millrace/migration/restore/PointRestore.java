@@ -98,6 +98,9 @@ public final class PointRestore {
         List<SchemaImport.SavedPage> schemaPages = settings.copiesSchemas() ? source.schemaPages() : List.of();
         schemas.check(schemaPages);
         List<String> lacking = warnOfMissingParts(source, snapshot);
+        List<String> losses =
+                new InheritedSegments(source.store(), source, workers).losses(snapshot, settings.verifiesAll());
+        losses.forEach(warnings::addOmission);
 
         Map<TopicPartition, Long> ends = new HashMap<>();
         copy.copyTopics(snapshot, existing -> {
@@ -126,11 +129,31 @@ public final class PointRestore {
         int aborted = target.abortOpenTransactions(snapshot.partitions(), begun.producerIds());
         long verified = copy.verify(snapshot);
         copy.copyStartOffsets(beyondPointers(source, snapshot));
-        copy.warnOfExpiredRecords(snapshot, System.currentTimeMillis());
+        warnOfExpiredRecords(copy, source, snapshot);
         copy.copyGroupsAndPolicies(snapshot);
         recordEnd(point, wasComplete || options.selection().isWholeCluster());
 
         var report = new TransferReport("Restored", copy.copied(), snapshot, warnings, options.allowIncomplete());
+        addRemoteBytes(report, source, snapshot);
+        report.put("abortMarkers", aborted);
+        report.put("topicsWithoutRecords", lacking);
+        schemas.addTo(report);
+        addVerification(report, verified, settings.verifiesAll(), losses.isEmpty());
+        return report;
+    }
+
+    private static void warnOfExpiredRecords(ClusterCopy copy, PointSource source, ClusterSnapshot snapshot) {
+        for (TopicPartition partition : snapshot.partitions()) {
+            source.partition(partition)
+                    .remote()
+                    .filter(log -> !log.isEmpty())
+                    .ifPresent(log ->
+                            copy.noteTimestamp(partition.topic(), log.oldest().retentionTimestampMs()));
+        }
+        copy.warnOfExpiredRecords(snapshot, System.currentTimeMillis());
+    }
+
+    private static void addRemoteBytes(TransferReport report, PointSource source, ClusterSnapshot snapshot) {
         long remoteBytes = snapshot.partitions().stream()
                 .flatMap(each -> source.partition(each).remote().stream())
                 .mapToLong(RemoteLog::sizeInBytes)
@@ -140,11 +163,16 @@ public final class PointRestore {
                 "Another %,d bytes of older records stay in the object store, where the brokers read them.",
                 remoteBytes));
         report.put("remoteBytes", remoteBytes);
-        report.put("abortMarkers", aborted);
-        report.put("topicsWithoutRecords", lacking);
-        schemas.addTo(report);
-        report.addVerification(verified, settings.verifiesAll());
-        return report;
+    }
+
+    private static void addVerification(TransferReport report, long records, boolean all, boolean hasSegments) {
+        if (hasSegments) {
+            report.addVerification(records, all);
+            report.add(all ? "All remote segments match their checksums." : "All remote segments exist.");
+        } else {
+            report.add("Not verified: remote segments are missing or damaged.");
+            report.put("verifiedRecords", records);
+        }
     }
 
     private static RestoreOrigin origin(PointSummary point, boolean complete, boolean running) {

@@ -54,6 +54,10 @@ final class PointSource implements BatchSource {
         point.partitions().forEach(partition -> partitions.put(partition.id().topicPartition(), partition));
     }
 
+    ObjectStore store() {
+        return store;
+    }
+
     RestorePoint point() {
         return point;
     }

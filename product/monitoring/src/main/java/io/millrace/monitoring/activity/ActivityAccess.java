@@ -37,7 +37,8 @@ final class ActivityAccess {
                 }
             }
             case SUSPECT -> requireOnTopic(access, AclOperation.READ, BrokerDamage.topicOf(name));
-            case VERIFY -> access.requireOnCluster(AclOperation.ALTER);
+            case LOST_OBJECTS -> access.requireOnCluster(AclOperation.DESCRIBE);
+            case VERIFY, READ_OBJECTS, FIND_OBJECTS -> access.requireOnCluster(AclOperation.ALTER);
             case CHANGES -> {
                 access.requireOnCluster(AclOperation.DESCRIBE);
                 access.requireOnCluster(AclOperation.DESCRIBE_CONFIGS);

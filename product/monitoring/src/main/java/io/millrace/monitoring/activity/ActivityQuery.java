@@ -40,6 +40,12 @@ public record ActivityQuery(boolean local, Subject subject, String argument) {
         SUSPECT,
         /** Starts a check of the logs, or asks for its progress. The argument is a {@link VerifyRow.Request}. */
         VERIFY,
+        /** As {@link #VERIFY} for the object store. The logs of a row are steps, its ranges bad objects, and its indexes rewritten ones. */
+        READ_OBJECTS,
+        /** As {@link #READ_OBJECTS}, without downloading records. */
+        FIND_OBJECTS,
+        /** Missing and damaged objects that were not uploaded again. */
+        LOST_OBJECTS,
         MEMORY,
         /** The partitions of tiered topics. */
         TIERED,

@@ -17,6 +17,7 @@ import io.millrace.monitoring.lag.ConsumerLag;
 import io.millrace.monitoring.tiering.StoreRow;
 import io.millrace.monitoring.tiering.TieredRow;
 import io.millrace.protocol.BrokerRequests;
+import io.millrace.remote.verify.ObjectLoss;
 import io.millrace.security.acl.ClientAccess;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -146,7 +147,15 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
             }
             case PINS -> answer(access, new ActivityQuery(true, Subject.PINS, query.argument()));
             case DAMAGE, SUSPECT -> collect(access, query.subject(), query.argument(), DamageRow.class, List::stream);
-            case VERIFY -> collect(access, Subject.VERIFY, query.argument(), VerifyRow.class, List::stream);
+            case LOST_OBJECTS ->
+                collect(
+                        access,
+                        query.subject(),
+                        query.argument(),
+                        ObjectLoss.class,
+                        rows -> rows.stream().distinct());
+            case VERIFY, READ_OBJECTS, FIND_OBJECTS ->
+                collect(access, query.subject(), query.argument(), VerifyRow.class, List::stream);
             case TIERED -> tiered(access, query.argument());
             case STORE -> store(access, query.argument());
             case MEMORY -> collect(access, Subject.MEMORY, "", MemoryRow.class, List::stream);

@@ -1,5 +1,8 @@
 package io.millrace.monitoring.activity;
 
+import io.millrace.remote.log.RemoteLogCheck;
+import io.millrace.remote.verify.ObjectChecks;
+import io.millrace.remote.verify.RequestedCheck;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -35,5 +38,23 @@ public record VerifyRow(
 
     public boolean finished() {
         return finishedLogs == logs;
+    }
+
+    /** Starts a check of the object store, or returns its progress. */
+    static VerifyRow ofObjects(int broker, ObjectChecks checks, ActivityQuery query) {
+        Request request = Request.parse(query.argument());
+        RemoteLogCheck.Depth depth = query.subject() == ActivityQuery.Subject.READ_OBJECTS
+                ? RemoteLogCheck.Depth.RECORDS
+                : RemoteLogCheck.Depth.INDEXES;
+        RequestedCheck.Progress progress =
+                checks.verify(request.id(), request.topic(), request.bytesPerSecond(), depth);
+        return new VerifyRow(
+                broker,
+                progress.steps(),
+                progress.finishedSteps(),
+                progress.bytes(),
+                progress.faults(),
+                progress.repaired(),
+                progress.failure());
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.remote.cluster.CountingStore.Requests;
 import io.millrace.remote.upload.UploadStatus;
+import io.millrace.remote.verify.ObjectLoss;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogStore;
@@ -143,6 +144,11 @@ public record BrokerTiering(
                 totals.map(TieredTotals::uploadLagBytes).orElse(0L),
                 message(parts.uploads().get().lastFailure()),
                 recentReadError(),
+                losses().stream()
+                        .filter(ObjectLoss::needed)
+                        .map(ObjectLoss::finding)
+                        .findFirst()
+                        .orElse(""),
                 restorePointAgeMs(image.get()),
                 parts.settings().get().restorePointIntervalMs(),
                 parts.restorePoints()
@@ -158,5 +164,9 @@ public record BrokerTiering(
                 .filter(failure -> System.currentTimeMillis() - failure.timeMs() < RECENT_MS)
                 .map(failure -> failure.message())
                 .orElse("");
+    }
+
+    public List<ObjectLoss> losses() {
+        return sources.map(parts -> parts.objects().losses()).orElse(List.of());
     }
 }

@@ -32,6 +32,12 @@ public record StoreFinding(boolean isError, String text, String action) {
                     "Start all brokers with the same value."));
         }
         add(found, brokersBy(rows, StoreRow::problem), true, "The object store does not work for ", DISKS_FILL);
+        add(
+                found,
+                brokersBy(rows, StoreRow::lostObjects),
+                true,
+                "Objects are missing or damaged, according to ",
+                "'millrace cluster verify --no-download' names all of them, and the next step.");
         // The errors of a broker whose check has failed have the same cause.
         List<StoreRow> working =
                 rows.stream().filter(row -> row.problem().isEmpty()).toList();

@@ -8,6 +8,7 @@ package io.millrace.monitoring.tiering;
  * @param problem the result of that check
  * @param remoteBytes of the partitions that the broker leads, as is the upload lag
  * @param readError the latest one of the last hour
+ * @param lostObjects the first finding of the checks of objects
  * @param restorePointAgeMs -1 without a restore point
  * @param restorePointIntervalMs 0 if they are turned off
  */
@@ -22,6 +23,7 @@ public record StoreRow(
         long uploadLagBytes,
         String uploadError,
         String readError,
+        String lostObjects,
         long restorePointAgeMs,
         long restorePointIntervalMs,
         String restorePointError) {
@@ -29,6 +31,6 @@ public record StoreRow(
     public static final String CHECK = "check";
 
     static StoreRow withoutStore(int broker) {
-        return new StoreRow(broker, "", false, "", 0, 0, 0, 0, "", "", -1, 0, "");
+        return new StoreRow(broker, "", false, "", 0, 0, 0, 0, "", "", "", -1, 0, "");
     }
 }

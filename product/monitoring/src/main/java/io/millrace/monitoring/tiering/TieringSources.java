@@ -5,6 +5,7 @@ import io.millrace.remote.RemoteSettings;
 import io.millrace.remote.cluster.CountingStore;
 import io.millrace.remote.cluster.StoreCheck;
 import io.millrace.remote.upload.UploadStatus;
+import io.millrace.remote.verify.ObjectChecks;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
 public record TieringSources(
         CountingStore store,
         StoreCheck check,
+        ObjectChecks objects,
         Supplier<RemoteSettings> settings,
         Supplier<UploadStatus> uploads,
         Supplier<Optional<RestorePointStatus>> restorePoints) {}

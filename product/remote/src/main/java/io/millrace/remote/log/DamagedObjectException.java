@@ -6,7 +6,14 @@ import java.io.IOException;
 public final class DamagedObjectException extends IOException {
     private static final long serialVersionUID = 1;
 
+    private final String key;
+
     public DamagedObjectException(String key, String reason) {
         super("The object " + key + " is damaged: " + reason);
+        this.key = key;
+    }
+
+    public String key() {
+        return key;
     }
 }

@@ -29,7 +29,13 @@ public record ManifestPage(List<ManifestEntry> entries) {
 
     /** @throws DamagedObjectException if the object is no intact page */
     public static ManifestPage read(ObjectStore store, String key) throws IOException {
-        return FORMAT.read(store, key, in -> new ManifestPage(ObjectFormat.list(in, ManifestPage::readEntry)));
+        ManifestPage page =
+                FORMAT.read(store, key, in -> new ManifestPage(ObjectFormat.list(in, ManifestPage::readEntry)));
+        long endOffset = page.entries.isEmpty() ? 0 : page.entries.getLast().endOffset();
+        if (ObjectNames.parse(key).filter(name -> name.endOffset() != endOffset).isPresent()) {
+            throw new DamagedObjectException(key, "it has the contents of another object, up to offset " + endOffset);
+        }
+        return page;
     }
 
     /** Returns an estimate for caches. */

@@ -37,6 +37,11 @@ public record ObjectNames(String folder, long baseVersion, long attempt) {
                 : Optional.empty();
     }
 
+    /** Returns the start of a key up to its last slash. */
+    public static String folderOf(String key) {
+        return key.substring(0, key.lastIndexOf('/') + 1);
+    }
+
     /** Returns a string that sorts directly before all keys with this or a higher end offset. */
     public static String before(String folder, long endOffset) {
         String digits = Long.toString(endOffset);

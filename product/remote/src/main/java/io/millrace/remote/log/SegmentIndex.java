@@ -46,7 +46,15 @@ public record SegmentIndex(List<Block> blocks, List<AbortedRecords> abortedTrans
 
     /** @throws DamagedObjectException if the object is no intact index */
     public static SegmentIndex read(ObjectStore store, RemoteSegment segment) throws IOException {
-        return FORMAT.read(store, segment.indexKey(), SegmentIndex::decode);
+        return read(store, segment.indexKey(), segment.endOffset());
+    }
+
+    static SegmentIndex read(ObjectStore store, String key, long endOffset) throws IOException {
+        SegmentIndex index = FORMAT.read(store, key, SegmentIndex::decode);
+        if (index.blocks.isEmpty() || index.blocks.getLast().endOffset() != endOffset) {
+            throw new DamagedObjectException(key, "it describes another segment");
+        }
+        return index;
     }
 
     /** Returns the snapshot with a buffer position of its own. */

@@ -25,7 +25,7 @@ public record ObjectRange(String key, long position, int size, int crc) {
     }
 
     /** Whether a listing has the object, and it is long enough. */
-    boolean isIn(Map<String, Long> objectSizes) {
+    public boolean isIn(Map<String, Long> objectSizes) {
         return position + size <= objectSizes.getOrDefault(key, 0L);
     }
 

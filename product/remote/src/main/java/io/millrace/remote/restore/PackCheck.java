@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -26,10 +26,15 @@ public final class PackCheck {
     /** The rest of a round. New packs wait for the next one. The order is random, so that restarts leave no pack out. */
     private final List<String> unchecked = new ArrayList<>();
 
-    private final Set<String> damaged = new HashSet<>();
+    private final Set<String> damaged = ConcurrentHashMap.newKeySet();
 
     public PackCheck(ObjectStore store) {
         this.store = store;
+    }
+
+    /** Adds a pack that another check has found damaged. Safe for any thread. */
+    public void addDamaged(String key) {
+        damaged.add(key);
     }
 
     /** Checks the next pack, and returns all packs of the partitions and schemas that are known to be damaged. Blocks. */

@@ -2,6 +2,7 @@ package io.millrace.remote.restore;
 
 import io.millrace.remote.catalogue.CatalogueInput;
 import io.millrace.remote.catalogue.CatalogueOutput;
+import io.millrace.remote.log.DamagedObjectException;
 import io.millrace.remote.log.ObjectFormat;
 import io.millrace.remote.store.ObjectStore;
 import java.io.IOException;
@@ -39,10 +40,15 @@ final class PointFormatV2 {
     }
 
     static Root read(ObjectStore store, String key) throws IOException {
-        return ROOT.readSince(PointFormatV1.ROOT.version(), store, key, version -> contents -> {
+        Root root = ROOT.readSince(PointFormatV1.ROOT.version(), store, key, version -> contents -> {
             CatalogueInput in = new CatalogueInput(ByteBuffer.wrap(contents.readAllBytes()));
             return new Root(PointFormatV1.root(in), version == ROOT.version() ? schemas(in) : SavedSchemas.NONE);
         });
+        long number = root.first().summary().number();
+        if (PointKeys.number(key).orElse(number) != number) {
+            throw new DamagedObjectException(key, "it has the contents of point " + number);
+        }
+        return root;
     }
 
     private static SavedSchemas schemas(CatalogueInput in) {

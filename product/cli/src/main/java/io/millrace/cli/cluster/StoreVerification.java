@@ -1,0 +1,108 @@
+package io.millrace.cli.cluster;
+
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.output.Amounts;
+import io.millrace.cli.output.JsonText;
+import io.millrace.cli.output.Table;
+import io.millrace.cli.report.ActivityClient;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
+import io.millrace.monitoring.activity.ActivityReport;
+import io.millrace.monitoring.activity.VerifyRow;
+import io.millrace.monitoring.tiering.StoreRow;
+import io.millrace.remote.verify.ObjectLoss;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of {@code cluster verify} that concerns the object store.
+ *
+ * @param brokers empty for a cluster without a store
+ */
+record StoreVerification(List<VerifyRow> brokers, ActivityReport<ObjectLoss> losses) {
+    /** @param check runs a check on all brokers to its end */
+    static StoreVerification run(
+            Admin admin, String topic, boolean downloads, Function<Subject, VerifyProgress> check) {
+        boolean hasStore = ActivityClient.find(admin, Subject.STORE, "", StoreRow.class).stream()
+                .flatMap(report -> report.rows().stream())
+                .anyMatch(row -> !row.url().isEmpty());
+        if (!hasStore) {
+            return new StoreVerification(List.of(), new ActivityReport<>(List.of(), List.of(), false));
+        }
+        var _ = losses(admin, topic); // fails if the broker is too old
+        VerifyProgress progress = check.apply(downloads ? Subject.READ_OBJECTS : Subject.FIND_OBJECTS);
+        if (progress.sum(VerifyRow::rebuiltIndexes) > 0
+                && !losses(admin, topic).rows().isEmpty()) {
+            // One broker may have uploaded what another has reported before.
+            var _ = check.apply(Subject.FIND_OBJECTS);
+        }
+        return new StoreVerification(progress.results(), losses(admin, topic));
+    }
+
+    private static ActivityReport<ObjectLoss> losses(Admin admin, String topic) {
+        return ActivityClient.find(admin, Subject.LOST_OBJECTS, topic, ObjectLoss.class)
+                .orElseThrow(
+                        () -> new CliException(
+                                ExitCode.FAILED,
+                                "The object store was not checked, because the broker runs an older Millrace. Run this again after its upgrade."));
+    }
+
+    boolean hasRepaired() {
+        return brokers.stream().anyMatch(row -> row.rebuiltIndexes() > 0);
+    }
+
+    List<Integer> unchecked() {
+        return brokers.stream()
+                .filter(row ->
+                        !row.failure().isEmpty() || losses.missingBrokers().contains(row.broker()))
+                .map(VerifyRow::broker)
+                .toList();
+    }
+
+    /** Returns the number of findings, without those of older restore points. */
+    long lost() {
+        return losses.rows().stream().filter(ObjectLoss::needed).count();
+    }
+
+    List<Map<String, @Nullable Object>> brokerFields() {
+        return brokers.stream()
+                .map(row -> JsonText.object(
+                        "type",
+                        "store",
+                        "broker",
+                        row.broker(),
+                        "bytes",
+                        row.bytes(),
+                        "badObjects",
+                        row.damagedRanges(),
+                        "uploadedAgain",
+                        row.rebuiltIndexes(),
+                        "failure",
+                        row.failure()))
+                .toList();
+    }
+
+    String text() {
+        if (brokers.isEmpty()) {
+            return "";
+        }
+        var table = new Table("BROKER", "DOWNLOADED", "BAD OBJECTS", "UPLOADED AGAIN", "RESULT");
+        for (VerifyRow row : brokers) {
+            table.row(
+                    row.broker(),
+                    Amounts.bytes((double) row.bytes()),
+                    row.damagedRanges(),
+                    row.rebuiltIndexes(),
+                    row.failure().isEmpty() ? "checked" : row.failure());
+        }
+        return "\nObject store:\n" + table.text()
+                + losses.rows().stream()
+                        .map(row ->
+                                '\n' + Table.printable(row.finding()) + "\n-> " + Table.printable(row.action()) + '\n')
+                        .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,181 @@
+package io.millrace.cli.migration;
+
+import static io.millrace.cli.migration.BucketBrokers.POINT_INTERVAL;
+import static io.millrace.cli.migration.BucketBrokers.TIERED;
+import static io.millrace.cli.migration.BucketBrokers.awaitPoint;
+import static io.millrace.cli.migration.BucketBrokers.localStart;
+import static io.millrace.cli.migration.BucketBrokers.pointer;
+import static io.millrace.cli.migration.BucketBrokers.produce;
+import static io.millrace.cli.migration.BucketBrokers.records;
+import static io.millrace.cli.migration.BucketBrokers.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.cli.command.ExitCode;
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.remote.log.ObjectNames;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests when brokers notice lost objects, and which copies they use for a repair. */
+@Timeout(300)
+class LostObjectsTest {
+    private final Path directory;
+    private final BucketBrokers bucket;
+
+    LostObjectsTest(@TempDir Path directory) {
+        this.directory = directory;
+        this.bucket = new BucketBrokers(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        bucket.close();
+    }
+
+    /** Uploads the offsets 0 to 3, and returns the object with offset 1. */
+    private Path fill(LocalCluster broker) throws Exception {
+        broker.run("topic create events" + TIERED);
+        produce(broker, "events", 0, 5);
+        bucket.segment(broker, "events", 3);
+        return bucket.file(bucket.segment(broker, "events", 1).dataKey());
+    }
+
+    private static void evict(LocalCluster broker, long expectedStart) {
+        broker.run("config set --topic events local.retention.bytes=1");
+        until(() -> localStart(broker, "events") == expectedStart);
+    }
+
+    private static void damage(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.write(ByteBuffer.wrap(new byte[] {'?'}), 200);
+            channel.force(false);
+        }
+    }
+
+    private Path localSegment(String topic, long offset) {
+        return directory.resolve("a/topics/%s-0/%020d.log".formatted(topic, offset));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {POINT_INTERVAL, "log.verify.interval.ms"})
+    void uploadsMissingSegmentAgainWithoutBeingAsked(String interval) throws Exception {
+        Path object = fill(bucket.start("a", interval, "100"));
+        byte[] contents = Files.readAllBytes(object);
+        for (int round = 0; round < 2; round++) {
+            Files.delete(object);
+            until(() -> Files.exists(object));
+            assertThat(object).hasBinaryContent(contents);
+        }
+    }
+
+    @Test
+    void uploadsWholeLogAgainBeforeItIsEvicted() throws Exception {
+        LocalCluster broker = bucket.start("a");
+        fill(broker);
+        bucket.store()
+                .delete(List.copyOf(
+                        bucket.objects(broker.image().clusterId() + "/topics/").keySet()));
+
+        evict(broker, 4);
+
+        assertThat(broker.read("events")).isEqualTo(records(5));
+    }
+
+    @Test
+    void keepsSegmentWhoseObjectCannotBeUploadedAgain() throws Exception {
+        LocalCluster broker = bucket.start("a");
+        Files.delete(fill(broker));
+        damage(localSegment("events", 1));
+
+        evict(broker, 1);
+
+        assertThat(broker.run(ExitCode.FAILED, "doctor")).contains("events-0 at offsets 1 to 1 cannot be read");
+        assertThat(localStart(broker, "events")).isEqualTo(1);
+        broker.logs()
+                .admin()
+                .deleteRecords(Map.of(new TopicPartition("events", 0), RecordsToDelete.beforeOffset(2)))
+                .all()
+                .get();
+        until(() -> pointer(broker, "events").startOffset() == 2);
+        assertThat(broker.run("cluster verify")).contains("All records are intact");
+    }
+
+    @Test
+    void remembersDamageThatOnlyADownloadFinds() throws Exception {
+        LocalCluster broker = bucket.start("a");
+        Path object = fill(broker);
+        byte[] contents = Files.readAllBytes(object);
+        evict(broker, 4);
+        damage(object);
+
+        assertThat(broker.run("cluster verify --no-download")).contains("all remote segments exist");
+        assertThat(broker.run(ExitCode.FAILED, "cluster verify --json"))
+                .contains("\"type\":\"lostObjects\",\"topic\":\"events\",\"partition\":0,\"firstOffset\":1,");
+        broker.run(ExitCode.FAILED, "cluster verify --no-download");
+        Files.write(object, contents);
+        broker.run("cluster verify --no-download");
+    }
+
+    @Test
+    void followerUploadsWhatItsLeaderHasEvicted() throws Exception {
+        LocalCluster leader = bucket.start("a", "log.local.retention.bytes", "1");
+        bucket.start("b", "join", leader.bootstrap());
+        until(() -> leader.image().brokers().values().stream()
+                        .filter(BrokerRegistration::active)
+                        .count()
+                == 2);
+        var topic = new NewTopic("events", Map.of(0, List.of(0, 1)))
+                .configs(Map.of("remote.storage.enable", "true", "internal.segment.bytes", "1024"));
+        leader.logs().admin().createTopics(List.of(topic)).all().get();
+        produce(leader, "events", 0, 5);
+        until(() -> localStart(leader, "events") == 4);
+        damage(bucket.file(bucket.segment(leader, "events", 1).dataKey()));
+
+        assertThat(leader.run("cluster verify")).contains("All damaged records are repaired");
+        assertThat(leader.read("events")).isEqualTo(records(5));
+    }
+
+    @Test
+    void leavesManifestAloneThatALaterHistoryHasReplaced() throws Exception {
+        LocalCluster broker = bucket.start("a");
+        fill(broker);
+        String manifest = pointer(broker, "events").manifest();
+        Files.move(
+                bucket.file(manifest),
+                bucket.file(ObjectNames.before(ObjectNames.folderOf(manifest), 9) + "-999-0123456789abcdef.manifest"));
+
+        assertThat(broker.run(ExitCode.FAILED, "cluster verify")).contains(manifest + " is missing");
+    }
+
+    @Test
+    void repairsLocalRecordsFromRestorePoint() throws Exception {
+        LocalCluster broker = bucket.start("a", POINT_INTERVAL, "100");
+        broker.run("topic create events -c remote.storage.enable=true");
+        broker.run("topic create state -c cleanup.policy=compact -c restore.point.enable=true");
+        List<String> topics = List.of("events", "state");
+        for (String topic : topics) {
+            produce(broker, topic, 0, 3);
+        }
+        awaitPoint(broker);
+        for (String topic : topics) {
+            damage(localSegment(topic, 0));
+            assertThat(broker.run("cluster verify --topic " + topic)).contains("All damaged records are repaired");
+            assertThat(broker.read(topic)).isEqualTo(records(3));
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.millrace.cli.migration;
+
+import static io.millrace.cli.migration.BucketBrokers.POINT_INTERVAL;
+import static io.millrace.cli.migration.BucketBrokers.TIERED;
+import static io.millrace.cli.migration.BucketBrokers.awaitPoint;
+import static io.millrace.cli.migration.BucketBrokers.produce;
+import static io.millrace.cli.migration.BucketBrokers.records;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores topics whose settings do not fit each other, or their records. */
+@Timeout(300)
+class RestoredSettingsTest {
+    private final BucketBrokers bucket;
+
+    RestoredSettingsTest(@TempDir Path directory) {
+        this.bucket = new BucketBrokers(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        bucket.close();
+    }
+
+    private LocalCluster replace(LocalCluster source) throws IOException {
+        awaitPoint(source);
+        bucket.stop(source);
+        return bucket.start("target");
+    }
+
+    @Test
+    void restoresTopicsThatConflictWithChangedDefaults() throws Exception {
+        LocalCluster source = bucket.start("source", POINT_INTERVAL, "100");
+        List<String> settings = List.of(
+                "retention.ms=3600000",
+                "retention.bytes=1000000",
+                "remote.copy.lag.ms=172800000",
+                "remote.log.copy.disable=true",
+                "max.compaction.lag.ms=1000");
+        for (int i = 0; i < settings.size(); i++) {
+            source.run("topic create t" + i + TIERED + " -c " + settings.get(i));
+        }
+        produce(source, "t0", 0, 3);
+        source.run(
+                "config set --topic t0 max.message.bytes=100 message.timestamp.before.max.ms=1 min.insync.replicas=3");
+        source.run(
+                "config set log.local.retention.ms=86400000 log.local.retention.bytes=-1 log.cleaner.min.compaction.lag.ms=3600000 log.cleanup.policy=compact");
+        LocalCluster target = replace(source);
+
+        assertThat(target.run("restore " + bucket.url()))
+                .contains(
+                        "t0 gets local.retention.ms='-2' instead of '86400000', which conflicts with retention.ms=3600000",
+                        "t0 gets cleanup.policy=''",
+                        "t1 gets local.retention.bytes",
+                        "t2 gets remote.copy.lag.ms",
+                        "t3 gets local.retention.ms",
+                        "t4 gets max.compaction.lag.ms");
+        assertThat(target.read("t0")).isEqualTo(records(3));
+        target.run("restore " + bucket.url());
+    }
+
+    @Test
+    void warnsOfExpiredRecordsInRemoteSegments() throws Exception {
+        LocalCluster source = bucket.start("source", POINT_INTERVAL, "100");
+        source.run("topic create events -c retention.ms=-1" + TIERED);
+        try (var producer = source.producer(Map.of())) {
+            producer.send(new ProducerRecord<>("events", 0, 1_000L, "old", "x".repeat(600)))
+                    .get();
+        }
+        produce(source, "events", 1, 3);
+        bucket.segment(source, "events", 1);
+
+        assertThat(replace(source).run("restore " + bucket.url() + " --config retention.ms=86400000"))
+                .contains("older than their retention.ms, which the broker deletes: events");
+    }
+}

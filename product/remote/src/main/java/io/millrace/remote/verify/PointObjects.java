@@ -1,0 +1,123 @@
+package io.millrace.remote.verify;
+
+import io.millrace.metadata.remote.RestorePoints;
+import io.millrace.remote.log.DamagedObjectException;
+import io.millrace.remote.log.ObjectNames;
+import io.millrace.remote.restore.ObjectRange;
+import io.millrace.remote.restore.PointStore;
+import io.millrace.remote.restore.RestorePoint;
+import io.millrace.remote.restore.SavedSchemas;
+import io.millrace.remote.restore.TailChunk;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks the roots and packs of the kept restore points, and keeps the findings. Safe for any thread. */
+final class PointObjects {
+    private static final Logger LOG = LoggerFactory.getLogger(PointObjects.class);
+
+    private final CheckEnvironment environment;
+
+    /** The first bad object of each point. */
+    private final Map<Long, Fault> faults = new ConcurrentSkipListMap<>();
+
+    private record Fault(String key, String cause) {}
+
+    PointObjects(CheckEnvironment environment) {
+        this.environment = environment;
+    }
+
+    private List<Long> kept() {
+        return environment.metadata().image().remote().restorePoints().kept().stream()
+                .map(RestorePoints.KeptPoint::number)
+                .toList();
+    }
+
+    List<ObjectLoss> losses() {
+        List<Long> kept = kept();
+        return faults.entrySet().stream()
+                .filter(point -> kept.contains(point.getKey()))
+                .map(point -> ObjectLoss.ofPoint(
+                        point.getKey(),
+                        point.getKey().equals(kept.getLast()),
+                        point.getValue().key(),
+                        point.getValue().cause()))
+                .toList();
+    }
+
+    /**
+     * Blocks.
+     *
+     * @param readsLatest whether to download the records and schemas of the latest point. Those of the others are looked up in a listing
+     */
+    void check(boolean readsLatest, UnaryOperator<InputStream> downloads) throws IOException {
+        List<Long> kept = kept();
+        faults.keySet().retainAll(kept);
+        if (kept.isEmpty()) {
+            return;
+        }
+        Uuid clusterId = environment.metadata().image().clusterId();
+        PointStore points = new PointStore(environment.store(), clusterId);
+        Map<String, Long> sizes = points.objects();
+        for (long number : kept.reversed()) {
+            Fault earlier = faults.get(number);
+            boolean readsAll = readsLatest && number == kept.getLast();
+            List<Fault> found;
+            try {
+                found = read(
+                        ranges(points.read(number).contents())
+                                .filter(range -> readsAll
+                                        || !range.isIn(sizes)
+                                        || (earlier != null && earlier.key().equals(range.key())))
+                                .toList(),
+                        downloads);
+            } catch (DamagedObjectException e) {
+                found = List.of(new Fault(e.key(), String.valueOf(e.getMessage())));
+            }
+            if (found.isEmpty() || !kept().contains(number)) {
+                faults.remove(number);
+            } else if (faults.put(number, found.getFirst()) == null) {
+                LOG.warn(
+                        "Restore point {} cannot be restored completely. {}",
+                        number,
+                        found.getFirst().cause());
+            }
+        }
+    }
+
+    /** Blocks of segments are checked with their partition. */
+    private static Stream<ObjectRange> ranges(RestorePoint point) {
+        return Stream.concat(
+                        point.partitions().stream()
+                                .flatMap(partition -> partition.chunks().stream())
+                                .map(TailChunk::bytes),
+                        point.schemas().pages().stream().map(SavedSchemas.Page::bytes))
+                .filter(range -> ObjectNames.parse(range.key()).isEmpty());
+    }
+
+    private List<Fault> read(List<ObjectRange> ranges, UnaryOperator<InputStream> downloads) throws IOException {
+        Map<String, Fault> found = new LinkedHashMap<>();
+        for (ObjectRange range : ranges) {
+            if (!found.containsKey(range.key())) {
+                try (InputStream counted = downloads.apply(
+                        new ByteArrayInputStream(range.read(environment.store()).array()))) {
+                    counted.transferTo(OutputStream.nullOutputStream());
+                } catch (DamagedObjectException e) {
+                    found.put(range.key(), new Fault(range.key(), String.valueOf(e.getMessage())));
+                    environment.damagedPacks().accept(range.key());
+                }
+            }
+        }
+        return List.copyOf(found.values());
+    }
+}

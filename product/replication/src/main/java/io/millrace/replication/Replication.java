@@ -152,6 +152,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     private void update(ReplicaId id, @Nullable Partition partition) {
         if (partition != null) {
             partition.restartWith(restarts);
+            partition.hasObjectStore(remote.isPresent());
         }
         boolean leads = partition != null && partition.leader() == replicas.brokerId();
         if (partition != null && leads && partition.inSyncReplicas().hasFollowers()) {

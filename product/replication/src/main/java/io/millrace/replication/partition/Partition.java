@@ -44,6 +44,7 @@ public final class Partition implements LogListener {
     private volatile TopicSettings settings;
     private volatile @Nullable RemoteRestarts restarts;
     private volatile RepairState repairState = RepairState.REPAIRING;
+    private volatile boolean hasObjectStore;
 
     public Partition(TopicIdPartition id, LogStore logs, LeaderAndEpoch leaderAndEpoch, TopicSettings settings) {
         this.id = id;
@@ -70,14 +71,18 @@ public final class Partition implements LogListener {
 
     /** The state of the repair of this replica. Has a meaning only while the log is damaged. */
     public RepairState repairState() {
-        return leaderAndEpoch().image().replicas().size() == 1
-                        && settings.log().tiering().remote().isEmpty()
+        return leaderAndEpoch().image().replicas().size() == 1 && !hasObjectStore
                 ? RepairState.NO_INTACT_COPY
                 : repairState;
     }
 
     public void repairState(RepairState state) {
         repairState = state;
+    }
+
+    /** With an object store, even the only replica may have an intact copy. */
+    public void hasObjectStore(boolean value) {
+        hasObjectStore = value;
     }
 
     public TopicSettings settings() {

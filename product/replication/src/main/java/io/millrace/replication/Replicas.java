@@ -1,6 +1,7 @@
 package io.millrace.replication;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
@@ -23,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -61,6 +63,10 @@ public final class Replicas implements MetadataLog.ImageListener {
         return unknownLogs;
     }
 
+    LogStore logs() {
+        return logs;
+    }
+
     public int brokerId() {
         return brokerId;
     }
@@ -89,6 +95,14 @@ public final class Replicas implements MetadataLog.ImageListener {
     public @Nullable Partition partition(String topic, int index) {
         TopicReplicas replicas = byName.get(topic);
         return replicas == null ? null : replicas.partition(index);
+    }
+
+    /** All partitions of this broker. */
+    public Stream<Partition> partitions() {
+        return byId.values().stream()
+                .flatMap(topic -> IntStream.range(0, topic.partitionCount())
+                        .boxed()
+                        .flatMap(index -> Stream.ofNullable(topic.partition(index))));
     }
 
     /** Whether this broker hosts the partition, and its log directory is offline. Takes a {@link KeptTopicName} too. */
@@ -230,6 +244,10 @@ public final class Replicas implements MetadataLog.ImageListener {
         TopicIdPartition id = new TopicIdPartition(topic.id(), index, topic.name());
         Partition partition = new Partition(
                 id, logs, new LeaderAndEpoch(brokerId, image), settings.ofPartition(latest, topic.id(), index));
+        boolean isNew = image.leaderEpoch() == 0 && image.inSync().contains(brokerId);
+        if (!isNew && image.replicas().size() > 1 && latest.featureLevel() >= FeatureLevel.DISK_FAULTS) {
+            partition.confirmation().require();
+        }
         partition.endInterruptedTransactions(image, latest.deleted().deletionsOf(topic.id()), () -> {});
         return partition;
     }

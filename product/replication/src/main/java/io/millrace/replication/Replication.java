@@ -2,12 +2,14 @@ package io.millrace.replication;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataCommand.AlterPartitions;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
 import io.millrace.remote.store.ObjectStore;
+import io.millrace.replication.comparison.FollowerLog;
 import io.millrace.replication.follower.ReplicaFetchers;
 import io.millrace.replication.follower.ReplicaId;
 import io.millrace.replication.follower.ReplicationConfig;
@@ -59,6 +61,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     private final ReplicaFetchers fetchers;
     private final DamageRepairs repairs;
     private final LogRestarts restarts;
+    private final LogComparisons comparisons;
     private final ReplicationThrottle throttle = new ReplicationThrottle();
     /** Partitions that this broker leads and that have followers. */
     private final Map<ReplicaId, Partition> ledPartitions = new ConcurrentHashMap<>();
@@ -76,11 +79,13 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         this.isrUpdates =
                 new IsrUpdates(environment, () -> new AlterPartitions(replicas.brokerId(), brokerEpoch(), List.of()));
         this.repairs = new DamageRepairs(replicas.brokerId(), this::partition, environment, () -> remote);
+        this.comparisons = new LogComparisons(environment, isrUpdates, repairs.events(), config.comparisonTimeoutMs());
         this.restarts = new LogRestarts(() -> remote, environment.scheduler(), environment.nanoTime());
         this.fetchers = new ReplicaFetchers(
                 environment,
                 config,
                 throttle,
+                new ConflictingRecords(replicas.logs(), replicas.unknownLogs(), environment.metadata()),
                 () -> new ReplicaState().setReplicaId(replicas.brokerId()).setReplicaEpoch(brokerEpoch()));
     }
 
@@ -153,6 +158,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         if (partition != null) {
             partition.restartWith(restarts);
             partition.hasObjectStore(remote.isPresent());
+            partition.confirmation().onComparison(() -> comparisons.start(partition));
         }
         boolean leads = partition != null && partition.leader() == replicas.brokerId();
         if (partition != null && leads && partition.inSyncReplicas().hasFollowers()) {
@@ -168,6 +174,20 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     }
 
     // ---- as leader
+
+    /**
+     * Takes in the summary of a follower's log, before its fetch is served.
+     *
+     * @return false if the fetch must be rejected: the follower may have committed records that this leader lacks
+     */
+    public boolean compare(Partition partition, int leaderEpoch, FollowerLog follower) {
+        if (image.featureLevel() < FeatureLevel.DISK_FAULTS) {
+            return true;
+        }
+        boolean mayFetch = partition.confirmation().report(leaderEpoch, follower, image);
+        comparisons.check(partition);
+        return mayFetch;
+    }
 
     /**
      * Takes in the position of a follower whose log matches the leader's up to there.
@@ -294,5 +314,6 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         fetchers.close();
         repairs.close();
         restarts.close();
+        comparisons.close();
     }
 }

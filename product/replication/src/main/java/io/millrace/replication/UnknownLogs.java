@@ -130,6 +130,13 @@ public final class UnknownLogs {
         return kept.contains(log) ? Optional.of(logs.open(log, unlimited)) : Optional.empty();
     }
 
+    /** Opens or creates an unknown log for records that belong to no partition. */
+    synchronized CompletableFuture<PartitionLog> create(TopicIdPartition log) {
+        TopicIdPartition aside = UnknownTopicName.of(log, log.topic());
+        kept.add(aside);
+        return open(aside).orElseThrow();
+    }
+
     /** Deletes the unknown logs with a topic id. Completes with their number. */
     public synchronized CompletableFuture<Integer> discard(Uuid topicId) {
         List<TopicIdPartition> selected =

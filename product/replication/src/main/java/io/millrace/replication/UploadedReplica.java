@@ -41,7 +41,7 @@ public final class UploadedReplica extends PartitionWatch implements LeaderLog {
     public CompletableFuture<PartitionLog> open() {
         return partition == null
                 ? CompletableFuture.failedFuture(Errors.NOT_LEADER_OR_FOLLOWER.exception())
-                : partition.logAfterTruncation();
+                : partition.whenCompared().thenCompose(_ -> partition.logAfterTruncation());
     }
 
     @Override

@@ -2,6 +2,9 @@ package io.millrace.replication;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.replication.comparison.FollowerLog;
+import io.millrace.replication.comparison.LogSummary;
+import io.millrace.replication.comparison.LogSummaryField;
 import io.millrace.replication.follower.DurableOffsetField;
 import io.millrace.replication.follower.ReplicationEnvironment;
 import io.millrace.replication.follower.SingleLogStore;
@@ -120,7 +123,7 @@ final class ModelBroker {
         if (partition == null) {
             return CompletableFuture.failedFuture(new IOException("broker " + id + " is down"));
         }
-        return partition.log().thenCompose(open -> {
+        return partition.anyLog().thenCompose(open -> {
             PartitionData first = read(server, partition, open, request, target, true);
             CompletableFuture<PartitionData> result = new CompletableFuture<>();
             if (first.errorCode() != 0
@@ -151,8 +154,17 @@ final class ModelBroker {
             FetchPartition target,
             boolean first) {
         PartitionData response = new PartitionData().setRecords(MemoryRecords.EMPTY);
+        LogSummary summary = first && server.alive ? LogSummaryField.read(target) : null;
+        boolean mayFetch = summary == null
+                || server.replication.compare(
+                        partition,
+                        target.currentLeaderEpoch(),
+                        new FollowerLog(
+                                request.replicaState().replicaId(),
+                                request.replicaState().replicaEpoch(),
+                                summary));
         Errors error = partition.check(target.currentLeaderEpoch());
-        if (error != Errors.NONE || !server.alive) {
+        if (error != Errors.NONE || !mayFetch || !server.alive) {
             return response.setErrorCode((error == Errors.NONE ? Errors.NOT_LEADER_OR_FOLLOWER : error).code());
         }
         if (target.lastFetchedEpoch() >= 0) {

@@ -9,6 +9,7 @@ import io.millrace.replication.partition.PartitionAppend;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.TransactionVerificationState;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -91,7 +92,14 @@ public final class InternalTopicLog implements ShardLog, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> replay(int shard, int leaderEpoch, Consumer<ByteBuffer> sink, Executor reader) {
-        return new ShardLogReader(() -> requireLeader(shard, leaderEpoch), closed, chunkBytes, reader).run(sink);
+        return CompletableFuture.supplyAsync(() -> Optional.ofNullable(replicas.partition(topic, shard)), reader)
+                .thenCompose(partition -> partition
+                        .filter(_ -> !closed.isDone())
+                        .orElseThrow(Errors.NOT_LEADER_OR_FOLLOWER::exception)
+                        .whenCompared())
+                .thenCompose(
+                        _ -> new ShardLogReader(() -> requireLeader(shard, leaderEpoch), closed, chunkBytes, reader)
+                                .run(sink));
     }
 
     private Partition requireLeader(int shard, int leaderEpoch) {

@@ -60,8 +60,8 @@ final class IsrCommands {
                 .recovering(change.recovering())
                 .build();
         next.partition(topic.name(), change.partition(), after);
-        // The change may have completed a reassignment that removes the leader. It is applied, and the error tells the
-        // leader to update its metadata.
+        // The change may be a handover, or complete a reassignment that removes the leader. It is applied, and the
+        // error tells the leader to update its metadata.
         return result(topic.name(), change, after.leader() == leader ? Errors.NONE : Errors.NEW_LEADER_ELECTED, after);
     }
 
@@ -78,7 +78,7 @@ final class IsrCommands {
         if (change.partitionEpoch() < partition.partitionEpoch()) {
             return Errors.INVALID_UPDATE_VERSION;
         }
-        if (!isValid(partition, change)) {
+        if (!isValid(image, partition, change)) {
             return Errors.INVALID_REQUEST;
         }
         return change.inSync().stream().allMatch(replica -> isEligible(image, partition, replica))
@@ -86,14 +86,16 @@ final class IsrCommands {
                 : Errors.INELIGIBLE_REPLICA;
     }
 
-    private static boolean isValid(PartitionImage partition, InSyncChange change) {
+    private static boolean isValid(ClusterImage image, PartitionImage partition, InSyncChange change) {
         List<Integer> inSync =
                 change.inSync().stream().map(InSyncReplica::brokerId).toList();
         boolean hasNoDuplicates = new HashSet<>(inSync).size() == inSync.size();
         boolean canRecover = partition.recovery().recovering() && inSync.size() == 1;
+        // A leader that lacks records hands over by naming only the replica that has them.
+        boolean isHandover = inSync.size() == 1 && image.featureLevel() >= FeatureLevel.DISK_FAULTS;
         return hasNoDuplicates
                 && partition.replicas().containsAll(inSync)
-                && inSync.contains(partition.leader())
+                && (inSync.contains(partition.leader()) || isHandover)
                 && (!change.recovering() || canRecover);
     }
 

@@ -37,7 +37,18 @@ public record BrokerDamage(LogStore logs, Replicas replicas) {
 
     /** Returns the damage that is not repaired. */
     public Stream<DamageRow> rows() {
-        return logs.checks().damage().entrySet().stream().flatMap(log -> rows(log.getKey(), log.getValue()));
+        return Stream.concat(
+                logs.checks().damage().entrySet().stream().flatMap(log -> rows(log.getKey(), log.getValue())),
+                replicas.partitions().flatMap(this::lostEnd));
+    }
+
+    private Stream<DamageRow> lostEnd(Partition partition) {
+        return partition.confirmation().awaitedOffsets().stream()
+                .map(lost -> DamageRow.ofLostEnd(
+                        replicas.brokerId(),
+                        partition.id().topicPartition(),
+                        lost,
+                        partition.confirmation().awaited()));
     }
 
     private Stream<DamageRow> rows(TopicIdPartition log, List<LogDamage> ranges) {

@@ -2,6 +2,8 @@ package io.millrace.monitoring.activity;
 
 import io.millrace.replication.partition.RepairState;
 import io.millrace.storage.LogDamage;
+import io.millrace.storage.LogRepairs;
+import java.util.List;
 import java.util.Locale;
 import org.apache.kafka.common.TopicPartition;
 
@@ -38,6 +40,22 @@ public record DamageRow(
                         + " are damaged on broker " + broker + ": "
                         + range.cause().description() + '.',
                 action(log, state));
+    }
+
+    /** For a leader that rejects requests, because it has lost offsets that absent brokers may have. */
+    static DamageRow ofLostEnd(int broker, TopicPartition log, LogRepairs.Offsets lost, List<Integer> absent) {
+        return new DamageRow(
+                broker,
+                log.topic(),
+                log.partition(),
+                lost.first(),
+                lost.last(),
+                label(LogDamage.Cause.MISSING),
+                label(RepairState.WAITING_FOR_REPLICA),
+                log + " is unavailable: its leader, broker " + broker + ", has lost the offsets " + lost + '.',
+                "Start the brokers " + absent
+                        + ", which may have them. If they are gone for good, run 'millrace topic give-up " + log.topic()
+                        + " --partition " + log.partition() + " --execute --force'.");
     }
 
     private static String label(Enum<?> value) {

@@ -1,5 +1,6 @@
 package io.millrace.replication.follower;
 
+import io.millrace.replication.comparison.LogSummaryField;
 import io.millrace.replication.follower.ReplicationConfig.FetchLimits;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -118,6 +119,9 @@ final class FollowerFetchSession {
                 .setLogStartOffset(position.replica().logStartOffset())
                 .setPartitionMaxBytes(limits.partitionMaxBytes());
         DurableOffsetField.add(partition, position.replica().durableOffset());
+        if (position.summary() != null) {
+            LogSummaryField.add(partition, position.summary());
+        }
         return partition;
     }
 

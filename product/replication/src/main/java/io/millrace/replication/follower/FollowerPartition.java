@@ -1,6 +1,7 @@
 package io.millrace.replication.follower;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.replication.comparison.LogSummary;
 import io.millrace.replication.partition.FollowerPosition;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.RemoteHistory;
@@ -34,12 +35,16 @@ final class FollowerPartition {
     private final Partition partition;
     private final int leaderEpoch;
     private final Fetcher fetcher;
+    private final RecordKeeper keeper;
     private final CopyBacklog backlog = new CopyBacklog();
     /** Offset that the last request named. */
     private volatile long fetchOffset = NOT_FETCHED;
 
     /** The last fetch offset from which the leader was asked to check its log. */
     private volatile long checkedOffset = NOT_FETCHED;
+
+    /** Whether the leader has served the last fetch. Otherwise it may be waiting for the summary of this log. */
+    private volatile boolean accepted;
 
     private volatile boolean writing;
     private volatile boolean throttled;
@@ -83,10 +88,11 @@ final class FollowerPartition {
         void retryLater(FollowerPartition partition, int earlierFailures);
     }
 
-    FollowerPartition(Partition partition, int leaderEpoch, Fetcher fetcher) {
+    FollowerPartition(Partition partition, int leaderEpoch, Fetcher fetcher, RecordKeeper keeper) {
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
         this.fetcher = fetcher;
+        this.keeper = keeper;
     }
 
     ReplicaId id() {
@@ -133,11 +139,12 @@ final class FollowerPartition {
             long end = log.end().offset();
             long durable = log.durableEnd().offset();
             int lastEpoch = log.latestEpoch().orElse(-1);
+            LogSummary summary = accepted ? null : partition.confirmation().summary(log);
             if (end == log.end().offset()) { // otherwise the values may not belong together
                 fetchOffset = end;
                 long logStart = partition.durableLogStart(log);
                 reportedLogStart = logStart;
-                return new FetchPosition(new FollowerPosition(leaderEpoch, logStart, end, durable), lastEpoch);
+                return new FetchPosition(new FollowerPosition(leaderEpoch, logStart, end, durable), lastEpoch, summary);
             }
         }
     }
@@ -148,28 +155,30 @@ final class FollowerPartition {
             fetcher.positionChanged(this); // the log has changed since the request: the response does not continue it
             return;
         }
-        switch (FollowerAction.of(response, log, leaderEpoch)) {
+        FollowerAction action = FollowerAction.of(response, log, leaderEpoch);
+        accepted = action instanceof FollowerAction.Append;
+        switch (action) {
             case FollowerAction.Append _ -> {
                 if (!copiesAll && RemoteHistory.canReplace(log)) {
-                    skipRemote();
+                    skipRemote(response);
                 } else {
                     append(response, appends);
                 }
             }
-            case FollowerAction.SkipRemote _ -> skipRemote();
+            case FollowerAction.SkipRemote _ -> skipRemote(response);
             case FollowerAction.Truncate(long offset) -> {
                 LOG.info(
                         "{}: truncating to offset {}, where the log diverges from its leader's",
                         partition.id(),
                         offset);
-                truncate(ownLog -> ownLog.truncate(offset));
+                truncate(response, offset, ownLog -> ownLog.truncate(offset));
             }
             case FollowerAction.Restart(long offset) -> {
                 LOG.info(
                         "{}: deleting all records, since the leader has none of them any more; continuing at offset {}",
                         partition.id(),
                         offset);
-                truncate(ownLog -> ownLog.restart(offset));
+                truncate(response, offset, ownLog -> ownLog.restart(offset));
             }
             case FollowerAction.Retry(Errors cause) -> retryLater(cause.name());
         }
@@ -322,28 +331,42 @@ final class FollowerPartition {
         }
     }
 
-    private void truncate(Function<PartitionLog, CompletableFuture<LogPosition>> truncation) {
-        fetcher.pause(this);
-        var _ = partition.truncate(leaderEpoch, truncation).whenComplete((_, failure) -> {
-            if (failure == null) {
-                fetcher.fetch(this);
-            } else {
-                retryLater(failure.toString());
-            }
-        });
+    /** Saves the records from an offset on, if the response shows that the leader lacks committed ones. */
+    private CompletableFuture<Void> keepCommitted(PartitionData response, long offset) {
+        // A compacted leader can lack a whole epoch. The epoch before it then covers its offsets, and nothing is lost.
+        long leaderEnd = Math.max(offset, response.divergingEpoch().endOffset());
+        return leaderEnd < partition.highWatermark().offset()
+                ? keeper.keep(log(), offset)
+                : CompletableFuture.completedFuture(null);
     }
 
-    private void skipRemote() {
+    private void truncate(
+            PartitionData response, long offset, Function<PartitionLog, CompletableFuture<LogPosition>> truncation) {
+        fetcher.pause(this);
+        var _ = keepCommitted(response, offset)
+                .thenCompose(_ -> partition.truncate(leaderEpoch, truncation))
+                .whenComplete((_, failure) -> {
+                    if (failure == null) {
+                        fetcher.fetch(this);
+                    } else {
+                        retryLater(failure.toString());
+                    }
+                });
+    }
+
+    private void skipRemote(PartitionData response) {
         fetcher.pause(this);
         RemoteRestarts restarts = Objects.requireNonNull(partition.restarts(), "replication must know the partition");
-        var _ = restarts.restart(partition, leaderEpoch).whenComplete((_, failure) -> {
-            if (failure == null) {
-                fetcher.fetch(this);
-            } else {
-                copiesAll = true;
-                retryLater(failure.toString());
-            }
-        });
+        var _ = keepCommitted(response, RemoteHistory.range(log()).endOffset())
+                .thenCompose(_ -> restarts.restart(partition, leaderEpoch))
+                .whenComplete((_, failure) -> {
+                    if (failure == null) {
+                        fetcher.fetch(this);
+                    } else {
+                        copiesAll = true;
+                        retryLater(failure.toString());
+                    }
+                });
     }
 
     private void retryLater(String cause) {

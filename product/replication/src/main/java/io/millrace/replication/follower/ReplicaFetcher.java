@@ -47,6 +47,7 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     private final ReplicationEnvironment environment;
     private final ReplicationConfig config;
     private final ReplicationThrottle throttle;
+    private final RecordKeeper keeper;
     private final Supplier<ReplicaState> replicaState;
     private final Map<ReplicaId, FollowerPartition> partitions = new HashMap<>();
     private final FollowerFetchSession session;
@@ -74,8 +75,10 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
             ReplicationEnvironment environment,
             ReplicationConfig config,
             ReplicationThrottle throttle,
+            RecordKeeper keeper,
             Supplier<ReplicaState> replicaState) {
         this.throttle = throttle;
+        this.keeper = keeper;
         this.leaderId = leaderId;
         this.environment = environment;
         this.config = config;
@@ -85,7 +88,7 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
 
     /** Fetches this partition as soon as its log is open. */
     void follow(Partition partition, int leaderEpoch) {
-        FollowerPartition follower = new FollowerPartition(partition, leaderEpoch, this);
+        FollowerPartition follower = new FollowerPartition(partition, leaderEpoch, this, keeper);
         synchronized (this) {
             partitions.put(follower.id(), follower);
             session.remove(follower.id());

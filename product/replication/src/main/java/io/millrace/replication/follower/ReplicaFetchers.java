@@ -17,6 +17,7 @@ public final class ReplicaFetchers {
     private final ReplicationEnvironment environment;
     private final ReplicationConfig config;
     private final ReplicationThrottle throttle;
+    private final RecordKeeper keeper;
     private final Supplier<ReplicaState> replicaState;
     private final Map<Integer, List<ReplicaFetcher>> byLeader = new HashMap<>();
     private final Map<ReplicaId, Assignment> assignments = new HashMap<>();
@@ -31,8 +32,10 @@ public final class ReplicaFetchers {
             ReplicationEnvironment environment,
             ReplicationConfig config,
             ReplicationThrottle throttle,
+            RecordKeeper keeper,
             Supplier<ReplicaState> replicaState) {
         this.throttle = throttle;
+        this.keeper = keeper;
         this.environment = environment;
         this.config = config;
         this.replicaState = replicaState;
@@ -57,7 +60,7 @@ public final class ReplicaFetchers {
     private List<ReplicaFetcher> createFetchers(int leader) {
         List<ReplicaFetcher> fetchers = new ArrayList<>();
         for (int i = 0; i < fetchersPerLeader; i++) {
-            fetchers.add(new ReplicaFetcher(leader, environment, config, throttle, replicaState));
+            fetchers.add(new ReplicaFetcher(leader, environment, config, throttle, keeper, replicaState));
         }
         return fetchers;
     }

@@ -8,10 +8,17 @@ package io.millrace.replication.follower;
  * @param fetch limits of one fetch
  * @param backoffMs replica.fetch.backoff.ms
  * @param rackAware whether consumers are sent to a replica in their rack (replica.selector.class, KIP-392)
+ * @param comparisonTimeoutMs replica.comparison.timeout.ms
  */
-public record ReplicationConfig(long lagTimeMaxMs, int fetchers, FetchLimits fetch, long backoffMs, boolean rackAware) {
+public record ReplicationConfig(
+        long lagTimeMaxMs,
+        int fetchers,
+        FetchLimits fetch,
+        long backoffMs,
+        boolean rackAware,
+        long comparisonTimeoutMs) {
     public static final ReplicationConfig DEFAULTS =
-            new ReplicationConfig(30_000, 1, new FetchLimits(500, 1, 1 << 20, 10 << 20), 1_000, false);
+            new ReplicationConfig(30_000, 1, new FetchLimits(500, 1, 1 << 20, 10 << 20), 1_000, false, 30_000);
 
     /**
      * @param waitMaxMs replica.fetch.wait.max.ms

@@ -116,7 +116,7 @@ final class HighWatermarkTracker {
         durableEnd = end;
         if (highWatermark.offset() > end.offset()) {
             LOG.warn(
-                    "{}: the log was truncated to offset {}, below the high watermark {}: committed records are lost",
+                    "{}: the log was truncated to offset {}, below the high watermark {}",
                     id,
                     end.offset(),
                     highWatermark.offset());
@@ -132,7 +132,7 @@ final class HighWatermarkTracker {
     /** Advances the high watermark if this broker leads and the in-sync replicas have more durable records. */
     void advance() {
         LeaderState leader = role.leader();
-        if (leader != null && log != null && !role.isTruncating()) {
+        if (leader != null && log != null && !role.isTruncating() && !role.isComparing()) {
             long committed =
                     leader.highWatermark(highWatermark.offset(), durableEnd.offset(), role.minInSyncReplicas());
             advanceTo(committed == durableEnd.offset() ? durableEnd : recentEnds.find(committed));

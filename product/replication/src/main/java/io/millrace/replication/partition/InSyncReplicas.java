@@ -120,7 +120,7 @@ public final class InSyncReplicas {
         try {
             LeaderState leader = role.leader();
             PartitionLog log = offsets.log();
-            if (leader == null || log == null || role.isBehindRemote()) {
+            if (leader == null || log == null || role.isIncomplete()) {
                 return null;
             }
             long required = Math.max(offsets.highWatermark().offset(), leader.epochStartOffset());

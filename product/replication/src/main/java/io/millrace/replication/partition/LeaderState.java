@@ -229,6 +229,10 @@ final class LeaderState {
         return broker != null && broker.active() && broker.epoch() == follower.brokerEpoch();
     }
 
+    boolean isProposing() {
+        return proposalEpoch != NO_PROPOSAL;
+    }
+
     /** This set is sent to the controller. From here on, the high watermark also waits for the replicas to be added. */
     void proposed(List<InSyncReplica> inSync) {
         proposalEpoch = image.partitionEpoch();

@@ -10,6 +10,7 @@ import io.millrace.storage.LogSlice;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.TransactionVerificationState;
+import io.millrace.system.SequentialTasks;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -34,6 +35,7 @@ public final class Partition implements LogListener {
     private final PartitionRole role;
     private final HighWatermarkTracker offsets;
     private final DelayedRequests requests;
+    private final LogConfirmation confirmation;
     private final RoleChanges roleChanges;
     private final InSyncReplicas inSyncReplicas;
     private final PendingAppends pendingAppends;
@@ -54,7 +56,8 @@ public final class Partition implements LogListener {
         this.role = new PartitionRole(leaderAndEpoch, settings.minInSyncReplicas());
         this.offsets = new HighWatermarkTracker(id, lock, role, watches);
         this.requests = new DelayedRequests(lock, role, offsets, watches);
-        this.roleChanges = new RoleChanges(lock, role, offsets, requests);
+        this.confirmation = new LogConfirmation(id, lock, role, offsets);
+        this.roleChanges = new RoleChanges(lock, role, offsets, requests, confirmation);
         this.inSyncReplicas = new InSyncReplicas(id, lock, role, offsets, requests);
         this.pendingAppends =
                 new PendingAppends(this::openLog, (log, append) -> write(log, role.leaderAndEpoch(), append));
@@ -107,6 +110,16 @@ public final class Partition implements LogListener {
         return inSyncReplicas;
     }
 
+    public LogConfirmation confirmation() {
+        return confirmation;
+    }
+
+    /** Ends a step of {@link LogConfirmation#next}. */
+    public void endComparisonStep(LogConfirmation.Step step, boolean succeeded) {
+        roleChanges.endComparisonStep(step, succeeded);
+        completeLog();
+    }
+
     DelayedRequests requests() {
         return requests;
     }
@@ -121,18 +134,19 @@ public final class Partition implements LogListener {
     public Errors check(int currentLeaderEpoch) {
         return isOffline()
                 ? Errors.KAFKA_STORAGE_ERROR
-                : unlessBehindRemote(role.leaderAndEpoch().check(currentLeaderEpoch));
+                : unlessIncomplete(role.leaderAndEpoch().check(currentLeaderEpoch));
     }
 
     /** Like {@link #check}, for requests that a follower may serve, too (KIP-392). */
     public Errors checkReplica(int currentLeaderEpoch) {
-        return isOffline()
-                ? Errors.KAFKA_STORAGE_ERROR
-                : unlessBehindRemote(role.leaderAndEpoch().checkEpoch(currentLeaderEpoch));
+        if (isOffline() || confirmation.rejectsReads()) {
+            return check(currentLeaderEpoch);
+        }
+        return unlessIncomplete(role.leaderAndEpoch().checkEpoch(currentLeaderEpoch));
     }
 
-    private Errors unlessBehindRemote(Errors error) {
-        return error == Errors.NONE && role.isBehindRemote() ? Errors.NOT_LEADER_OR_FOLLOWER : error;
+    private Errors unlessIncomplete(Errors error) {
+        return error == Errors.NONE && role.isIncomplete() ? Errors.NOT_LEADER_OR_FOLLOWER : error;
     }
 
     /** Whether this broker leads, but its log lacks remote records. It rejects requests until the log has restarted behind them. */
@@ -147,10 +161,11 @@ public final class Partition implements LogListener {
 
     public void restartWith(RemoteRestarts service) {
         restarts = service;
-        catchUpIfBehind();
+        completeLog();
     }
 
-    private void catchUpIfBehind() {
+    private void completeLog() {
+        confirmation.announce();
         RemoteRestarts service = restarts;
         if (service != null && role.isBehindRemote()) {
             service.catchUp(this);
@@ -167,14 +182,19 @@ public final class Partition implements LogListener {
         return pendingAppends.log();
     }
 
-    /** Opens the log if necessary. If the store fails to open it, the next call tries again. Fails if {@link #isBehindRemote}. */
+    /** Opens the log if necessary. If the store fails to open it, the next call tries again. Fails while a leader's log may lack records. */
     public CompletableFuture<PartitionLog> log() {
-        return anyLog().thenCompose(open -> role.isBehindRemote()
+        return anyLog().thenCompose(open -> role.isIncomplete()
                 ? CompletableFuture.failedFuture(Errors.NOT_LEADER_OR_FOLLOWER.exception())
                 : CompletableFuture.completedFuture(open));
     }
 
-    /** As {@link #log}, also for a leader that is behind the remote range. */
+    /** Opens the log, and waits while this leader compares it with those of its followers. */
+    public CompletableFuture<Void> whenCompared() {
+        return anyLog().thenCompose(_ -> confirmation.ended());
+    }
+
+    /** As {@link #log}, also for a leader whose log may lack records. */
     public CompletableFuture<PartitionLog> anyLog() {
         Errors stopped = role.stopped();
         return stopped == Errors.NONE ? pendingAppends.openLog() : CompletableFuture.failedFuture(stopped.exception());
@@ -192,7 +212,7 @@ public final class Partition implements LogListener {
             opened.listen(this);
             configure(opened);
             roleChanges.compareWithRemote();
-            catchUpIfBehind();
+            completeLog();
             return opened;
         });
     }
@@ -282,7 +302,7 @@ public final class Partition implements LogListener {
             write(writable, current, append);
             return;
         }
-        Errors error = current.appendError(append, settings.minInSyncReplicas());
+        Errors error = unlessIncomplete(current.appendError(append, settings.minInSyncReplicas()));
         if (error == Errors.NONE) {
             pendingAppends.add(append);
         } else {
@@ -291,7 +311,7 @@ public final class Partition implements LogListener {
     }
 
     private void write(PartitionLog open, LeaderAndEpoch current, PartitionAppend append) {
-        Errors error = unlessBehindRemote(current.appendError(append, settings.minInSyncReplicas()));
+        Errors error = unlessIncomplete(current.appendError(append, settings.minInSyncReplicas()));
         if (error == Errors.NONE && !append.fits(open.end().offset())) {
             error = Errors.OFFSET_OUT_OF_RANGE;
         }
@@ -338,12 +358,16 @@ public final class Partition implements LogListener {
         }
         pendingAppends.pause();
         change.run();
-        var _ = log().thenCompose(open -> open.producers()
+        var _ = whenCompared()
+                .thenCompose(_ -> log())
+                .thenCompose(open -> open.producers()
                         .thenAccept(producers -> InterruptedTransactions.markers(
                                         open, producers, deletions, System.currentTimeMillis())
                                 .forEach(marker -> write(open, role.leaderAndEpoch(), marker))))
                 .whenComplete((_, failure) -> {
-                    if (failure != null && role.stopped() == Errors.NONE) {
+                    if (failure != null
+                            && role.stopped() == Errors.NONE
+                            && role.leaderAndEpoch().isLeader()) {
                         LOG.warn(
                                 "{}: cannot end the transactions that were open when the topic was deleted: {}",
                                 id,
@@ -404,7 +428,7 @@ public final class Partition implements LogListener {
     }
 
     /**
-     * Truncates the log as a follower, or as a leader that {@link #isBehindRemote}.
+     * Truncates the log as a follower, or as a leader whose log may lack records.
      * Appends wait meanwhile, since the truncation could remove them.
      *
      * @param leaderEpoch under which this broker follows
@@ -414,14 +438,14 @@ public final class Partition implements LogListener {
      */
     public CompletableFuture<LogPosition> truncate(
             int leaderEpoch, Function<PartitionLog, CompletableFuture<LogPosition>> truncation) {
-        PartitionLog open = pendingAppends.log();
+        PartitionLog open = offsets.log();
         if (open == null || !roleChanges.beginTruncation(leaderEpoch, pendingAppends::pause)) {
             return CompletableFuture.failedFuture(Errors.FENCED_LEADER_EPOCH.exception());
         }
         return truncation.apply(open).whenComplete((_, _) -> {
             roleChanges.endTruncation();
             pendingAppends.resume();
-            catchUpIfBehind();
+            completeLog();
         });
     }
 
@@ -463,7 +487,7 @@ public final class Partition implements LogListener {
             configure(open);
         }
         completeDeletions();
-        catchUpIfBehind();
+        completeLog();
     }
 
     /** Ends the use of the partition: waiting and later requests fail with this error. */

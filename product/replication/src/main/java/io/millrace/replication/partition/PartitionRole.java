@@ -15,6 +15,7 @@ final class PartitionRole {
 
     private volatile Errors stopped = Errors.NONE;
     private volatile boolean behindRemote;
+    private volatile boolean comparing;
     private int truncations;
 
     PartitionRole(LeaderAndEpoch leaderAndEpoch, int minInSyncReplicas) {
@@ -61,16 +62,30 @@ final class PartitionRole {
 
     /** See {@link Partition#isBehindRemote}. */
     boolean isBehindRemote() {
-        return behindRemote && stopped == Errors.NONE;
+        return behindRemote && !comparing && stopped == Errors.NONE;
     }
 
     void behindRemote(boolean isBehind) {
         behindRemote = isBehind;
     }
 
+    /** See {@link LogConfirmation}. */
+    boolean isComparing() {
+        return comparing;
+    }
+
+    void comparing(boolean isComparing) {
+        comparing = isComparing;
+    }
+
+    /** Whether this broker leads, but rejects requests because its log may lack records. */
+    boolean isIncomplete() {
+        return comparing || isBehindRemote();
+    }
+
     /** Whether the log may be truncated under this leader epoch. */
     boolean mayTruncate(int leaderEpoch) {
-        return isFollowing(leaderEpoch) || (isBehindRemote() && leaderAndEpoch.leaderEpoch() == leaderEpoch);
+        return isFollowing(leaderEpoch) || (isIncomplete() && leaderAndEpoch.leaderEpoch() == leaderEpoch);
     }
 
     boolean isFollowing(int leaderEpoch) {

@@ -15,13 +15,20 @@ final class RoleChanges {
     private final PartitionRole role;
     private final HighWatermarkTracker offsets;
     private final DelayedRequests requests;
+    private final LogConfirmation confirmation;
 
     /** @param lock the partition's */
-    RoleChanges(ReentrantLock lock, PartitionRole role, HighWatermarkTracker offsets, DelayedRequests requests) {
+    RoleChanges(
+            ReentrantLock lock,
+            PartitionRole role,
+            HighWatermarkTracker offsets,
+            DelayedRequests requests,
+            LogConfirmation confirmation) {
         this.lock = lock;
         this.role = role;
         this.offsets = offsets;
         this.requests = requests;
+        this.confirmation = confirmation;
     }
 
     /** Takes over a new state of the partition. Appends that wait fail if this broker no longer leads. */
@@ -34,9 +41,11 @@ final class RoleChanges {
             if (next.isLeader()) {
                 compareWithRemote(next);
             }
+            confirmation.update(next);
             requests.partitionChanged(role.change(next, minInSyncReplicas));
             if (!next.isLeader()) {
                 role.behindRemote(false);
+                role.comparing(false);
             }
             LeaderState leader = role.leader();
             PartitionLog open = offsets.log();
@@ -61,6 +70,7 @@ final class RoleChanges {
         lock.lock();
         try {
             offsets.opened(log);
+            confirmation.update(role.leaderAndEpoch());
             compareWithRemote(role.leaderAndEpoch());
         } finally {
             lock.unlock();
@@ -85,22 +95,40 @@ final class RoleChanges {
                 && RemoteHistory.isMissingFrom(open, current.image().recovery().recovering()));
     }
 
+    void endComparisonStep(LogConfirmation.Step step, boolean succeeded) {
+        lock.lock();
+        try {
+            LeaderState leader = role.leader();
+            if (leader != null && role.isComparing()) {
+                leader.truncatedTo(step.log().end().offset());
+                leader.logStartAdvanced(step.log().logStartOffset());
+            }
+            confirmation.endStep(step, succeeded);
+            offsets.advance();
+        } finally {
+            lock.unlock();
+        }
+        requests.acknowledgeReached();
+    }
+
     /** Ends every role: waiting and later appends fail with this error. */
     void stop(Errors error) {
         List<PartitionAppend> failed;
         lock.lock();
         try {
             role.stop(error);
+            confirmation.update(role.leaderAndEpoch());
             failed = requests.removeProduces();
             requests.partitionChanged(true);
         } finally {
             lock.unlock();
         }
         failed.forEach(append -> append.fail(error));
+        confirmation.announce();
     }
 
     /**
-     * Runs an action before the log is truncated, if this broker follows or is behind the remote range under this leader epoch;
+     * Runs an action before the log is truncated, if this broker follows or leads with an incomplete log under this leader epoch;
      * otherwise returns false. Should this broker be elected before {@link #endTruncation}, it commits nothing and accepts no follower's
      * offset until then: the followers could count records that it is about to lose.
      */
@@ -122,6 +150,7 @@ final class RoleChanges {
         lock.lock();
         try {
             role.truncationEnded();
+            confirmation.update(role.leaderAndEpoch());
             compareWithRemote(role.leaderAndEpoch());
             offsets.advance();
         } finally {

@@ -7,6 +7,7 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.replication.follower.CopyRequest;
 import io.millrace.replication.follower.ReplicationEnvironment;
+import io.millrace.replication.partition.LogConfirmation;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.tiered.RemoteCopies;
 import io.millrace.storage.LogCopy;
@@ -27,6 +28,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -156,7 +158,16 @@ public final class DamageRepairs implements MetadataLog.ImageListener {
      */
     public CompletableFuture<List<LogRepairs.Offsets>> giveUp(
             Partition partition, LogRepairs.Offsets offsets, boolean force) {
-        return inTurn(() -> repairOf(partition, false).giveUp(offsets, force));
+        LogConfirmation confirmation = partition.confirmation();
+        if (confirmation.awaitedOffsets().isEmpty()) {
+            return inTurn(() -> repairOf(partition, false).giveUp(offsets, force));
+        }
+        if (!force) {
+            throw new PolicyViolationException("Nothing of " + partition.id().topicPartition()
+                    + " was given up: the brokers " + confirmation.awaited()
+                    + " may have the offsets. Start them. --force gives up the offsets nevertheless.");
+        }
+        return confirmation.force().thenCompose(_ -> giveUp(partition, offsets, true));
     }
 
     /** Answers the request of another broker. */

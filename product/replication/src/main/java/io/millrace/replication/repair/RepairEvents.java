@@ -52,6 +52,13 @@ public final class RepairEvents {
         report(partition, "broker " + leader + " leads, because broker " + brokerId + " has damaged records");
     }
 
+    public void stepsDown(TopicIdPartition partition, long end, int successor, long successorEnd) {
+        report(
+                partition,
+                "broker " + brokerId + " steps down, because its log ends at offset " + end + ", and that of broker "
+                        + successor + " at " + successorEnd);
+    }
+
     /** The history gets this from the handler of the request, which knows the user. */
     void gaveUp(TopicIdPartition partition, List<LogRepairs.Offsets> ranges) {
         for (LogRepairs.Offsets offsets : ranges) {

@@ -91,7 +91,7 @@ class FollowerFetchSessionTest {
     private void put(Uuid topic, int partition, long offset) {
         session.put(
                 new ReplicaId(topic, partition),
-                () -> new FetchPosition(new FollowerPosition(3, 0, offset, offset), 3));
+                () -> new FetchPosition(new FollowerPosition(3, 0, offset, offset), 3, null));
     }
 
     private static List<String> positions(FetchRequestData request) {

@@ -36,7 +36,11 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
             new SingleLogStore(log),
             new LeaderAndEpoch(2, new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 5, 0)),
             TopicSettings.DEFAULTS);
-    private final FollowerPartition follower = new FollowerPartition(partition, 5, this);
+    private final FollowerPartition follower = new FollowerPartition(
+            partition,
+            5,
+            this,
+            (_, _) -> CompletableFuture.failedFuture(new AssertionError("no committed record is truncated")));
     private final List<String> calls = new ArrayList<>();
 
     @BeforeEach

@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /** Broker 2 follows broker 1, which has no new records. */
 class ReplicaFetcherTest {
+    private static final RecordKeeper KEEPER =
+            (_, _) -> CompletableFuture.failedFuture(new AssertionError("no committed record is truncated"));
     private static final TopicIdPartition ID = new TopicIdPartition(new Uuid(1, 1), 0, "t");
     private static final long FLUSH_MS = 35;
 
@@ -74,7 +76,7 @@ class ReplicaFetcherTest {
         Partition partition = partition();
         assertThat(partition.log()).isCompleted();
         ReplicaFetchers fetchers = new ReplicaFetchers(
-                environment(), ReplicationConfig.DEFAULTS, new ReplicationThrottle(), ReplicaState::new);
+                environment(), ReplicationConfig.DEFAULTS, new ReplicationThrottle(), KEEPER, ReplicaState::new);
         fetchers.follow(new ReplicaId(ID.topicId(), ID.partition()), partition, 1, 5);
         time.run(10 * FLUSH_MS);
         assertThat(fetchers.count(1)).isEqualTo(1);
@@ -107,7 +109,7 @@ class ReplicaFetcherTest {
 
     private ReplicaFetcher fetcher() {
         return new ReplicaFetcher(
-                1, environment(), ReplicationConfig.DEFAULTS, new ReplicationThrottle(), ReplicaState::new);
+                1, environment(), ReplicationConfig.DEFAULTS, new ReplicationThrottle(), KEEPER, ReplicaState::new);
     }
 
     /** Records the reported offsets. Responds without records after the maximum wait. */

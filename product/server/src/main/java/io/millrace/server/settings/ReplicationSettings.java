@@ -37,7 +37,8 @@ public final class ReplicationSettings {
                         values.intValue(BrokerReplicationKeys.FETCH_MAX_BYTES),
                         Math.min(POOLED_BYTES_MAX, values.intValue(BrokerReplicationKeys.FETCH_RESPONSE_MAX_BYTES))),
                 values.intValue(BrokerReplicationKeys.FETCH_BACKOFF_MS),
-                rackAware);
+                rackAware,
+                values.longValue(BrokerReplicationKeys.COMPARISON_TIMEOUT_MS));
     }
 
     /** How long to wait for a response of another broker. */

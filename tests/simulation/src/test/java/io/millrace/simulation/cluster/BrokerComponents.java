@@ -110,7 +110,7 @@ public final class BrokerComponents {
                         timer,
                         process.clock()::nanoTime,
                         metadata),
-                new ReplicationConfig(2_000, 1, new FetchLimits(300, 1, 8_192, 32_768), 100, false));
+                new ReplicationConfig(2_000, 1, new FetchLimits(300, 1, 8_192, 32_768), 100, false, 30_000));
         tiered = cluster.bucket()
                 .map(bucket -> TieredComponents.open(bucket.faults(), host, process, metadata, effective, replication));
         offsetsLog = new InternalTopicLog(Topic.GROUP_METADATA_TOPIC_NAME, replicas, CHUNK_BYTES);

@@ -1,6 +1,8 @@
 package io.millrace.broker.api.records;
 
 import io.millrace.protocol.StrictFetchLimitField;
+import io.millrace.replication.comparison.LogSummary;
+import io.millrace.replication.comparison.LogSummaryField;
 import io.millrace.replication.follower.DurableOffsetField;
 import io.millrace.replication.partition.FollowerPosition;
 import java.util.LinkedHashMap;
@@ -32,6 +34,7 @@ final class FetchedPartition {
     private boolean strictLimit;
     private long durableOffset;
     private long logStartOffset;
+    private @Nullable LogSummary summary;
     private long sentHighWatermark = NOT_SENT;
     private long sentLogStartOffset = NOT_SENT;
     private volatile @Nullable CachedAhead cachedAhead;
@@ -68,6 +71,7 @@ final class FetchedPartition {
         strictLimit = maxBytes > 0 && StrictFetchLimitField.isIn(requested);
         durableOffset = DurableOffsetField.read(requested);
         logStartOffset = requested.logStartOffset();
+        summary = LogSummaryField.read(requested);
     }
 
     Key key() {
@@ -107,6 +111,14 @@ final class FetchedPartition {
     /** Position of the follower that sent this request. */
     FollowerPosition position() {
         return new FollowerPosition(currentLeaderEpoch, logStartOffset, fetchOffset, durableOffset);
+    }
+
+    /** Returns the summary of the follower's log once, so that a session does not keep it. */
+    @Nullable
+    LogSummary takeSummary() {
+        LogSummary taken = summary;
+        summary = null;
+        return taken;
     }
 
     /** The result of the last prefetch, null before the first. Safe for any thread. */

@@ -11,6 +11,8 @@ import io.millrace.remote.read.TieredReads;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.Replication;
 import io.millrace.replication.TopicReplicas;
+import io.millrace.replication.comparison.FollowerLog;
+import io.millrace.replication.comparison.LogSummary;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.LogPosition;
@@ -86,7 +88,17 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
             boolean isFirstRead,
             FetchDownloads downloads) {
         PartitionLog log = partition.logIfOpen();
+        LogSummary summary = requested.takeSummary();
+        boolean mayFetch = summary == null
+                || !(fetcher instanceof Follower sender)
+                || replication.compare(
+                        partition,
+                        requested.currentLeaderEpoch(),
+                        new FollowerLog(sender.brokerId(), sender.brokerEpoch(), summary));
         Errors error = accessError(partition, log, requested, fetcher);
+        if (error == Errors.NONE && !mayFetch) {
+            error = Errors.NOT_LEADER_OR_FOLLOWER;
+        }
         if (error != Errors.NONE || log == null) {
             return new PartitionRead(readError(requested, error));
         }

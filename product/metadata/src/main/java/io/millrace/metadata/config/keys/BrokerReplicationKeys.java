@@ -10,6 +10,7 @@ import java.util.List;
 /** Broker keys for replication: follower fetches, in-sync replicas and throttles. */
 public final class BrokerReplicationKeys {
     public static final String LAG_TIME_MAX_MS = "replica.lag.time.max.ms";
+    public static final String COMPARISON_TIMEOUT_MS = "replica.comparison.timeout.ms";
     public static final String FETCHERS = "num.replica.fetchers";
     public static final String FETCH_WAIT_MAX_MS = "replica.fetch.wait.max.ms";
     public static final String FETCH_MIN_BYTES = "replica.fetch.min.bytes";
@@ -32,6 +33,11 @@ public final class BrokerReplicationKeys {
                 broker(LAG_TIME_MAX_MS, LONG, "30000", ValidValues.any())
                         .doc("Time in milliseconds that a follower can lag before it leaves the in-sync replicas."
                                 + " Raise it if replicas often leave and rejoin under load."),
+                broker(COMPARISON_TIMEOUT_MS, LONG, "30000", ValidValues.atLeast(0))
+                        .doc(
+                                "Time in milliseconds that a restarted leader waits for replicas that may have more records,"
+                                        + " after all in-sync replicas were down. Raise it before you start a broker from an old copy"
+                                        + " of its disk."),
                 broker(FETCHERS, INT, "1", ValidValues.atLeast(1))
                         .doc("Number of parallel fetches from this broker to each leader. Raise it if followers lag"
                                 + " although disks and network are not busy.")

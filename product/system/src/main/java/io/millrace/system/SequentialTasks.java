@@ -1,4 +1,4 @@
-package io.millrace.replication.partition;
+package io.millrace.system;
 
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -1,4 +1,4 @@
-package io.millrace.replication.partition;
+package io.millrace.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,103 @@
+package io.millrace.replication;
+
+import io.millrace.metadata.ElectionSettings;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.replication.follower.RecordKeeper;
+import io.millrace.storage.AppendOutcome;
+import io.millrace.storage.LogAppend;
+import io.millrace.storage.LogCopy;
+import io.millrace.storage.LogListener;
+import io.millrace.storage.LogPosition;
+import io.millrace.storage.LogStore;
+import io.millrace.storage.PartitionLog;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies the end of a follower's log to an unknown log, before it is truncated below its high watermark. That happens if a leader has
+ * gone on without this replica, and has given the offsets to other records. Neither side may be lost, so an operator decides.
+ */
+record ConflictingRecords(LogStore logs, UnknownLogs unknown, MetadataLog metadata) implements RecordKeeper {
+    private static final Logger LOG = LoggerFactory.getLogger(ConflictingRecords.class);
+
+    @Override
+    public CompletableFuture<Void> keep(PartitionLog log, long offset) {
+        TopicIdPartition id = log.partition();
+        long from = Math.max(offset, log.localStartOffset());
+        long end = log.end().offset();
+        if (from >= end || ElectionSettings.of(metadata.image(), id.topic()).uncleanElections()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        // The id follows from the records, so that a repetition continues the same copy.
+        UUID hash = UUID.nameUUIDFromBytes(
+                (id + " " + from + " " + end + " " + log.latestEpoch()).getBytes(StandardCharsets.UTF_8));
+        Uuid copyId = new Uuid(hash.getMostSignificantBits() >>> 1, hash.getLeastSignificantBits());
+        return unknown.create(new TopicIdPartition(copyId, 0, id.topic()))
+                .thenCompose(copy -> copy(id, Math.max(from, copy.end().offset()), end, copy))
+                .whenComplete((_, failure) -> LOG.warn(
+                        "{}: the leader lacks the committed records of this replica at offsets {} to {}. {}",
+                        id.topicPartition(),
+                        from,
+                        end - 1,
+                        failure == null
+                                ? "They are kept aside. To read them, run: millrace topic adopt " + copyId
+                                        + " --as NAME"
+                                : "The replica stays out of sync until they can be copied aside: " + failure));
+    }
+
+    private CompletableFuture<Void> copy(TopicIdPartition source, long from, long end, PartitionLog copy) {
+        if (from >= end) {
+            Flush flush = new Flush(copy.end().offset(), new CompletableFuture<>());
+            copy.listen(flush);
+            return flush.done();
+        }
+        return logs.repairs()
+                .copy(source, from, end)
+                .thenCompose(part -> append(part, copy).thenCompose(_ -> copy(source, part.endOffset(), end, copy)));
+    }
+
+    private static CompletableFuture<Void> append(LogCopy part, PartitionLog copy) {
+        if (!part.batches().hasRemaining()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        long first = RecordBatchFormat.baseOffset(part.batches(), part.batches().position());
+        CompletableFuture<?> started =
+                copy.sizeInBytes() == 0 ? copy.restart(first) : CompletableFuture.completedFuture(null);
+        return started.thenCompose(_ -> {
+                    CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
+                    copy.append(new LogAppend(
+                            part.batches(), part.epoch(), LogAppend.Origin.REPLICATION, outcome::complete));
+                    return outcome;
+                })
+                .thenAccept(outcome -> {
+                    if (outcome instanceof AppendOutcome.Refused(Errors error, String message)) {
+                        throw error.exception(message);
+                    }
+                });
+    }
+
+    /** Waits until a log is durable up to an offset. */
+    private record Flush(long offset, CompletableFuture<Void> done) implements LogListener {
+        @Override
+        public void appended(LogPosition end) {}
+
+        @Override
+        public void durable(LogPosition end) {
+            if (end.offset() >= offset) {
+                done.complete(null);
+            }
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            done.completeExceptionally(cause);
+        }
+    }
+}

@@ -1,0 +1,10 @@
+package io.millrace.replication.follower;
+
+import io.millrace.storage.PartitionLog;
+import java.util.concurrent.CompletableFuture;
+
+/** Saves committed records that a follower has to remove from its log. */
+public interface RecordKeeper {
+    /** Completes when the log may be truncated to the offset. */
+    CompletableFuture<Void> keep(PartitionLog log, long offset);
+}

@@ -97,6 +97,12 @@ public final class DamageRepairs implements MetadataLog.ImageListener {
         if (partition != null && logs().checks().damage().containsKey(id)) {
             repairOf(partition, false).report(true);
         }
+        if (partition != null
+                && logs().opened(id).filter(log -> log.lostEndOffset() >= 0).isPresent()) {
+            var _ =
+                    partition
+                            .logAfterTruncation(); // a check has opened the log, and the partition acts when it gets it
+        }
     }
 
     private DamagedReplica repairOf(Partition partition, boolean needsCheck) {

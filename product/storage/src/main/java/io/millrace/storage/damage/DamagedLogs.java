@@ -67,8 +67,12 @@ final class DamagedLogs {
 
     void refresh(TopicIdPartition partition) {
         if (update(partition)) {
-            listeners.forEach(listener -> listener.accept(partition));
+            inform(partition);
         }
+    }
+
+    void inform(TopicIdPartition partition) {
+        listeners.forEach(listener -> listener.accept(partition));
     }
 
     private synchronized boolean update(TopicIdPartition partition) {

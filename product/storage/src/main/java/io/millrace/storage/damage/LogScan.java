@@ -55,6 +55,7 @@ final class LogScan {
     private long repeatedOffset = -1;
     private boolean finished;
     private boolean foundNew;
+    private boolean reloaded;
     private @Nullable String failure;
     private long bytes;
     private long bytesBeforeSegment;
@@ -184,7 +185,7 @@ final class LogScan {
         toOffset = Math.min(toOffset, end.offset() - 1);
         nextOffset = Math.max(nextOffset, log.state().localStartOffset());
         if (segments.isEmpty() || nextOffset > toOffset) {
-            end(null);
+            end(mustOpen ? null : reportLostEnd(log.state()));
             return;
         }
         int index = Math.max(0, segments.floor(nextOffset));
@@ -209,6 +210,15 @@ final class LogScan {
                 isWhole ? next.baseOffset() : nextOffset,
                 isFinished,
                 isWhole ? transactions(log) : null);
+    }
+
+    private @Nullable String reportLostEnd(LogState state) {
+        long lost = state.lostEnd().offset();
+        if (lost < 0) {
+            return null;
+        }
+        context.damaged().inform(partition);
+        return "the disk has lost the offsets " + state.end().offset() + " to " + (lost - 1) + " at the end of the log";
     }
 
     private static boolean isMostlyFlushed(SegmentBounds bounds, LogPosition flushed) {
@@ -326,9 +336,7 @@ final class LogScan {
             if (!now.isEmpty()) {
                 context.damaged().refresh(partition); // recovery records damage without listing it
             }
-            if (!now.isEmpty()) {
-                context.damaged().refresh(partition); // recovery records damage without reporting it
-            }
+
             return true;
         }
         if (DiskFailure.isBroad(context, log, now)) {
@@ -402,10 +410,22 @@ final class LogScan {
             open();
         } else if (cause instanceof NoSuchFileException && repeatedOffset != nextOffset) {
             repeatOnce(nextOffset);
-        } else {
+        } else if (!(cause instanceof NoSuchFileException && reloadsWithoutFile())) {
             log.volume().failedToRead(cause);
             end(isDeleted() ? null : cause.toString());
         }
+    }
+
+    /** Opens the log again if a segment has vanished, which makes its records a damaged range. */
+    private boolean reloadsWithoutFile() {
+        RelocatableLog log = context.logs().get(partition);
+        if (reloaded || log == null || !log.current().lacksSegmentFile()) {
+            return false;
+        }
+        closeSegment();
+        reloaded = true;
+        awaited = context.wakeAfter(log.reload());
+        return true;
     }
 
     /** Ends the scan, and closes its files. */

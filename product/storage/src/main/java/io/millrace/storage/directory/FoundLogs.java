@@ -1,6 +1,6 @@
 package io.millrace.storage.directory;
 
-import io.millrace.storage.disk.CorruptFileException;
+import io.millrace.protocol.UnknownTopicName;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.journal.JournalEntry;
@@ -9,6 +9,7 @@ import io.millrace.storage.log.LogNames;
 import io.millrace.storage.log.PartitionMetadata;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.recovery.LogTruncationFiles;
+import io.millrace.storage.segment.SegmentName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,13 +41,14 @@ public final class FoundLogs {
     private final Map<TopicIdPartition, Checkpoint.Point> points;
     private boolean outdated;
     private final Map<TopicIdPartition, Path> futureLogs = new ConcurrentHashMap<>();
+    private final Map<String, Uuid> newTopicIds = new HashMap<>();
     private final List<Path> deleted = new ArrayList<>();
 
     /** Reads the checkpoint, completes the truncations that a crash interrupted, and assigns the logs to the volume. */
     FoundLogs(Volume volume) throws IOException {
         this.volume = volume;
         this.disk = volume.disk();
-        this.points = new ConcurrentHashMap<>(readCheckpoint());
+        this.points = new ConcurrentHashMap<>(volume.checkpointFile().read(disk));
         LogTruncationFiles.recover(volume, points);
         this.outdated = points.keySet().removeAll(deletedLogs()) && !saveCheckpoint();
         assignLogs();
@@ -59,7 +61,7 @@ public final class FoundLogs {
      */
     private boolean saveCheckpoint() throws IOException {
         try {
-            Checkpoint.write(disk, volume.checkpointFile(), points);
+            volume.checkpointFile().writeNextGeneration(disk, points);
             return true;
         } catch (IOException e) {
             if (!DiskFault.isDiskFull(e)) {
@@ -79,15 +81,6 @@ public final class FoundLogs {
                 throw e;
             }
             LOG.debug("{} is full. The maintenance thread saves the progress of compaction later", volume.path(), e);
-        }
-    }
-
-    private Map<TopicIdPartition, Checkpoint.Point> readCheckpoint() throws IOException {
-        try {
-            return Checkpoint.read(disk, volume.checkpointFile());
-        } catch (CorruptFileException e) {
-            LOG.warn("{}. Every log of {} is checked when it is opened", e.getMessage(), volume.path());
-            return new HashMap<>();
         }
     }
 
@@ -231,8 +224,8 @@ public final class FoundLogs {
     }
 
     /**
-     * Reads which partition a directory belongs to. Without a topic id it never had a record that was acknowledged, and is
-     * deleted.
+     * Reads which partition a directory belongs to. Without a topic id it is kept as an unknown log, unless it is empty or
+     * a copy.
      */
     private Optional<TopicIdPartition> findOwner(String name) throws IOException {
         Path path = volume.topics().resolve(name);
@@ -242,11 +235,37 @@ public final class FoundLogs {
             return Optional.empty();
         }
         Optional<Uuid> id = PartitionMetadata.read(disk, path);
-        if (id.isEmpty()) {
+        if (id.isEmpty() && !LogNames.isFutureLog(name) && hasRecords(path)) {
+            keepAsUnknown(path, partition.get());
+        } else if (id.isEmpty()) {
             LOG.warn("Deleting {}, which has no topic id: the broker stopped before the first flush", path);
             delete(path);
         }
         return id.map(topicId -> new TopicIdPartition(topicId, partition.get()));
+    }
+
+    private boolean hasRecords(Path log) throws IOException {
+        for (String name : disk.isDirectory(log) ? disk.list(log) : List.<String>of()) {
+            if (name.endsWith(SegmentName.LOG) && disk.size(log.resolve(name)) > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Renames a log, which needs no space. Its new name has a new topic id, which its file gets when the log is opened. */
+    private void keepAsUnknown(Path path, TopicPartition partition) throws IOException {
+        Uuid id = newTopicIds.computeIfAbsent(partition.topic(), _ -> Uuid.randomUuid());
+        TopicIdPartition unknown = UnknownTopicName.of(
+                new TopicIdPartition(id, partition), UnknownTopicName.formerName(partition.topic()));
+        LOG.warn(
+                "{} has records, but no valid {}. It is kept as an unknown log. See: millrace topic unknown",
+                path,
+                PartitionMetadata.NAME);
+        disk.rename(path, volume.pathOf(unknown));
+        disk.syncDirectory(volume.topics());
+        volume.releasePath(path);
+        volume.assigned().put(LogNames.of(unknown), unknown);
     }
 
     private void delete(Path log) throws IOException {

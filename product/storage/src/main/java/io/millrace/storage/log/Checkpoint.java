@@ -47,6 +47,9 @@ import org.apache.kafka.common.Uuid;
  *
  * then for each log (missing in files older than feature level 9):
  *  0     an {@link ExpectedEnd}
+ *
+ * then (missing in the same files):
+ *  0  8  generation, see {@link CheckpointFile}
  * </pre>
  */
 public final class Checkpoint {
@@ -117,10 +120,13 @@ public final class Checkpoint {
     public static final Point NOTHING_KNOWN =
             new Point(LogStart.at(0), new LogPosition(-1, -1, 0), -1, 0, LeaderEpochs.NONE);
 
-    public static void write(Disk disk, Path file, Map<TopicIdPartition, Point> points) throws IOException {
+    /** @param generation 0 if the file has none */
+    record Contents(Map<TopicIdPartition, Point> points, long generation) {}
+
+    static void write(Disk disk, Path file, Map<TopicIdPartition, Point> points, long generation) throws IOException {
         Map<TopicIdPartition, Point> copy = new HashMap<>(points);
         Map<String, byte[]> names = new HashMap<>();
-        int size = 4;
+        int size = Integer.BYTES + Long.BYTES;
         for (Entry<TopicIdPartition, Point> entry : copy.entrySet()) {
             String topic = entry.getKey().topic();
             size += FIXED
@@ -141,7 +147,7 @@ public final class Checkpoint {
                         .putLong(point.maxTimestamp().offset()));
         copy.values().forEach(point -> contents.putLong(point.start().offset()));
         copy.values().forEach(point -> point.expected().writeTo(contents));
-        FORMAT.write(disk, file, contents.flip());
+        FORMAT.write(disk, file, contents.putLong(generation).flip());
     }
 
     private static void put(ByteBuffer contents, TopicIdPartition log, Point point, byte[] name) {
@@ -167,6 +173,10 @@ public final class Checkpoint {
      * @throws CorruptFileException if the file is damaged
      */
     public static Map<TopicIdPartition, Point> read(Disk disk, Path file) throws IOException {
+        return readContents(disk, file).points();
+    }
+
+    static Contents readContents(Disk disk, Path file) throws IOException {
         Map<TopicIdPartition, Point> points = new HashMap<>();
         ByteBuffer contents = FORMAT.read(disk, file).orElseGet(() -> ByteBuffer.allocate(4));
         int count = contents.getInt();
@@ -191,7 +201,7 @@ public final class Checkpoint {
             logs.forEach(
                     log -> points.computeIfPresent(log, (same, point) -> point.expecting(ExpectedEnd.read(contents))));
         }
-        return points;
+        return new Contents(points, contents.hasRemaining() ? contents.getLong() : 0);
     }
 
     private static TopicIdPartition read(ByteBuffer contents, Map<TopicIdPartition, Point> into) {

@@ -3,6 +3,8 @@ package io.millrace.storage.log;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogListener;
 import io.millrace.storage.LogPosition;
+import io.millrace.storage.segment.TransactionIndex;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -199,6 +201,24 @@ public final class LogState {
 
     public void savedSegments(SealedSegments saved) {
         savedSegments = saved;
+    }
+
+    /** Returns the checksum of the transaction index of a position's segment, up to there. Nothing may be appended meanwhile. */
+    public long transactionsChecksumBefore(LogPosition position) {
+        SegmentList all = segments;
+        int index = all.floor(position.segmentBaseOffset());
+        if (index < 0) {
+            return TransactionIndex.UNKNOWN_CHECKSUM;
+        }
+        TransactionIndex transactions = all.get(index).transactions();
+        try {
+            return position.offset() == end.offset()
+                    ? transactions.checksum()
+                    : transactions.checksumBefore(position.offset());
+        } catch (IOException e) {
+            LOG.warn("Cannot read a transaction index of {}: {}", path, e.toString());
+            return transactions.checksum(); // at worst, the next start rebuilds an intact index
+        }
     }
 
     public boolean hasFlushCallback() {

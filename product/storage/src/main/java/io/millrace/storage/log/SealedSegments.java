@@ -76,12 +76,16 @@ public record SealedSegments(LogStart start, long compactedTo, List<Sealed> segm
     /** Returns the list of a log that is truncated to the recovery point of an entry. */
     public SealedSegments truncatedTo(Checkpoint.Point target) {
         LogPosition end = target.recoveryPoint();
-        return new SealedSegments(
-                target.start(),
-                Math.min(compactedTo, end.offset()),
-                segments.stream()
-                        .filter(each -> each.endOffset() <= end.segmentBaseOffset())
-                        .toList());
+        List<Sealed> remaining = new ArrayList<>(segments);
+        remaining.removeIf(each -> each.endOffset() > end.segmentBaseOffset());
+        if (end.position() > 0) {
+            remaining.add(new Sealed(
+                    end.segmentBaseOffset(),
+                    end.offset(),
+                    end.position(),
+                    target.expected().transactionsChecksum()));
+        }
+        return new SealedSegments(target.start(), Math.min(compactedTo, end.offset()), List.copyOf(remaining));
     }
 
     /** Returns {@link #NONE} if the file is missing or damaged. */

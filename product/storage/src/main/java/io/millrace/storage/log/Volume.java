@@ -50,6 +50,7 @@ public final class Volume {
     private final Executor helpers;
     private final LogDirectoryNames names;
     private final CleanedOffsets cleanedOffsets;
+    private final CheckpointFile checkpointFile;
     private final Optional<Preallocator> preallocator;
     private final Map<String, TopicIdPartition> assigned = new ConcurrentHashMap<>();
     private volatile long producerIdExpirationMs;
@@ -71,6 +72,7 @@ public final class Volume {
         this.openFiles = openFiles;
         this.config = config;
         this.helpers = helpers;
+        this.checkpointFile = new CheckpointFile(path);
         this.producerIdExpirationMs = config.producerIdExpirationMs();
         disk.createDirectories(topics());
         disk.createDirectories(journal());
@@ -118,8 +120,8 @@ public final class Volume {
         return path.resolve("journal");
     }
 
-    public Path checkpointFile() {
-        return path.resolve(CHECKPOINT);
+    public CheckpointFile checkpointFile() {
+        return checkpointFile;
     }
 
     /** Returns a new path for a deleted log. */

@@ -293,7 +293,8 @@ public final class LogMaintenance implements Worker.Step {
         }
         Map<TopicIdPartition, Checkpoint.Point> targets = new HashMap<>();
         truncations.forEach(each -> targets.put(each.log.partition(), each.target));
-        LogTruncationFiles.prepare(disk, volume.path(), targets);
+        checkpoint.truncating();
+        LogTruncationFiles.prepare(disk, volume, targets);
         for (MaintenanceTask.Truncate each : truncations) {
             TopicIdPartition log = each.log.partition();
             int indexIntervalBytes = each.log.config().indexIntervalBytes();
@@ -306,6 +307,7 @@ public final class LogMaintenance implements Worker.Step {
                 writeEpochs(each.log, each.target.epochs());
             }
         }
+        checkpoint.truncated();
         checkpoint.write();
         LogTruncationFiles.finish(disk, volume.path());
         truncations.forEach(each -> each.done.complete(checkpoint.get(each.log.partition())));

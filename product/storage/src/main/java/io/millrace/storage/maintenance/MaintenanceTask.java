@@ -6,13 +6,10 @@ import io.millrace.storage.log.ExpectedEnd;
 import io.millrace.storage.log.LeaderEpochs;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.LostEnd;
-import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.segment.MaxTimestamp;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentWriter;
-import io.millrace.storage.segment.TransactionIndex;
 import io.millrace.storage.work.Inbox;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,8 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A task of {@link LogMaintenance}. */
 public abstract sealed class MaintenanceTask extends Inbox.Item {
@@ -31,7 +26,6 @@ public abstract sealed class MaintenanceTask extends Inbox.Item {
      * Moves a log's recovery point to the end of what is flushed. Epochs and the active segment's index are written before that.
      */
     public static final class SaveLog extends MaintenanceTask {
-        private static final Logger LOG = LoggerFactory.getLogger(SaveLog.class);
 
         final LogState log;
         final LogPosition flushed;
@@ -52,24 +46,8 @@ public abstract sealed class MaintenanceTask extends Inbox.Item {
             this.indexedOffset = isActive ? active.indexedOffset() : -1;
             this.maxTimestamp = isActive ? active.latest() : MaxTimestamp.NONE;
             LostEnd lost = log.lostEnd(); // read first: it ends when the flushed offset has reached it
-            this.expected = new ExpectedEnd(log.flushedOrJournaledOffset(), transactionsChecksum(), lost);
-        }
-
-        private long transactionsChecksum() {
-            SegmentList segments = log.segments();
-            int index = segments.floor(flushed.segmentBaseOffset());
-            if (index < 0) {
-                return TransactionIndex.UNKNOWN_CHECKSUM;
-            }
-            TransactionIndex transactions = segments.get(index).transactions();
-            try {
-                return flushed.offset() == log.end().offset()
-                        ? transactions.checksum()
-                        : transactions.checksumBefore(flushed.offset());
-            } catch (IOException e) {
-                LOG.warn("Cannot read a transaction index of {}: {}", log.path(), e.toString());
-                return transactions.checksum(); // at worst, the next start rebuilds an intact index
-            }
+            this.expected =
+                    new ExpectedEnd(log.flushedOrJournaledOffset(), log.transactionsChecksumBefore(flushed), lost);
         }
 
         /** Offset up to which the indexes of the active segment are written, -1 for none. */

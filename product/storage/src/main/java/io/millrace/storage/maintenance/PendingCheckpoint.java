@@ -18,6 +18,8 @@ final class PendingCheckpoint {
     private final Volume volume;
     private final Map<TopicIdPartition, Checkpoint.Point> points;
     private boolean changed;
+    private boolean startsGeneration;
+    private boolean isTruncating;
 
     /** @param changed whether the entries differ from the checkpoint on disk */
     PendingCheckpoint(Disk disk, Volume volume, Map<TopicIdPartition, Checkpoint.Point> points, boolean changed) {
@@ -43,7 +45,20 @@ final class PendingCheckpoint {
     }
 
     void remove(TopicIdPartition log) {
-        changed |= points.remove(log) != null;
+        if (points.remove(log) != null) {
+            changed = true;
+            startsGeneration = true;
+        }
+    }
+
+    /** Keeps the generation, and so the list of truncations, valid until {@link #truncated}. They may have to wait for space. */
+    void truncating() {
+        isTruncating = true;
+    }
+
+    void truncated() {
+        isTruncating = false;
+        startsGeneration = true;
     }
 
     boolean isChanged() {
@@ -51,7 +66,12 @@ final class PendingCheckpoint {
     }
 
     void write() throws IOException {
-        Checkpoint.write(disk, volume.checkpointFile(), points);
+        if (startsGeneration && !isTruncating) {
+            volume.checkpointFile().writeNextGeneration(disk, points);
+            startsGeneration = false;
+        } else {
+            volume.checkpointFile().write(disk, points);
+        }
         changed = false;
     }
 

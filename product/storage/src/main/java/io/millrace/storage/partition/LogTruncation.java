@@ -105,6 +105,11 @@ public final class LogTruncation {
                 && paused.state().lostEnd().offset() <= paused.state().end().offset()) {
             return false;
         }
+        if (offset == RELOAD && !paused.state().segments().isEmpty()) {
+            // The reason for the reload may be that files have vanished.
+            PartitionMetadata.restore(
+                    log.current().volume(), paused.state().path(), partition().topicId());
+        }
         paused.finishActive();
         return true;
     }

@@ -13,6 +13,7 @@ import io.millrace.storage.append.AppendTask;
 import io.millrace.storage.append.LogDirWorkers;
 import io.millrace.storage.append.LogQuery;
 import io.millrace.storage.append.LogWriter;
+import io.millrace.storage.disk.Disk;
 import io.millrace.storage.flush.LogFlush;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.LogState;
@@ -263,6 +264,14 @@ public final class SegmentedLog {
                     return log;
                 })
                 .thenCompose(log -> done);
+    }
+
+    /** Whether the file of a segment has vanished from the log's directory. */
+    public boolean lacksSegmentFile() {
+        Disk disk = volume().disk();
+        return state.segments().all().stream()
+                        .anyMatch(segment -> !disk.exists(segment.log().path()))
+                && state.refusal() == null;
     }
 
     public long sizeInBytes() {

@@ -51,11 +51,18 @@ public final class LogReader {
                 return slice;
             } catch (NoSuchFileException e) {
                 if (seen.equals(state.segments())) {
+                    suspectMissingFile(offset, limit.offset());
                     throw cannotRead(state, e);
                 }
             } catch (IOException e) {
                 throw cannotRead(state, e);
             }
+        }
+    }
+
+    private void suspectMissingFile(long fromOffset, long endOffset) {
+        if (state.refusal() == null) {
+            var _ = volume.suspect(state.partition(), fromOffset, endOffset - 1, DamageReports.Evidence.FAILED_READ);
         }
     }
 
@@ -203,6 +210,7 @@ public final class LogReader {
                 return abortedTransactions(seen, from, to);
             } catch (NoSuchFileException e) {
                 if (seen.equals(state.segments())) {
+                    suspectTransactionIndexes(seen, from, e);
                     throw cannotRead(state, e);
                 }
             } catch (IOException e) {
@@ -217,7 +225,11 @@ public final class LogReader {
         for (int i = Math.max(0, segments.floor(from)); i < segments.size(); i++) {
             if (!segments.get(i).transactions().isReadable()) {
                 long endOffset = segments.endOf(i, state.end().offset());
-                volume.failedToRead(state.partition(), segments.get(i).baseOffset(), endOffset - 1, cause);
+                if (cause instanceof NoSuchFileException) {
+                    suspectMissingFile(segments.get(i).baseOffset(), endOffset);
+                } else {
+                    volume.failedToRead(state.partition(), segments.get(i).baseOffset(), endOffset - 1, cause);
+                }
                 return;
             }
         }

@@ -63,6 +63,14 @@ final class ExpectedFiles {
         return before != null && before.getValue().endOffset() == offset;
     }
 
+    /** Whether a segment and its transaction index were complete and flushed, whatever the checkpoint says. */
+    boolean isAsListed(Segment segment, long nextBaseOffset) {
+        Sealed entry = listed.get(segment.baseOffset());
+        return entry != null
+                && entry.matches(segment.sizeInBytes(), nextBaseOffset)
+                && entry.transactionsChecksum() == segment.transactions().checksum();
+    }
+
     /** Whether the recovery point is a position in a segment. Compaction has passed it only if the checkpoint is outdated. */
     boolean hasRecoveryPointIn(Segment segment) {
         LogPosition recoveryPoint = point.recoveryPoint();
@@ -71,14 +79,21 @@ final class ExpectedFiles {
                 && compactedTo <= segment.baseOffset();
     }
 
-    /** Whether a segment's transaction index differs from its recorded checksum. */
+    /** Whether a segment's transaction index differs from its recorded checksum, or may belong to other batches. */
     boolean contradictsTransactionsOf(Segment segment) throws IOException {
         long checksum = point.expected().transactionsChecksum();
         if (hasRecoveryPointIn(segment) && checksum != TransactionIndex.UNKNOWN_CHECKSUM) {
             return segment.transactions().checksumBefore(point.recoveryPoint().offset()) != checksum;
         }
         Sealed entry = listed.get(segment.baseOffset());
-        return entry != null
-                && entry.transactionsChecksum() != segment.transactions().checksum();
+        if (entry == null) {
+            return false;
+        }
+        boolean mayBeUncompacted = segment.baseOffset() < compactedTo
+                && entry.size() >= 0
+                && entry.size() != segment.sizeInBytes()
+                && segment.firstTimestampMs() >= 0;
+        return mayBeUncompacted
+                || entry.transactionsChecksum() != segment.transactions().checksum();
     }
 }

@@ -165,7 +165,8 @@ public final class LogLoader {
         startAt(point.start());
         epochs = epochs.truncatedTo(endOffset).startingAt(start.offset());
         rebuildTransactionIndexes();
-        List<String> remaining = deletedSegments || !wrongTransactions.isEmpty() ? disk.list(path) : names;
+        List<String> remaining =
+                deletedSegments || !wrongTransactions.isEmpty() || !damagedEnds.isEmpty() ? disk.list(path) : names;
         damagedFiles = DamagedFiles.among(path, remaining);
         return ProducerLoader.snapshots(remaining);
     }
@@ -289,7 +290,7 @@ public final class LogLoader {
         Segment segment = segment(base, false);
         boolean known = expected.hasRecoveryPointIn(segment) && !damagedEnds.contains(base);
         long checkedFrom = known ? recoveryPoint.offset() : base;
-        gap = gap.from(checkedFrom);
+        gap = next != null && expected.isAsListed(segment, next) ? gap : gap.from(checkedFrom);
         epochs = epochs.truncatedTo(checkedFrom); // the checked batches contain the later ones
         List<LogDamage> damage = new DamageBehindRecoveryPoint(
                         disk, segment, known ? recoveryPoint.position() : 0, checkedFrom, point.flushedOffset())

@@ -9,6 +9,7 @@ import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.OpenFiles;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.Checkpoint.Point;
+import io.millrace.storage.log.ExpectedEnd;
 import io.millrace.storage.log.LeaderEpochs;
 import io.millrace.storage.log.LogStart;
 import io.millrace.storage.log.LogState;
@@ -111,11 +112,12 @@ public final class LogTruncationFiles {
                 offset,
                 segments.endOf(index, log.end().offset()));
         return new Point(
-                log.start().truncatedTo(end.offset()),
-                end,
-                end.offset(),
-                Math.min(log.committed(), end.offset()),
-                log.epochs().truncatedTo(end.offset()));
+                        log.start().truncatedTo(end.offset()),
+                        end,
+                        end.offset(),
+                        Math.min(log.committed(), end.offset()),
+                        log.epochs().truncatedTo(end.offset()))
+                .expecting(new ExpectedEnd(-1, log.transactionsChecksumBefore(end), LostEnd.NONE));
     }
 
     /** Damage before the offset stays, so that it is repaired: the log must not end earlier than its leader expects. */
@@ -141,8 +143,8 @@ public final class LogTruncationFiles {
     }
 
     /** Decides on truncations: from now on they are completed, even after a crash. */
-    public static void prepare(Disk disk, Path logDirectory, Map<TopicIdPartition, Point> targets) throws IOException {
-        Checkpoint.write(disk, logDirectory.resolve(FILE), targets);
+    public static void prepare(Disk disk, Volume volume, Map<TopicIdPartition, Point> targets) throws IOException {
+        volume.checkpointFile().writeCurrent(disk, volume.path().resolve(FILE), targets);
     }
 
     /** Ends truncations whose logs are truncated and have their new entries in the checkpoint. */
@@ -233,8 +235,11 @@ public final class LogTruncationFiles {
      */
     public static void recover(Volume volume, Map<TopicIdPartition, Point> points) throws IOException {
         Disk disk = volume.disk();
-        Map<TopicIdPartition, Point> targets = read(disk, volume.path());
+        Map<TopicIdPartition, Point> targets = read(volume);
         if (targets.isEmpty()) {
+            if (disk.exists(volume.path().resolve(FILE))) {
+                finish(disk, volume.path());
+            }
             return;
         }
         for (Map.Entry<TopicIdPartition, Point> each : targets.entrySet()) {
@@ -255,13 +260,14 @@ public final class LogTruncationFiles {
                         each.getValue().recoveryPoint().offset());
             }
         }
-        Checkpoint.write(disk, volume.checkpointFile(), points);
+        volume.checkpointFile().writeNextGeneration(disk, points);
         finish(disk, volume.path());
     }
 
-    private static Map<TopicIdPartition, Point> read(Disk disk, Path logDirectory) throws IOException {
+    private static Map<TopicIdPartition, Point> read(Volume volume) throws IOException {
         try {
-            return Checkpoint.read(disk, logDirectory.resolve(FILE));
+            return volume.checkpointFile()
+                    .readCurrent(volume.disk(), volume.path().resolve(FILE));
         } catch (CorruptFileException e) {
             LOG.error("{}. Logs whose truncation was interrupted may keep their old end", e.getMessage());
             return new HashMap<>();

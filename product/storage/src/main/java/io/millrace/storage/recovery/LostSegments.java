@@ -1,6 +1,8 @@
 package io.millrace.storage.recovery;
 
+import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.Reads;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.SealedSegments.Sealed;
 import io.millrace.storage.log.Volume;
@@ -8,6 +10,7 @@ import io.millrace.storage.segment.MissingRecords;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentName;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
@@ -98,6 +101,15 @@ final class LostSegments {
         Segment segment = new Segment(volume.openFiles(), path, base, size, true, 0);
         try {
             int listedSize = entry == null ? -1 : entry.size();
+            if (entry != null
+                    && listedSize >= 0
+                    && entry.endOffset() == next
+                    && base < gapsBefore
+                    && isOtherVersion(segment, listedSize)) {
+                disk.rename(segment.log().path(), DamagedFiles.pathOf(path, base, volume.nowMs()));
+                create(Set.of(base));
+                return;
+            }
             long end = SegmentEnd.fromIndex(segment).orElse(Long.MAX_VALUE);
             boolean mayHaveGap = listedSize < 0 && base < gapsBefore;
             if (end > next
@@ -110,6 +122,25 @@ final class LostSegments {
         } finally {
             segment.retire();
         }
+    }
+
+    /**
+     * Whether the index confirms that a file is not the listed one, nor a part of it. A version from before a compaction has values
+     * whose tombstones and abort markers may be gone.
+     */
+    private static boolean isOtherVersion(Segment segment, int listedSize) throws IOException {
+        int size = segment.sizeInBytes();
+        Segment.IndexedBatch entry = segment.indexedBatchBefore(Long.MAX_VALUE);
+        while (entry != null && (entry.position() < 0 || entry.position() > size - RecordBatchFormat.HEADER_SIZE)) {
+            entry = segment.indexedBatchBefore(entry.lastOffset());
+        }
+        if (entry == null) {
+            return size > listedSize;
+        }
+        int position = entry.position();
+        ByteBuffer header = ByteBuffer.allocate(RecordBatchFormat.HEADER_SIZE);
+        return segment.log().using(file -> Reads.fully(file, header, position))
+                && RecordBatchFormat.lastOffset(header, 0) != entry.lastOffset();
     }
 
     private void markEnd(Segment segment, long next, int listedSize) throws IOException {
@@ -143,7 +174,7 @@ final class LostSegments {
 
     private void create(Set<Long> bases) throws IOException {
         for (long base : bases) {
-            LOG.warn("{} is missing or too short", SegmentName.path(path, base, SegmentName.LOG));
+            LOG.warn("{} is missing, too short or outdated", SegmentName.path(path, base, SegmentName.LOG));
             MissingRecords.mark(disk, path, base);
             damaged.add(base);
         }

@@ -1,5 +1,6 @@
 package io.millrace.storage.repair;
 
+import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.LogChecks;
 import io.millrace.storage.LogCopy;
 import io.millrace.storage.LogDamage;
@@ -56,12 +57,16 @@ final class RepairRun {
     /** What a source has of one damaged range. */
     private static final class Offer {
         private final LogDamage range;
+        private final long compactedTo;
         private long bytes;
+        private long records;
         private boolean isWhole = true;
         private boolean isCompacted;
         private long committed;
 
-        Offer(LogDamage range, boolean isCompacted) {
+        /** @param compactedTo of the damaged log */
+        Offer(LogDamage range, boolean isCompacted, long compactedTo) {
+            this.compactedTo = compactedTo;
             this.range = range;
             this.isCompacted = isCompacted;
         }
@@ -71,6 +76,10 @@ final class RepairRun {
             isWhole &= part.intact();
             isCompacted |= part.origin().compacted();
             committed = part.origin().committed();
+            if (isCompacted) {
+                CopyParts.checkedBatches(part.batches())
+                        .forEach(batch -> records += RecordBatchFormat.recordCount(batch, 0));
+            }
         }
 
         boolean isUseful() {
@@ -79,7 +88,17 @@ final class RepairRun {
 
         /** Compaction only removes. So a copy with the size of the damaged bytes has the same records. */
         boolean fitsAlone() {
-            return isUseful() && (!isCompacted || (isWhole && bytes == range.endPosition() - range.position()));
+            return isUseful()
+                    && (!isCompacted
+                            || isUncompacted()
+                            || (isWhole && bytes == range.endPosition() - range.position()));
+        }
+
+        /** Whether compaction has reached the range in neither log. The size of missing records is unknown. */
+        private boolean isUncompacted() {
+            return isWhole
+                    && compactedTo <= range.firstOffset()
+                    && records == range.lastOffset() - range.firstOffset() + 1;
         }
     }
 
@@ -123,7 +142,8 @@ final class RepairRun {
 
     private CompletableFuture<List<Offer>> offers(CopyParts parts) {
         List<Offer> offers = damage().stream()
-                .map(range -> new Offer(range, isCompacted(log)))
+                .map(range -> new Offer(
+                        range, isCompacted(log), volume.cleanedOffsets().changedTo(log.partition())))
                 .toList();
         return inOrder(offers, offer -> read(parts, offer.range, (_, part) -> offer.add(part)))
                 .thenApply(_ -> offers);

@@ -2,6 +2,7 @@ package io.millrace.storage.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.protocol.UnknownTopicName;
 import io.millrace.storage.Batches;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogDamage;
@@ -245,11 +246,11 @@ class RecoveryTest {
     }
 
     @Test
-    void deletesALogWithoutATopicId() throws Exception {
+    void keepsALogWithoutATopicIdAsUnknown() throws Exception {
         deleteCheckpoint();
         Files.delete(files.resolve("partition.metadata"));
         try (TestStore store = new TestStore(data)) {
-            assertThat(store.store().stored()).isEmpty();
+            assertThat(store.store().stored()).singleElement().matches(log -> UnknownTopicName.matches(log.topic()));
             assertThat(store.log(CONFIG).end().offset()).isZero();
             TestStore.append(store.log(CONFIG), Batches.batch(1, "new"));
             assertThat(TestStore.values(store.log(CONFIG), 0)).containsExactly("new");

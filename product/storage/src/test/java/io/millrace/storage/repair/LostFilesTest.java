@@ -1,6 +1,7 @@
 package io.millrace.storage.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.storage.Batches;
 import io.millrace.storage.LogConfig;
@@ -8,15 +9,22 @@ import io.millrace.storage.LogDamage;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.SimStore;
 import io.millrace.storage.TestConfigs;
+import io.millrace.storage.TestStore;
+import io.millrace.storage.disk.CheckedFile;
 import io.millrace.storage.log.SealedSegments;
 import io.millrace.storage.segment.CleanedSegment;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.sim.SimulatedCrash;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs that have lost segments or their directory. Each segment has 8 offsets, and each leader epoch 6. */
 class LostFilesTest {
@@ -49,11 +57,15 @@ class LostFilesTest {
     }
 
     private void loseDirectory() throws IOException {
+        deleteDirectory();
+        sim.kill();
+    }
+
+    private void deleteDirectory() throws IOException {
         for (String name : sim.disk().list(LOG)) {
             sim.disk().delete(LOG.resolve(name));
         }
         sim.disk().delete(LOG);
-        sim.kill();
     }
 
     @Test
@@ -149,5 +161,43 @@ class LostFilesTest {
                 .containsExactly(new LogDamage(base, 0, 62, base, base + 7, LogDamage.Cause.MISSING));
         replica.repairFrom(intact);
         assertThat(replica.bytes()).isEqualTo(intact.bytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 8, 24})
+    void repairsASegmentThatVanishesWhileTheLogIsOpen(long base) throws IOException {
+        PartitionLog log = replica.log();
+        loseSegments(base);
+
+        assertThatThrownBy(() -> log.read(base, 1, log.end(), true)).isInstanceOf(KafkaStorageException.class);
+        sim.runWorkers();
+
+        assertThat(log.damage()).extracting(LogDamage::firstOffset).containsExactly(base);
+        replica.repairFrom(intact);
+        assertThat(replica.bytes()).isEqualTo(intact.bytes());
+    }
+
+    @Test
+    void repairsADirectoryThatVanishesWhileTheLogIsOpen() throws IOException {
+        replica.log();
+        deleteDirectory();
+
+        replica.repairFrom(intact);
+
+        assertThat(replica.log().deletedOffset()).isZero();
+        assertThat(replica.bytes()).isEqualTo(intact.bytes());
+    }
+
+    @Test
+    void ignoresACheckpointOfAnEarlierTopicWithTheSameName() throws IOException {
+        Path checkpoint = Path.of("/a/data/checkpoint");
+        ByteBuffer older = CheckedFile.readAll(sim.disk(), checkpoint);
+        var successor = new TopicIdPartition(new Uuid(2, 2), Replica.ID.topicPartition());
+        sim.append(sim.log(successor, CONFIG), Batches.batch(1, "new"));
+        sim.restart();
+        CheckedFile.replace(sim.disk(), checkpoint, older);
+        sim.kill();
+
+        assertThat(TestStore.values(sim.log(successor, CONFIG), 0)).containsExactly("new");
     }
 }

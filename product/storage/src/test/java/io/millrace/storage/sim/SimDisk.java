@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -33,6 +34,8 @@ public final class SimDisk implements Disk {
     private boolean outdated;
     private boolean congested;
     private LongConsumer onForceRange = _ -> {};
+
+    private Consumer<Path> renamed = _ -> {};
 
     public SimDisk(LongSupplier clock, Random random) {
         this(new SimDirectory(Comparator.naturalOrder()), clock, random, new HashMap<>());
@@ -324,6 +327,14 @@ public final class SimDisk implements Disk {
         if (done) {
             parentOf(from).rename(nameOf(from), nameOf(to));
         }
+        if (!isDirectory(to)) {
+            renamed.accept(to);
+        }
+    }
+
+    /** Sets a listener for the new names of files, which sees those that exist only for a moment. */
+    public void onRename(Consumer<Path> listener) {
+        renamed = listener;
     }
 
     @Override

@@ -12,7 +12,6 @@ import io.millrace.storage.inspect.LogInspection.CheckOptions;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.LeaderEpochs;
 import io.millrace.storage.log.PartitionMetadata;
-import io.millrace.storage.log.SealedSegments;
 import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.recovery.SegmentSwap;
 import io.millrace.storage.segment.SegmentName;
@@ -76,9 +75,6 @@ final class LogCheck {
                 checkSnapshot(log.resolve(name));
             } else if (name.equals(LeaderEpochs.FILE)) {
                 checkEpochs(log.resolve(name));
-            } else if (name.equals(SealedSegments.FILE) && SealedSegments.isDamaged(disk, log)) {
-                report.problem(
-                        log.resolve(name), -1, "the file is damaged: the broker writes it again from the segments");
             }
         }
     }

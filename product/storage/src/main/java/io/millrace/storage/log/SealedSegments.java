@@ -9,7 +9,6 @@ import io.millrace.storage.disk.OptionalFiles;
 import io.millrace.storage.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,18 +99,6 @@ public record SealedSegments(LogStart start, long compactedTo, List<Sealed> segm
             }
             LOG.info("{}: the file {} is written again from the segments: {}", log, FILE, e.getMessage());
             return NONE;
-        }
-    }
-
-    /** An empty file does not count: it may be being written. */
-    public static boolean isDamaged(Disk disk, Path log) throws IOException {
-        try {
-            if (disk.size(log.resolve(FILE)) > 0) {
-                var _ = FORMAT.read(disk, log.resolve(FILE));
-            }
-            return false;
-        } catch (CorruptFileException | NoSuchFileException e) {
-            return e instanceof CorruptFileException;
         }
     }
 

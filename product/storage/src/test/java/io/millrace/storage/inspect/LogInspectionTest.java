@@ -223,8 +223,10 @@ class LogInspectionTest {
 
     private List<Path> files() throws IOException {
         try (Stream<Path> all = Files.list(log)) {
-            List<Path> files = new ArrayList<>(
-                    all.filter(LogInspectionTest::isNotEmpty).sorted().toList());
+            List<Path> files = new ArrayList<>(all.filter(LogInspectionTest::isNotEmpty)
+                    .filter(file -> !file.endsWith("sealed-segments"))
+                    .sorted()
+                    .toList());
             files.add(data.resolve("checkpoint"));
             return files;
         }

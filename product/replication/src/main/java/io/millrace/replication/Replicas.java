@@ -209,6 +209,10 @@ public final class Replicas implements MetadataLog.ImageListener {
     private void update(TopicImage topic, TopicReplicas replicas, int index, TopicSettings settings) {
         Partition partition = replicas.partition(index);
         PartitionImage image = topic.partitions().get(index);
+        if (image.leader() == brokerId
+                && (partition == null || partition.leaderAndEpoch().image().leader() != brokerId)) {
+            replicas.elected();
+        }
         if (!image.replicas().contains(brokerId)) {
             replicas.set(index, null);
             if (partition != null) {

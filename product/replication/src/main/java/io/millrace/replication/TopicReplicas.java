@@ -11,6 +11,7 @@ public final class TopicReplicas {
     private final String name;
     private final Uuid topicId;
     private final AtomicReferenceArray<@Nullable Partition> partitions;
+    private volatile long electedNanos = System.nanoTime();
 
     TopicReplicas(String name, Uuid topicId, AtomicReferenceArray<@Nullable Partition> partitions) {
         this.name = name;
@@ -39,6 +40,15 @@ public final class TopicReplicas {
     /** @param partition null if this broker no longer hosts the partition */
     void set(int index, @Nullable Partition partition) {
         partitions.set(index, partition);
+    }
+
+    /** When this broker has learned of the topic, or has last become the leader of one of its partitions. */
+    public long electedNanos() {
+        return electedNanos;
+    }
+
+    void elected() {
+        electedNanos = System.nanoTime();
     }
 
     /** Error for a partition that {@link #partition} does not find. */

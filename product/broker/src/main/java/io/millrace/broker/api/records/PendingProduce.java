@@ -110,7 +110,8 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
         fail(result, error, null);
     }
 
-    void append(Partition partition, PartitionBatch data) {
+    /** @param electedNanos the latest time at which this broker may have become the leader */
+    void append(Partition partition, PartitionBatch data, long electedNanos) {
         PartitionProduceResponse result = addResponse(data.index());
         ByteBuffer batch = data.records();
         if (batch == null) {
@@ -133,7 +134,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
             reject(partition, result, rejected);
             return;
         }
-        Arrival arrival = unknownProducers.arrived(partition.id(), batch, context.startedNanos());
+        Arrival arrival = unknownProducers.arrived(partition.id(), batch, context.startedNanos(), electedNanos);
         context.retainBody();
         if (validation == null) {
             appendValid(partition, result, batch, arrival);
@@ -355,7 +356,6 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
                 partitionCompleted();
             } else if (error == Errors.UNKNOWN_PRODUCER_ID) {
                 // All clients retry after this error. Those about sequences are fatal for some.
-                unknownProducers.refused(arrival);
                 fail(result, Errors.NOT_ENOUGH_REPLICAS, message);
             } else {
                 if (error == Errors.NOT_LEADER_OR_FOLLOWER) {

@@ -40,7 +40,8 @@ public final class ProduceHandler implements ApiHandler<ProduceBatches> {
     private static final int CONVERSIONS_MAX = Math.max(2, Runtime.getRuntime().availableProcessors());
 
     private final Semaphore conversionPermits = new Semaphore(CONVERSIONS_MAX);
-    private final UnknownProducers unknownProducers = new UnknownProducers();
+    private final UnknownProducers unknownProducers =
+            new UnknownProducers(Runtime.getRuntime().maxMemory() / 100);
     private final Replicas replicas;
     private final Supplier<ClusterImage> image;
     private final TransactionVerifier verifier;
@@ -142,7 +143,7 @@ public final class ProduceHandler implements ApiHandler<ProduceBatches> {
             if (partition == null) {
                 pending.reject(topicReplicas.name(), data.index(), topicReplicas.missing(data.index()));
             } else {
-                pending.append(partition, data);
+                pending.append(partition, data, topicReplicas.electedNanos());
             }
         }
     }

@@ -21,7 +21,7 @@ class UnknownProducersTest {
     private static final TopicIdPartition PARTITION = new TopicIdPartition(new Uuid(1, 1), 0, "t");
     private static final Errors RETRY = Errors.NOT_ENOUGH_REPLICAS;
 
-    private final UnknownProducers producers = new UnknownProducers();
+    private final UnknownProducers producers = new UnknownProducers(10 * UnknownProducers.ENTRY_BYTES);
 
     private static ByteBuffer batch(long producerId, int sequence) {
         return BrokerFixture.copy(MemoryRecords.withIdempotentRecords(
@@ -47,11 +47,23 @@ class UnknownProducersTest {
     }
 
     private boolean isRefused(long producerId, int sequence, long nowNanos) {
-        var arrival = producers.arrived(PARTITION, batch(producerId, sequence), nowNanos);
-        if (arrival.mayOvertake()) {
-            producers.refused(arrival);
-        }
-        return arrival.mayOvertake();
+        return producers
+                .arrived(PARTITION, batch(producerId, sequence), nowNanos, nowNanos)
+                .mayOvertake();
+    }
+
+    @Test
+    void establishedLeaderDoubtsOnlyBatchesBehindOneThatItHasNotAppended() {
+        long now = UnknownProducers.KEPT_NANOS;
+        assertThat(producers.arrived(PARTITION, batch(7, 50), now, 0).mayOvertake())
+                .isFalse();
+        var second = producers.arrived(PARTITION, batch(7, 51), now, 0);
+        assertThat(second.mayOvertake()).isTrue();
+
+        producers.appended(second);
+
+        assertThat(producers.arrived(PARTITION, batch(7, 52), now, 0).mayOvertake())
+                .isFalse();
     }
 
     @Test
@@ -68,7 +80,7 @@ class UnknownProducersTest {
     @Test
     void refusesLaterBatchesWhileTheOldestFailsForOtherReasons() {
         for (int round = 0; round < 3; round++) {
-            producers.arrived(PARTITION, batch(7, 0), 0);
+            producers.arrived(PARTITION, batch(7, 0), 0, 0);
             assertThat(isRefused(7, 1, 0)).isTrue();
             assertThat(isRefused(7, 2, 0)).isTrue();
         }
@@ -86,7 +98,7 @@ class UnknownProducersTest {
 
     @Test
     void acceptsFurtherProducersUntilAbandonedEntriesHaveExpired() {
-        for (int id = 1; id <= UnknownProducers.ENTRIES_MAX; id++) {
+        for (int id = 1; id <= 10; id++) {
             assertThat(isRefused(id, 1, 0)).isTrue();
         }
         assertThat(isRefused(0, 1, 0)).isFalse();

@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param minInSync min.insync.replicas, or {@link MinInSyncDefault#BY_REPLICAS}
  * @param uncleanElections unclean.leader.election.enable
  * @param inMaintenance ids of brokers that lead only if no other replica can
+ * @param withFullDisk ids of brokers that come even after those
  */
-public record ElectionSettings(int minInSync, boolean uncleanElections, Set<Integer> inMaintenance) {
+public record ElectionSettings(
+        int minInSync, boolean uncleanElections, Set<Integer> inMaintenance, Set<Integer> withFullDisk) {
     /** After a change of these keys, leaders may have to be elected. */
     public static final Set<String> KEYS =
             Set.of(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
@@ -26,7 +28,8 @@ public record ElectionSettings(int minInSync, boolean uncleanElections, Set<Inte
         return new ElectionSettings(
                 minInSync(image, image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic))),
                 Boolean.parseBoolean(value(image, topic, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)),
-                image.repair().maintenance().keySet());
+                image.repair().maintenance().keySet(),
+                FullDisks.brokers(image));
     }
 
     /** The dynamic durability of a topic; null if each broker uses its own default. */

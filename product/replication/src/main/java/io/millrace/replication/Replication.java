@@ -10,6 +10,7 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
 import io.millrace.remote.store.ObjectStore;
 import io.millrace.replication.comparison.FollowerLog;
+import io.millrace.replication.follower.FullFollowers;
 import io.millrace.replication.follower.ReplicaFetchers;
 import io.millrace.replication.follower.ReplicaId;
 import io.millrace.replication.follower.ReplicationConfig;
@@ -210,7 +211,12 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     }
 
     private void updateInSyncSet(Partition partition, long nowNanos) {
-        InSyncChange change = partition.inSyncReplicas().proposeChange(nowNanos, lagMaxNanos, image.brokers());
+        InSyncChange change = partition
+                .inSyncReplicas()
+                .proposeChange(
+                        nowNanos,
+                        id -> FullFollowers.lagMaxNanos(image, id, partition.id(), lagMaxNanos),
+                        image.brokers());
         if (change != null) {
             LOG.info("{}: requesting the in-sync set {}", partition.id(), change.inSync());
             isrUpdates.send(partition.inSyncReplicas(), change);

@@ -338,7 +338,7 @@ final class BrokerStartup {
         AdminUserBootstrap.Commands commands = command -> StartupWait.apply(metadata.log(), command);
         var announcement = metadata.config().announceMinInSync(metadata.log().image());
         if (announcement.isPresent()) {
-            StartupWait.apply(metadata.log(), announcement.get());
+            StartupWait.apply(metadata.node().metadata(), announcement.get());
         }
         if (!config.listeners().stream().allMatch(ListenerConfig::isSasl)) {
             if (FirstSuperUser.isAnonymous(config.listeners())

@@ -220,6 +220,11 @@ final class LocalLogDirs implements LogDirStatus {
     }
 
     @Override
+    public boolean isAnyFull() {
+        return logs.hasFullDirectory();
+    }
+
+    @Override
     public boolean isOffline(String topic, int partition) {
         return replicas.isOffline(topic, partition);
     }

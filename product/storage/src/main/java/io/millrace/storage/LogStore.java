@@ -58,6 +58,16 @@ public interface LogStore extends AutoCloseable {
     /** Whether a log is in a directory that is offline, or may be in one. Fast as long as all directories are online. */
     boolean isOffline(TopicIdPartition partition);
 
+    /** Whether an online directory rejects appends of clients for lack of space. Reads no disk. */
+    default boolean hasFullDirectory() {
+        return false;
+    }
+
+    /** As {@link #hasFullDirectory}, for the directory of one log. */
+    default boolean isInFullDirectory(TopicIdPartition partition) {
+        return false;
+    }
+
     /**
      * Sets a listener for directories that go offline, and calls it for those that are. It runs on the thread that finds the
      * failure, and must not block.

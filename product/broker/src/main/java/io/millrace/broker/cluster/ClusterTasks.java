@@ -1,5 +1,6 @@
 package io.millrace.broker.cluster;
 
+import io.millrace.broker.load.FullDiskReporter;
 import io.millrace.broker.load.LoadReporter;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
@@ -26,6 +27,7 @@ final class ClusterTasks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTasks.class);
     private static final long TICK_MS = 50;
 
+    private final int brokerId;
     private final MetadataLog metadata;
     private final RatisMetadataLog quorum;
     private final ActiveController controller;
@@ -41,10 +43,16 @@ final class ClusterTasks implements AutoCloseable {
     /** The members whose addresses the quorum knows. */
     private PMap<Integer, ClusterMember> members = HashTreePMap.empty();
 
-    /** What reacts to log directories that fail or stall, and reports their load. */
-    private record LogDirWatch(FailedLogDirs failed, DiskProbe probe, StalledDiskHandler stalled, LoadReporter load) {}
+    /** What reacts to log directories that fail, stall or are full, and reports their load. */
+    private record LogDirWatch(
+            FailedLogDirs failed,
+            DiskProbe probe,
+            StalledDiskHandler stalled,
+            LoadReporter load,
+            FullDiskReporter full) {}
 
     ClusterTasks(int brokerId, MetadataLog metadata, RatisMetadataLog quorum, NodeSettings settings) {
+        this.brokerId = brokerId;
         this.metadata = metadata;
         this.quorum = quorum;
         ControllerTasks tasks = new ControllerTasks(metadata, settings.controller(), System::nanoTime);
@@ -76,7 +84,8 @@ final class ClusterTasks implements AutoCloseable {
                 failed,
                 probe,
                 new StalledDiskHandler(probe::isStalled, heartbeats, transfer, metadata, refuseClients),
-                new LoadReporter(status::load, quorum::sendToController, background));
+                new LoadReporter(status::load, quorum::sendToController, background),
+                new FullDiskReporter(brokerId, status::isAnyFull, metadata::submit, System.nanoTime()));
     }
 
     private void stopWatching() {
@@ -104,6 +113,7 @@ final class ClusterTasks implements AutoCloseable {
             balancing.tick(now);
             if (watch != null) {
                 watch.failed.tick(metadata.image());
+                watch.full.tick(metadata.image(), now);
                 watch.load.tick(image, now, quorum.membership().leader());
             }
         } catch (IOException | RuntimeException e) {

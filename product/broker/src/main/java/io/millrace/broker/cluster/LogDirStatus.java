@@ -18,6 +18,11 @@ public interface LogDirStatus {
     /** The directories that have failed. */
     Set<Path> failed();
 
+    /** Whether a directory rejects records of producers for lack of space. Does not block. */
+    default boolean isAnyFull() {
+        return false;
+    }
+
     /** Whether this broker's replica of a partition is in a failed directory. */
     boolean isOffline(String topic, int partition);
 

@@ -3,6 +3,7 @@ package io.millrace.metadata.command;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ElectionSettings;
 import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.FullDisks;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataLog.Applied;
@@ -55,7 +56,8 @@ final class ConfigCommands {
 
     private static boolean affectsElections(ConfigChange change) {
         return Stream.concat(change.set().keySet().stream(), change.remove().stream())
-                .anyMatch(key -> ElectionSettings.KEYS.contains(key) || MinInSyncDefault.isMark(key));
+                .anyMatch(key ->
+                        ElectionSettings.KEYS.contains(key) || MinInSyncDefault.isMark(key) || FullDisks.isMark(key));
     }
 
     /**

@@ -1,8 +1,10 @@
 package io.millrace.metadata.command;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FullDisks;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +18,7 @@ final class ReplicaAssignments {
 
     private ReplicaAssignments() {}
 
-    /** Appends a partition for each list of replicas. Its leader is the first replica on an active broker, if possible not one in maintenance. */
+    /** Appends a partition for each list of replicas. Its leader is the first replica on an active broker, if possible not a full one or one in maintenance. */
     static PVector<PartitionImage> append(
             ClusterImage image,
             PVector<PartitionImage> existing,
@@ -48,9 +50,10 @@ final class ReplicaAssignments {
                     + " are fenced or in controlled shutdown.");
         }
         int leader = active.stream()
-                .filter(id -> !image.repair().isInMaintenance(id))
+                .sorted(Comparator.<Integer, Boolean>comparing(id -> FullDisks.isMarked(image, id))
+                        .thenComparing(image.repair()::isInMaintenance))
                 .findFirst()
-                .orElse(active.getFirst());
+                .orElseThrow();
         return new PartitionImage(replicas, active, leader, 0, 0);
     }
 

@@ -2,6 +2,7 @@ package io.millrace.metadata.controller;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FullDisks;
 import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
@@ -50,7 +51,7 @@ final class AutoBalancer {
     /** The state of the partitions, from best to worst. */
     private enum Health {
         IN_SYNC,
-        /** Only a filling disk causes moves, because copies would slow down the replicas that are behind. */
+        /** Only a filling disk causes moves, because copies would slow down the replicas that are behind, or a full broker cannot lead. */
         BEHIND,
         /** A repair or a user is moving replicas. */
         BUSY
@@ -126,7 +127,8 @@ final class AutoBalancer {
     }
 
     private static Health health(ClusterImage image) {
-        Health health = Health.IN_SYNC;
+        boolean isAnyFull = FullDisks.brokers(image).stream().anyMatch(image.brokers()::containsKey);
+        Health health = isAnyFull ? Health.BEHIND : Health.IN_SYNC;
         for (TopicImage topic : image.topics().values()) {
             int index = 0;
             for (PartitionImage partition : topic.partitions()) {

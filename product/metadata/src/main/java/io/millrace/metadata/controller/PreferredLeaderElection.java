@@ -2,6 +2,7 @@ package io.millrace.metadata.controller;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FullDisks;
 import io.millrace.metadata.MetadataCommand.ElectLeaders;
 import io.millrace.metadata.MetadataCommand.TopicPartitions;
 import io.millrace.metadata.PartitionImage;
@@ -46,6 +47,7 @@ public final class PreferredLeaderElection {
                 && partition.inSync().contains(preferred)
                 && !partition.isDamaged(preferred)
                 && !image.repair().isInMaintenance(preferred)
+                && !FullDisks.isMarked(image, preferred)
                 && broker != null
                 && broker.active();
     }

@@ -84,6 +84,9 @@ final class FollowerPartition {
         /** Asks the leader to check its log from an offset on. Completes when it has, and at once below feature level 7. */
         CompletableFuture<Void> checkAtLeader(FollowerPartition partition, long offset);
 
+        /** Pauses the partition for a while, and returns true, if its log directory has no space for these batches. */
+        boolean waitsForSpace(FollowerPartition partition, ByteBuffer batches);
+
         /** Pauses the partition, for longer the more often it has failed in a row. */
         void retryLater(FollowerPartition partition, int earlierFailures);
     }
@@ -203,6 +206,9 @@ final class FollowerPartition {
             }
         }
         failures.setPlain(0);
+        if (fetcher.waitsForSpace(this, batches)) {
+            batches = EMPTY;
+        }
         long first = batches.hasRemaining() ? RecordBatchFormat.baseOffset(batches, 0) : fetchOffset;
         if (first < fetchOffset) {
             restartAtBatch(first, batches, response.highWatermark(), appends);

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -48,6 +49,7 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     private final ReplicationConfig config;
     private final ReplicationThrottle throttle;
     private final RecordKeeper keeper;
+    private final Set<FollowerPartition> waitingForSpace = ConcurrentHashMap.newKeySet();
     private final Supplier<ReplicaState> replicaState;
     private final Map<ReplicaId, FollowerPartition> partitions = new HashMap<>();
     private final FollowerFetchSession session;
@@ -195,6 +197,26 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
                 start(partition);
             }
         });
+    }
+
+    @Override
+    public boolean waitsForSpace(FollowerPartition follower, ByteBuffer batches) {
+        Partition partition = follower.partition();
+        if (!partition.isInFullDirectory()
+                || !FullFollowers.postpones(
+                        environment.metadata().image(), replicaState.get().replicaId(), partition.id(), batches)) {
+            return false;
+        }
+        pause(follower);
+        if (waitingForSpace.add(follower)) {
+            schedule(FullFollowers.FETCH_INTERVAL_MS, () -> {
+                waitingForSpace.remove(follower);
+                if (isCurrent(follower)) {
+                    start(follower);
+                }
+            });
+        }
+        return true;
     }
 
     /** The leader checks what it copies, so the copy itself is not needed. */

@@ -7,6 +7,7 @@ import io.millrace.storage.PartitionLog;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntToLongFunction;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +115,7 @@ public final class InSyncReplicas {
      * watermark also waits for the replicas to be added, until {@link #rejected} or the cluster image ends the change.
      */
     public @Nullable InSyncChange proposeChange(
-            long nowNanos, long lagMaxNanos, Map<Integer, BrokerRegistration> brokers) {
+            long nowNanos, IntToLongFunction lagMaxNanos, Map<Integer, BrokerRegistration> brokers) {
         InSyncChange change = null;
         lock.lock();
         try {

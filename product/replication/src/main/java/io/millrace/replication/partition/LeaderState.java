@@ -6,6 +6,7 @@ import io.millrace.metadata.PartitionImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -189,6 +190,7 @@ final class LeaderState {
      *
      * @param logEndOffset the leader's
      * @param requiredOffset offset up to which a follower needs all records to join
+     * @param lagMaxNanos by broker id
      * @param brokers all brokers of the cluster
      */
     @Nullable
@@ -196,7 +198,7 @@ final class LeaderState {
             long logEndOffset,
             long requiredOffset,
             long nowNanos,
-            long lagMaxNanos,
+            IntToLongFunction lagMaxNanos,
             Map<Integer, BrokerRegistration> brokers) {
         followers.forEach(follower -> follower.expireExpectedJoin(nowNanos, JOIN_NANOS));
         if (proposalEpoch != NO_PROPOSAL) {
@@ -212,8 +214,8 @@ final class LeaderState {
                 continue;
             }
             boolean shouldBeInSync = follower.inSync()
-                    ? !follower.isLagging(logEndOffset, nowNanos, lagMaxNanos)
-                    : follower.isCaughtUpTo(requiredOffset, nowNanos, lagMaxNanos)
+                    ? !follower.isLagging(logEndOffset, nowNanos, lagMaxNanos.applyAsLong(replica))
+                    : follower.isCaughtUpTo(requiredOffset, nowNanos, lagMaxNanos.applyAsLong(replica))
                             && follower.logStartOffset() >= logStartOffset
                             && isActive(follower, brokers);
             differs |= shouldBeInSync != follower.inSync();

@@ -42,6 +42,7 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
             this,
             (_, _) -> CompletableFuture.failedFuture(new AssertionError("no committed record is truncated")));
     private final List<String> calls = new ArrayList<>();
+    private boolean isFull;
 
     @BeforeEach
     void open() {
@@ -56,6 +57,16 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
         assertThat(partition.highWatermark().offset()).isEqualTo(2);
         assertThat(follower.position().replica()).isEqualTo(new FollowerPosition(5, 0, 3, 3));
         assertThat(follower.position().lastFetchedEpoch()).isEqualTo(4);
+    }
+
+    @Test
+    void storesNothingButFollowsTheHighWatermarkWhileItWaitsForSpace() {
+        respond(records(0, 3));
+        isFull = true;
+        respond(records(3, 2).setHighWatermark(5));
+
+        assertThat(log.end().offset()).isEqualTo(3);
+        assertThat(partition.highWatermark().offset()).isEqualTo(3);
     }
 
     @Test
@@ -164,6 +175,11 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
     @Override
     public boolean throttle(FollowerPartition partition, ByteBuffer batches, long highWatermark) {
         return false;
+    }
+
+    @Override
+    public boolean waitsForSpace(FollowerPartition partition, ByteBuffer batches) {
+        return isFull;
     }
 
     @Override

@@ -251,7 +251,7 @@ class LeaderStateTest {
 
     private @Nullable List<Integer> propose(long end, Map<Integer, BrokerRegistration> brokers) {
         long required = Math.max(highWatermark, state.epochStartOffset());
-        List<InSyncReplica> next = state.nextInSyncSet(end, required, nowNanos, LAG_MAX_NANOS, brokers);
+        List<InSyncReplica> next = state.nextInSyncSet(end, required, nowNanos, _ -> LAG_MAX_NANOS, brokers);
         if (next == null) {
             return null;
         }

@@ -201,6 +201,25 @@ public final class DiskLogStore implements LogStore {
     }
 
     @Override
+    public boolean hasFullDirectory() {
+        for (LogDirectory directory : directories.all()) {
+            if (directory.volume().isShortOfSpace() && directory.isOnline()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public boolean isInFullDirectory(TopicIdPartition partition) {
+        return hasFullDirectory()
+                && directories
+                        .directoryOf(partition)
+                        .filter(directory -> directory.volume().isShortOfSpace())
+                        .isPresent();
+    }
+
+    @Override
     public void onOffline(Consumer<Path> listener) {
         onOffline = listener;
         directories.unopened().forEach(listener);

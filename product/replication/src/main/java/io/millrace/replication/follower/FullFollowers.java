@@ -1,0 +1,47 @@
+package io.millrace.replication.follower;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FullDisks;
+import io.millrace.metadata.InternalTopics;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/**
+ * Rules for followers in a full log directory. They store no records of producers, which would use up the reserve that the metadata needs. They
+ * still fetch, to learn which records they can delete. Internal topics and transaction markers may use the reserve. Pure.
+ */
+public final class FullFollowers {
+    /** Pause after a response whose records were not stored. */
+    static final long FETCH_INTERVAL_MS = 5_000;
+
+    private static final long LAG_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private FullFollowers() {}
+
+    /**
+     * The lag at which a leader removes a follower from the in-sync replicas.
+     *
+     * @param configuredNanos replica.lag.time.max.ms
+     */
+    public static long lagMaxNanos(ClusterImage image, int brokerId, TopicIdPartition partition, long configuredNanos) {
+        return mayStop(image, brokerId, partition) ? Math.min(configuredNanos, LAG_MAX_NANOS) : configuredNanos;
+    }
+
+    /** Whether a follower in a full directory leaves these batches for later. It stores them until leaders know not to wait for it. */
+    static boolean postpones(ClusterImage image, int brokerId, TopicIdPartition partition, ByteBuffer batches) {
+        if (mayStop(image, brokerId, partition)) {
+            for (var batch : MemoryRecords.readableRecords(batches).batches()) {
+                if (!batch.isControlBatch()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean mayStop(ClusterImage image, int brokerId, TopicIdPartition partition) {
+        return FullDisks.isMarked(image, brokerId) && !InternalTopics.contains(partition.topic(), partition.topicId());
+    }
+}

@@ -47,7 +47,7 @@ groups:
         expr: millrace_log_directory_full == 1
         labels: {severity: critical}
         annotations:
-          summary: "Log directory {{ $labels.directory }} of {{ $labels.instance }} is full: producers are rejected"
+          summary: "Log directory {{ $labels.directory }} of {{ $labels.instance }} is full: its replicas accept no records"
           description: "Free space, add a directory or shorten retention. Appends resume by themselves."
       - alert: MillraceDiskFillsUp
         expr: >

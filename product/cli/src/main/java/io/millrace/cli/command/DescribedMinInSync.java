@@ -16,6 +16,11 @@ public record DescribedMinInSync(int value, boolean isDefault) {
         return new DescribedMinInSync(Integer.parseInt(entry.value()), entry.isDefault());
     }
 
+    /** Whether a partition with this many replicas would need more of them in sync in a new cluster. */
+    public boolean isOlderDefault(int replicas) {
+        return isDefault && value < MinInSyncDefault.forReplicas(replicas);
+    }
+
     /** The in-sync replicas that a partition needs for acks=all, while a reassignment is adding some of its replicas. */
     public int required(int replicas, int adding) {
         return Math.min(value, isDefault ? MinInSyncDefault.forReplicas(replicas - adding) : replicas);

@@ -123,7 +123,7 @@ record BrokerChecks(Diagnosis diagnosis, Admin admin, IntPredicate selected) {
                         name + " has failed.",
                         "The broker's log names the cause. Replace or mount the disk, and restart the broker.");
             } else if (disk.full()) {
-                diagnosis.error(name + " is full, so producers are rejected.", MAKE_ROOM);
+                diagnosis.error(name + " is full, so its replicas accept no records.", MAKE_ROOM);
             } else if (disk.observedSeconds() >= TREND_MIN.toSeconds()
                     && disk.fullInSeconds() >= 0
                     && disk.fullInSeconds() < FORECAST.toSeconds()) {

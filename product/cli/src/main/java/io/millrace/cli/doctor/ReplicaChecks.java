@@ -7,7 +7,6 @@ import io.millrace.cli.command.DescribedMinInSync;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.doctor.Diagnosis.Level;
 import io.millrace.metadata.InternalTopics;
-import io.millrace.metadata.MinInSyncDefault;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -151,7 +150,8 @@ record ReplicaChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData clus
                 int inSync = partition.isrNodes().size();
                 if (inSync < required) {
                     rejecting.add(topic.name());
-                } else if (minimum.isDefault() && move == null && required < MinInSyncDefault.forReplicas(inSync)) {
+                } else if (move == null
+                        && minimum.isOlderDefault(partition.replicaNodes().size())) {
                     withOneCopy.add(topic.name());
                 }
             }

@@ -155,7 +155,7 @@ final class Problems {
         } else if (dir.full()) {
             add(
                     "error",
-                    "The disk with " + place + " is full, so producers are rejected",
+                    "The disk with " + place + " is full, so its replicas accept no records",
                     "Free space, add a log directory, or shorten the retention of large topics.");
         } else if (dir.observedSeconds() >= TREND_SECONDS_MIN
                 && dir.fullInSeconds() >= 0

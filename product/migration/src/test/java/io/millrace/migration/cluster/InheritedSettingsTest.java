@@ -2,7 +2,9 @@ package io.millrace.migration.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.junit.jupiter.api.Test;
 
 class InheritedSettingsTest {
@@ -10,6 +12,14 @@ class InheritedSettingsTest {
     private static final String BEFORE = "message.timestamp.before.max.ms";
     private static final String AFTER = "message.timestamp.after.max.ms";
     private static final String NO_LIMIT = Long.toString(Long.MAX_VALUE);
+
+    @Test
+    void leavesOutOnlyTheMinimumThatNobodyHasSet() {
+        assertThat(ConfigEntry.ConfigSource.values())
+                .filteredOn(source -> InheritedSettings.followsReplicas(new ConfigEntry(
+                        "min.insync.replicas", "2", source, false, false, List.of(), ConfigEntry.ConfigType.INT, "")))
+                .containsExactly(ConfigEntry.ConfigSource.DEFAULT_CONFIG);
+    }
 
     @Test
     void derivesTheTimestampLimitsOfOlderBrokers() {

@@ -259,6 +259,14 @@ public record ClusterImage(
         return Optional.ofNullable(topicNames.get(id)).flatMap(this::topic);
     }
 
+    /** Whether the image neither has a topic nor proves its deletion. Always false at feature levels that keep no such proof. */
+    public boolean isUnknown(Uuid topicId) {
+        return featureLevel >= FeatureLevel.DISK_FAULTS
+                && !topicNames.containsKey(topicId)
+                && !deleted.currentIds().containsKey(topicId)
+                && !deleted.discarded().contains(topicId);
+    }
+
     public boolean has(TopicIdPartition partition) {
         return topic(partition.topicId())
                 .filter(topic -> partition.partition() < topic.partitions().size())

@@ -1,11 +1,14 @@
 package io.millrace.security;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Key with which brokers authenticate each other if they use no TLS among each other. They agree on it through the
@@ -29,6 +32,7 @@ public final class BrokerKey {
     public static final int CHALLENGE_BYTES = 32;
     public static final int PROOF_BYTES = ClusterKey.PROOF_BYTES;
 
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerKey.class);
     private static final String NAME = "broker.key";
 
     private final Path file;
@@ -54,14 +58,17 @@ public final class BrokerKey {
             replaced.store();
             return replaced;
         }
-        return new BrokerKey(file, exists ? read(file) : null);
+        return new BrokerKey(file, exists ? read(file).orElse(null) : null);
     }
 
-    private static ClusterKey read(Path file) throws IOException {
+    private static Optional<ClusterKey> read(Path file) throws IOException {
         try {
-            return ClusterKey.parse(Files.readString(file));
+            return Optional.of(ClusterKey.parse(Files.readString(file, StandardCharsets.ISO_8859_1)));
         } catch (IllegalArgumentException e) {
-            throw new IOException(file + " is invalid. Replace it by a copy of another broker's file", e);
+            LOG.warn(
+                    "{} is damaged, and is written again. If other brokers reject this one, replace it by a copy of their file",
+                    file);
+            return Optional.empty();
         }
     }
 
@@ -95,7 +102,7 @@ public final class BrokerKey {
     /** Writes the key to its file. */
     public synchronized void store() throws IOException {
         ClusterKey present = key;
-        if (present != null && !(Files.exists(file) && present.equals(read(file)))) {
+        if (present != null && !(Files.exists(file) && read(file).equals(Optional.of(present)))) {
             OwnerOnlyFile.write(file, present.text() + '\n');
         }
     }

@@ -1,6 +1,7 @@
 package io.millrace.security;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -58,9 +59,11 @@ public final class ClusterKeyFile {
 
     private static ClusterSecrets read(Path file) throws IOException {
         try {
-            return ClusterSecrets.parse(Files.readString(file));
+            return ClusterSecrets.parse(Files.readString(file, StandardCharsets.ISO_8859_1));
         } catch (IllegalArgumentException e) {
-            throw new IOException(file + " is invalid: " + e.getMessage(), e);
+            throw new IOException(
+                    file + " is invalid: " + e.getMessage() + ". Replace it by a copy from another broker or a backup",
+                    e);
         }
     }
 

@@ -29,14 +29,15 @@ import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerTransactionKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.local.LogDirIds;
+import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import io.millrace.monitoring.activity.ClusterActivity;
 import io.millrace.monitoring.api.ActivityHandler;
 import io.millrace.monitoring.api.GiveUpHandler;
 import io.millrace.monitoring.api.MaintenanceHandler;
+import io.millrace.monitoring.api.UnknownTopicHandler;
 import io.millrace.monitoring.metrics.BrokerMetrics;
 import io.millrace.monitoring.telemetry.PushedMetrics;
 import io.millrace.monitoring.tiering.TieringSources;
-import io.millrace.monitoring.unknown.UnknownTopicHandler;
 import io.millrace.monitoring.unknown.UnknownTopics;
 import io.millrace.network.NetworkConfig;
 import io.millrace.network.NetworkServer;
@@ -131,6 +132,7 @@ final class BrokerStartup {
     }
 
     private Started start() throws IOException {
+        UpgradableMetadataLog.repairIdentityFiles(config.metadataDirectory());
         LogDirIds.requireNoLogsWithoutMetadata(config.metadataDirectory(), config.directories());
         HttpSetup.limitConnections(config);
         Network network = openNetwork();

@@ -10,10 +10,12 @@ import io.millrace.broker.cluster.join.JoinResponse.Retry;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.local.NodeIdentity;
 import java.io.IOException;
@@ -66,7 +68,26 @@ final class BrokerAdmission {
                     + "). Check --listen or advertised.listeners of this broker");
         }
         becomeMember();
+        removePredecessor(broker);
         return admit(broker);
+    }
+
+    /** Removes the member that a broker was before it lost its metadata. Partitions keep the broker as a replica. */
+    private void removePredecessor(AdmitBroker broker) throws IOException {
+        if (broker.id() == AdmitBroker.ANY_ID) {
+            return;
+        }
+        ClusterImage image = StartupWait.await(metadata.latest());
+        @Nullable ClusterMember member = image.members().get(broker.id());
+        if (member != null
+                && NodeIdentity.isSuccessor(broker.directory(), member.directory())
+                && broker.featureLevels().contains(image.featureLevel())) {
+            @Nullable BrokerRegistration last = image.brokers().get(broker.id());
+            if (last != null && !last.fenced()) {
+                throw new IOException("the last run of broker " + broker.id() + " is not fenced yet");
+            }
+            StartupWait.apply(metadata, new UnregisterBroker(broker.id()));
+        }
     }
 
     private JoinResponse confirmMember(AdmitBroker broker) throws IOException {

@@ -13,6 +13,7 @@ import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
 import io.millrace.metadata.local.CleanShutdownFile;
+import io.millrace.metadata.local.CorruptMetadataException;
 import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.ratis.RatisMetadataLog;
 import io.millrace.metadata.ratis.RatisSettings;
@@ -114,6 +115,33 @@ final class ClusterBootstrap {
                 formerId.isPresent() ? identity.clusterId() : Uuid.ZERO_UUID,
                 true,
                 settings.admission(id, identity.directoryId(), address));
+    }
+
+    /**
+     * Lets the cluster replace this member by a new one with the same broker id and logs. The old one must never vote again, because it
+     * has lost entries that it has confirmed. No file is changed before the cluster has agreed. {@link #join} has to follow.
+     */
+    void replaceMember(NodeIdentity identity, CorruptMetadataException damage) throws IOException {
+        if (damage.isFromNewerVersion()) {
+            throw damage;
+        }
+        List<String> others =
+                settings.join().stream().filter(other -> !isSelf(other)).toList();
+        String withoutMajority = ". If the others have no majority without it, see 'millrace cluster recover --help'";
+        if (others.isEmpty()) {
+            throw damage.withNextStep(MetadataDamage.REJOIN + withoutMajority);
+        }
+        LOG.warn(
+                "{}. This broker keeps its records, and joins its cluster again to get the metadata{}",
+                damage.getMessage(),
+                withoutMajority);
+        router.refuseQuorum();
+        router.onJoinRequest(_ -> new Retry("its metadata is damaged"));
+        Uuid next = identity.nextDirectoryId();
+        JoinRequest request =
+                new JoinRequest(identity.clusterId(), true, settings.admission(identity.brokerId(), next, address));
+        new JoinClient(router.clientSockets(), others, request, 0).awaitAdmission();
+        UpgradableMetadataLog.markRemoved(settings.metaDirectory(), next);
     }
 
     /** Whether a cluster has admitted this broker before, even if it has been removed since. */

@@ -9,11 +9,13 @@ import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.controller.QuorumState;
 import io.millrace.metadata.local.CleanShutdownFile;
+import io.millrace.metadata.local.CorruptMetadataException;
 import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.ratis.RatisSettings;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import io.millrace.metadata.ratis.peer.PeerSettings;
 import io.millrace.metadata.ratis.peer.StandaloneNode;
+import io.millrace.metadata.witness.MetadataWitness;
 import io.millrace.security.BrokerKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -41,6 +43,7 @@ public final class ClusterNode implements AutoCloseable {
     private final PeerConnectionRouter router;
     private final NodeIdentity identity;
     private final UpgradableMetadataLog metadata;
+    private final MetadataWitness witness;
     private final Uuid incarnation = Uuid.randomUuid();
     private final CompletableFuture<String> mustStop = new CompletableFuture<>();
     private volatile ClusterMode mode;
@@ -51,7 +54,9 @@ public final class ClusterNode implements AutoCloseable {
             PeerConnectionRouter router,
             NodeIdentity identity,
             UpgradableMetadataLog metadata,
+            MetadataWitness witness,
             ClusterMode mode) {
+        this.witness = witness;
         this.settings = settings;
         this.router = router;
         this.identity = identity;
@@ -63,16 +68,18 @@ public final class ClusterNode implements AutoCloseable {
     public static ClusterNode openStandalone(NodeSettings settings, PeerConnectionRouter router) throws IOException {
         NodeIdentity identity =
                 NodeIdentity.readOrCreate(settings.metaDirectory(), settings.nodeId(), settings.newClusterId());
-        UpgradableMetadataLog metadata = UpgradableMetadataLog.openStandalone(settings.metaDirectory());
+        MetadataWitness witness = MetadataWitness.of(settings.metaDirectory(), identity);
+        UpgradableMetadataLog metadata = MetadataDamage.openStandalone(settings.metaDirectory(), witness);
         try {
             identity.requireCluster(metadata.image());
         } catch (IOException e) {
             metadata.close();
             throw e;
         }
+        metadata.subscribe(witness);
         agreeOnKey(router, metadata);
         ClusterNode node =
-                new ClusterNode(settings, router, identity, metadata, new StandaloneMode(identity, metadata));
+                new ClusterNode(settings, router, identity, metadata, witness, new StandaloneMode(identity, metadata));
         router.expectNoQuorum(node::answerQuorumMember);
         return node;
     }
@@ -89,20 +96,21 @@ public final class ClusterNode implements AutoCloseable {
         ClusterBootstrap bootstrap = new ClusterBootstrap(settings, router, address);
         router.expectQuorum();
         boolean joinsFirstCluster = !settings.join().isEmpty() && !NodeIdentity.isMember(settings.metaDirectory());
-        if (!joinsFirstCluster && UpgradableMetadataLog.isCluster(settings.metaDirectory())) {
+        if (!joinsFirstCluster
+                && (UpgradableMetadataLog.isCluster(settings.metaDirectory())
+                        || MetadataDamage.wasMember(settings.metaDirectory()))) {
+            NodeIdentity identity = NodeIdentity.readOrCreate(settings.metaDirectory(), settings.nodeId());
             try {
-                return openMember(
-                        settings,
-                        router,
-                        bootstrap,
-                        NodeIdentity.readOrCreate(settings.metaDirectory(), settings.nodeId()));
+                return openMember(settings, router, bootstrap, identity);
             } catch (BrokerRemovedException e) {
                 if (settings.join().isEmpty()) {
                     throw e;
                 }
-                UpgradableMetadataLog.markRemoved(settings.metaDirectory());
-                router.expectQuorum();
+                UpgradableMetadataLog.markRemoved(settings.metaDirectory(), identity.nextDirectoryId());
+            } catch (CorruptMetadataException e) {
+                bootstrap.replaceMember(identity, e);
             }
+            router.expectQuorum();
         }
         Optional<NodeIdentity> assigned = bootstrap.join();
         return assigned.isEmpty()
@@ -113,15 +121,17 @@ public final class ClusterNode implements AutoCloseable {
     private static ClusterNode openMember(
             NodeSettings settings, PeerConnectionRouter router, ClusterBootstrap bootstrap, NodeIdentity identity)
             throws IOException {
+        MetadataWitness witness = MetadataWitness.of(settings.metaDirectory(), identity);
         UpgradableMetadataLog metadata =
-                UpgradableMetadataLog.join(quorumSettings(settings, identity, router, bootstrap.address()));
+                MetadataDamage.openMember(quorumSettings(settings, identity, router, bootstrap.address()), witness);
+        metadata.subscribe(witness);
         agreeOnKey(router, metadata);
         MemberMode member = new MemberMode(settings, identity, metadata);
         try {
             bootstrap.catchUp(identity, member.metadataQuorum());
             StartupWait.apply(
                     metadata, settings.admission(identity.brokerId(), identity.directoryId(), bootstrap.address()));
-            return new ClusterNode(settings, router, identity, metadata, member);
+            return new ClusterNode(settings, router, identity, metadata, witness, member);
         } catch (IOException | RuntimeException e) {
             member.close();
             metadata.close();
@@ -247,10 +257,15 @@ public final class ClusterNode implements AutoCloseable {
     /** Stops this broker if it is a single one: a member of its cluster proves that its data directory is outdated. */
     void contactedByMember(String member) {
         if (!isMember()) {
+            try {
+                witness.setMember(true);
+            } catch (IOException e) {
+                LOG.warn("Cannot record that this broker belongs to a cluster", e);
+            }
             mustStop.complete("its data directory " + settings.metaDirectory().getParent()
                     + " is an older copy, perhaps a restored backup: other brokers have joined broker "
                     + identity.brokerId() + " since, and one of them has connected to it (" + member
-                    + "). Remove this broker from the cluster, and start it with an empty data directory and --join");
+                    + "). " + MetadataDamage.REJOIN);
         }
     }
 

@@ -4,7 +4,11 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.DataDirectoryCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.config.AgreedStore;
 import io.millrace.metadata.ratis.QuorumRecovery;
+import io.millrace.metadata.ratis.UpgradableMetadataLog;
+import io.millrace.metadata.witness.StandaloneRecovery;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +21,7 @@ import picocli.CommandLine.Option;
 /** {@code millrace cluster recover}. */
 @Command(
         name = "recover",
-        header = "Recover a cluster that has lost most of its brokers for good.",
+        header = "Recover a cluster that has lost most of its brokers, or its metadata.",
         description = """
             A cluster needs a majority of its voters. Without it no broker serves clients. This
             command lets one of the remaining brokers continue alone, with the replicas it has.
@@ -30,7 +34,10 @@ import picocli.CommandLine.Option;
               2. Run this command for each broker without --execute, and choose the broker
                  with the highest metadata version.
               3. Run the command for that broker with --execute, and start the broker.
-              4. Start the others with --join HOST:PORT. They keep their ids and data.\
+              4. Start the others with --join HOST:PORT. They keep their ids and data.
+
+            A single broker whose metadata is damaged, missing or an older copy continues
+            with what is intact. It keeps all logs; see 'millrace topic adopt'.\
             """,
         footer = """
             Examples:
@@ -44,6 +51,11 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
     @Override
     public Integer call() {
         try {
+            UpgradableMetadataLog.repairIdentityFiles(metaDirectory());
+            if (StandaloneRecovery.appliesTo(metaDirectory())) {
+                show(StandaloneRecovery.run(metaDirectory(), execute));
+                return ExitCode.DONE;
+            }
             QuorumRecovery recovery = QuorumRecovery.plan(metaDirectory());
             RecoveryPlan plan = RecoveryPlan.of(recovery.identity().brokerId(), recovery.after());
             if (execute) {
@@ -59,9 +71,39 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
             throw new CliException(
                     ExitCode.FAILED,
                     "Cannot recover this broker: " + e.getMessage()
-                            + ". --data must be the data directory of a stopped broker of a cluster.",
+                            + ". --data must be the data directory of a stopped broker.",
                     e);
         }
+    }
+
+    private void show(StandaloneRecovery recovery) {
+        ClusterImage image = recovery.image();
+        printResult(
+                "The metadata of this single broker has " + image.topics().size() + " topic(s) and "
+                        + image.users().size() + " user(s). ACLs are "
+                        + (image.access().enforced() ? "" : "not ") + "enforced. It lacks "
+                        + recovery.lostChanges() + " known version(s).\n"
+                        + "Lost changes of users, ACLs and configuration are undone. An older, shorter retention applies again.\n"
+                        + laterPoints(image)
+                        + (recovery.wasMember()
+                                ? "This broker has belonged to a cluster. If that still exists, start the broker with --join instead.\n"
+                                : "")
+                        + (execute
+                                ? "Start the broker, check these settings, and run 'millrace topic unknown'. The old metadata is kept in "
+                                        + metaDirectory() + '.'
+                                : "Nothing was changed. To continue with this metadata, run this again with --execute."),
+                "clusterId",
+                image.clusterId().toString(),
+                "broker",
+                recovery.identity().brokerId(),
+                "version",
+                image.version(),
+                "executed",
+                execute,
+                "topics",
+                image.topics().size(),
+                "lostVersions",
+                recovery.lostChanges());
     }
 
     private String text(QuorumRecovery recovery, RecoveryPlan plan) {
@@ -85,11 +127,17 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
                         "Their records are lost, unless another broker with a replica joins.")
                 + "Partitions with fewer in-sync replicas than min.insync.replicas commit nothing until brokers join. To use"
                 + " this broker alone, start it and run 'millrace config set min.insync.replicas=1'.\n"
-                + '\n'
+                + laterPoints(recovery.after()) + '\n'
                 + (execute
                         ? "Start the broker as usual. The old metadata is kept in " + metaDirectory() + ".\n"
                         : "Nothing was changed. If the other brokers are lost for good, run this again with"
                                 + " --execute.\n");
+    }
+
+    private static String laterPoints(ClusterImage image) {
+        return AgreedStore.marker(image).isEmpty()
+                ? ""
+                : "The object store may have later restore points, which stay. 'millrace restore URL --list' shows them.\n";
     }
 
     private static String problem(String problem, List<TopicPartition> partitions, String consequence) {

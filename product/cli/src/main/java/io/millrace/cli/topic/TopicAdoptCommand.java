@@ -3,7 +3,7 @@ package io.millrace.cli.topic;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.monitoring.activity.UnknownLogRow;
-import io.millrace.monitoring.unknown.UnknownTopicHandler;
+import io.millrace.monitoring.api.UnknownTopicHandler;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.TopicExistsException;

@@ -7,7 +7,7 @@ import io.millrace.cli.report.ActivityClient;
 import io.millrace.monitoring.activity.ActivityQuery.Subject;
 import io.millrace.monitoring.activity.ActivityReport;
 import io.millrace.monitoring.activity.UnknownLogRow;
-import io.millrace.monitoring.unknown.UnknownTopicHandler;
+import io.millrace.monitoring.api.UnknownTopicHandler;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;

@@ -154,10 +154,10 @@ final class ShareCoordinatorShard implements CoordinatorShard<ShareStateCommand,
     }
 
     private List<ShareStateRecord> tombstones() {
-        var topics = image.get().topicNames();
+        ClusterImage now = image.get();
         return states.entries().stream()
                 .map(Map.Entry::getKey)
-                .filter(partition -> !topics.containsKey(partition.topicId()))
+                .filter(partition -> now.topic(partition.topicId()).isEmpty() && !now.isUnknown(partition.topicId()))
                 .<ShareStateRecord>map(partition -> new ShareStateRecord.Snapshot(partition, null))
                 .toList();
     }

@@ -37,7 +37,9 @@ public record CleanShutdownFile(Uuid incarnation, Uuid boot, boolean clean) {
             return Optional.empty();
         }
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-        if (bytes.limit() != BYTES || bytes.getInt(CRC_OFFSET) != FileHeader.crc(bytes, BODY_OFFSET, BODY_BYTES)) {
+        if (bytes.limit() != BYTES
+                || bytes.getInt(CRC_OFFSET) != FileHeader.crc(bytes, BODY_OFFSET, BODY_BYTES)
+                || bytes.getInt(FileHeader.CRC_OFFSET) != FileHeader.crc(bytes, 0, FileHeader.CRC_OFFSET)) {
             return Optional.of(new CleanShutdownFile(Uuid.ZERO_UUID, Uuid.ZERO_UUID, false));
         }
         FileHeader.read(bytes, FileHeader.Kind.CLEAN_SHUTDOWN, file);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -45,21 +46,43 @@ public final class ClusterFile {
         directory.flush();
     }
 
-    /** @throws CorruptMetadataException if the file is damaged, from a newer version of Millrace or of another cluster */
-    public static void requireCluster(Path metaDirectory, Uuid clusterId) throws IOException {
-        Path file = new MetadataDirectory(metaDirectory).cluster();
+    /** Whether the file is missing or damaged. */
+    public static boolean isLost(Path metaDirectory) throws IOException {
+        if (!exists(metaDirectory)) {
+            return true;
+        }
+        try {
+            var _ = read(new MetadataDirectory(metaDirectory).cluster());
+            return false;
+        } catch (CorruptMetadataException e) {
+            return !e.isFromNewerVersion();
+        }
+    }
+
+    private static Uuid read(Path file) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
         FileHeader.read(bytes, FileHeader.Kind.CLUSTER, file);
         if (bytes.limit() != BYTES || bytes.getInt(CRC_OFFSET) != FileHeader.crc(bytes, BODY_OFFSET, BODY_BYTES)) {
             throw CorruptMetadataException.at(file, BODY_OFFSET, "the length or checksum is wrong");
         }
-        Uuid found = new Uuid(bytes.getLong(), bytes.getLong());
+        return new Uuid(bytes.getLong(), bytes.getLong());
+    }
+
+    /** @throws CorruptMetadataException if the file is damaged, from a newer version of Millrace or of another cluster */
+    public static void requireCluster(Path metaDirectory, Uuid clusterId) throws IOException {
+        Path file = new MetadataDirectory(metaDirectory).cluster();
+        Uuid found = read(file);
         if (!found.equals(clusterId)) {
             throw CorruptMetadataException.at(
                     file,
                     BODY_OFFSET,
                     "the metadata belongs to cluster " + found + ", but this broker belongs to cluster " + clusterId);
         }
+    }
+
+    /** The files of the metadata log of a stand-alone broker. */
+    public static List<Path> localLog(Path metaDirectory) throws IOException {
+        return new MetadataDirectory(metaDirectory).localLog();
     }
 
     /** Deletes the metadata log of the stand-alone broker, which the Raft group has replaced. */

@@ -6,8 +6,12 @@ import static io.millrace.metadata.local.EntryFormat.DURABLE_VERSION_OFFSET;
 import static io.millrace.metadata.local.EntryFormat.LENGTH_OFFSET;
 import static io.millrace.metadata.local.EntryFormat.VERSION_OFFSET;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the entries of one command file up to the end or to a torn write. Not thread-safe. */
@@ -25,6 +29,29 @@ final class CommandFileReader {
         baseVersion = FileHeader.read(header, FileHeader.Kind.COMMANDS, file);
         lastVersion = baseVersion;
         position = header.position();
+    }
+
+    private CommandFileReader(ByteBuffer bytes, Path file) {
+        this.file = file;
+        this.bytes = bytes;
+        baseVersion = 0;
+    }
+
+    /** Returns all valid entries of a file, whatever lies between them. */
+    static List<Entry> intactEntries(Path file) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+        CommandFileReader reader = new CommandFileReader(bytes, file);
+        List<Entry> entries = new ArrayList<>();
+        int at = FileHeader.BYTES;
+        while (at < bytes.limit()) {
+            if (reader.isValidEntry(at)) {
+                entries.add(new Entry(at, bytes.getLong(at + VERSION_OFFSET), reader.command(at)));
+                at += COMMAND_OFFSET + entries.getLast().command.remaining();
+            } else {
+                at++;
+            }
+        }
+        return entries;
     }
 
     /** Version of the image that the first entry applies to. */
@@ -66,7 +93,7 @@ final class CommandFileReader {
                         file,
                         position,
                         "the entry of version " + (lastVersion + 1) + " is damaged, and valid entries follow at byte "
-                                + later + ". Restore the metadata directory from a backup");
+                                + later);
             }
         }
     }

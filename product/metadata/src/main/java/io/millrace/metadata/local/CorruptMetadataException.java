@@ -7,8 +7,21 @@ import java.nio.file.Path;
 public final class CorruptMetadataException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    CorruptMetadataException(String message) {
+    public CorruptMetadataException(String message) {
         super(message);
+    }
+
+    /** The same problem, followed by advice that depends on the kind of broker. */
+    public CorruptMetadataException withNextStep(String step) {
+        CorruptMetadataException advised = new CorruptMetadataException(getMessage() + ". " + step);
+        advised.setStackTrace(getStackTrace());
+        return advised;
+    }
+
+    /** Whether the files may be intact, so that the right step is to run the newer program again. */
+    public boolean isFromNewerVersion() {
+        String message = String.valueOf(getMessage());
+        return message.contains("newer Millrace") && !message.contains("is damaged");
     }
 
     /** @param problem what is wrong and, if there is one, the next step */

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -67,5 +68,15 @@ public final class DurableFiles {
         if (parent != null && Files.isWritable(parent)) {
             flush(parent);
         }
+    }
+
+    /** Moves files or directories into a new directory beside them. */
+    public static void moveInto(Path directory, List<Path> files) throws IOException {
+        createDirectory(directory);
+        for (Path file : files) {
+            Files.move(file, directory.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+        }
+        flush(directory);
+        flush(directory.toAbsolutePath().resolveSibling(""));
     }
 }

@@ -27,10 +27,12 @@ final class LocalLogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LocalLogRecovery.class);
 
     private final MetadataDirectory directory;
+    private final long minVersion;
     private ClusterImage image = ClusterImage.EMPTY;
     private int replayed;
 
-    private LocalLogRecovery(MetadataDirectory directory) {
+    private LocalLogRecovery(MetadataDirectory directory, long minVersion) {
+        this.minVersion = minVersion;
         this.directory = directory;
     }
 
@@ -42,8 +44,9 @@ final class LocalLogRecovery {
      */
     record Recovered(ClusterImage image, Path commandFile, long size, int replayed, long snapshotBytes) {}
 
-    static Recovered recover(MetadataDirectory directory) throws IOException {
-        return new LocalLogRecovery(directory).run();
+    /** @param minVersion is known to have been durable. With less, no file is changed */
+    static Recovered recover(MetadataDirectory directory, long minVersion) throws IOException {
+        return new LocalLogRecovery(directory, minVersion).run();
     }
 
     private Recovered run() throws IOException {
@@ -73,12 +76,11 @@ final class LocalLogRecovery {
 
     private Recovered createLog(List<VersionedFile> snapshots) throws IOException {
         if (!snapshots.isEmpty()) {
-            throw new CorruptMetadataException(
-                    "The commands after " + snapshots.getLast().path()
-                            + " are missing: there is no command file in " + directory.path()
-                            + ". Restore the metadata directory from a backup");
+            throw new CorruptMetadataException("The commands after "
+                    + snapshots.getLast().path() + " are missing: there is no command file in " + directory.path());
         }
         Path file = directory.commands(image.version());
+        requireMinVersion(file, 0);
         createCommandFile(directory, file, image.version());
         return new Recovered(image, file, FileHeader.BYTES, 0, 0);
     }
@@ -113,11 +115,24 @@ final class LocalLogRecovery {
         while ((entry = reader.next()) != null) {
             apply(file, entry);
         }
+        if (isLast) {
+            requireMinVersion(file, reader.position());
+        }
         int tornBytes = bytes.limit() - reader.position();
         if (tornBytes > 0) {
             truncateTornWrite(file, reader.position(), tornBytes, isLast);
         }
         return reader.position();
+    }
+
+    private void requireMinVersion(Path file, long position) throws CorruptMetadataException {
+        if (image.version() < minVersion) {
+            throw CorruptMetadataException.at(
+                    file,
+                    position,
+                    "the metadata ends at version " + image.version() + ", but this broker has had version "
+                            + minVersion + ". The file is damaged, missing or an older copy");
+        }
     }
 
     private void apply(Path file, Entry entry) throws CorruptMetadataException {
@@ -135,7 +150,7 @@ final class LocalLogRecovery {
         replayed++;
     }
 
-    private static MetadataCommand decode(Path file, Entry entry) throws CorruptMetadataException {
+    static MetadataCommand decode(Path file, Entry entry) throws CorruptMetadataException {
         try {
             return CommandCodec.decode(entry.command());
         } catch (MetadataFormatException e) {
@@ -146,10 +161,7 @@ final class LocalLogRecovery {
     private static void truncateTornWrite(Path file, long size, int tornBytes, boolean isLast) throws IOException {
         if (!isLast) {
             throw CorruptMetadataException.at(
-                    file,
-                    size,
-                    tornBytes + " bytes are damaged, and another command file follows. Restore the metadata directory"
-                            + " from a backup");
+                    file, size, tornBytes + " bytes are damaged, and another command file follows");
         }
         LOG.warn("Truncating {} to {} bytes: the {} bytes after them are an incomplete write", file, size, tornBytes);
         try (CommandFile open = CommandFile.open(file)) {

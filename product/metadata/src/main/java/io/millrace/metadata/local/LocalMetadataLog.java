@@ -56,15 +56,26 @@ public final class LocalMetadataLog implements MetadataLog {
      * @throws IOException if the files cannot be read or written, or are in use by another process
      */
     public static LocalMetadataLog open(Path metaDirectory) throws IOException {
-        return open(metaDirectory, Thread.ofPlatform().name("metadata-log").factory());
+        return open(metaDirectory, 0);
+    }
+
+    /** Like {@link #open(Path)}, for a log that is known to have reached a version. */
+    public static LocalMetadataLog open(Path metaDirectory, long minVersion) throws IOException {
+        return open(
+                metaDirectory,
+                Thread.ofPlatform().name("metadata-log").factory(),
+                LogLimits.DEFAULTS,
+                CommandFile::open,
+                minVersion);
     }
 
     /** Like {@link #open(Path)}, with a thread from this factory. */
     public static LocalMetadataLog open(Path metaDirectory, ThreadFactory threads) throws IOException {
-        return open(metaDirectory, threads, LogLimits.DEFAULTS, CommandFile::open);
+        return open(metaDirectory, threads, LogLimits.DEFAULTS, CommandFile::open, 0);
     }
 
-    static LocalMetadataLog open(Path metaDirectory, ThreadFactory threads, LogLimits limits, CommandFile.Opener opener)
+    static LocalMetadataLog open(
+            Path metaDirectory, ThreadFactory threads, LogLimits limits, CommandFile.Opener opener, long minVersion)
             throws IOException {
         MetadataDirectory directory = MetadataDirectory.create(metaDirectory);
         if (ClusterFile.exists(metaDirectory)) {
@@ -73,7 +84,7 @@ public final class LocalMetadataLog implements MetadataLog {
         }
         DirectoryLock lock = DirectoryLock.acquire(directory);
         try {
-            Recovered recovered = LocalLogRecovery.recover(directory);
+            Recovered recovered = LocalLogRecovery.recover(directory, minVersion);
             CommandFiles files = new CommandFiles(directory, lock, recovered, opener, limits);
             LocalMetadataLog log = new LocalMetadataLog(files, recovered.image(), limits, threads);
             log.thread.start();

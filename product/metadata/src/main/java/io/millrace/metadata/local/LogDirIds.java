@@ -45,7 +45,7 @@ public final class LogDirIds {
     }
 
     /**
-     * Checks that a broker without metadata has no logs either. With empty metadata it would not know their topics, and would delete them.
+     * Checks that a broker without metadata has no logs either. With empty metadata it would not know their topics.
      *
      * @param directories as configured, the one with the metadata first
      * @throws IOException if there are logs. The message says what to do
@@ -59,7 +59,8 @@ public final class LogDirIds {
         requireNoLogs(directories, first);
         if (hasLogs(first)) {
             throw new IOException(first + " has logs, but their metadata is missing: there is no file " + identity
-                    + ". Restore " + metaDirectory + " from a backup, or move " + topics(first)
+                    + ". If this is a single broker, keep its logs with 'millrace cluster recover --data " + first
+                    + "'. Or move " + topics(first)
                     + " elsewhere to start with an empty broker");
         }
     }
@@ -72,6 +73,11 @@ public final class LogDirIds {
                         + " move the contents of " + path + " elsewhere");
             }
         }
+    }
+
+    /** Whether the log directory that contains a metadata directory has logs. */
+    public static boolean hasLogsBeside(Path metaDirectory) throws IOException {
+        return hasLogs(metaDirectory.resolveSibling(""));
     }
 
     private static boolean hasLogs(Path directory) throws IOException {
@@ -100,7 +106,12 @@ public final class LogDirIds {
             throws IOException {
         Map<Uuid, Path> lastRun = new LinkedHashMap<>();
         if (LogDirsFile.exists(metaDirectory)) {
-            lastRun.putAll(LogDirsFile.read(metaDirectory));
+            try {
+                lastRun.putAll(LogDirsFile.read(metaDirectory));
+            } catch (CorruptMetadataException e) {
+                throw e.withNextStep(
+                        "Make sure that the disks of all log directories are mounted, delete this file, and start again");
+            }
         } else {
             registeredIds.forEach(id -> lastRun.put(id, ABSENT)); // their paths are unknown
             directories.forEach(path -> lastRun.computeIfPresent(legacyId.apply(path), (id, absent) -> normal(path)));
@@ -113,7 +124,7 @@ public final class LogDirIds {
     private void identify(List<Path> directories) throws IOException {
         Map<Path, Uuid> stored = readIds(directories);
         Path first = directories.getFirst();
-        if (lastRun.isEmpty()) {
+        if (lastRun.isEmpty() && !RejoinedFile.exists(metaDirectory)) {
             requireNoLogs(stored.keySet(), first);
         }
         for (Path path : directories) {

@@ -90,6 +90,18 @@ record MetadataDirectory(Path path) {
         return versionedFiles(SNAPSHOT);
     }
 
+    /** The snapshots and command files of a stand-alone broker. */
+    List<Path> localLog() throws IOException {
+        return Stream.concat(snapshots().stream(), commandFiles().stream())
+                .map(VersionedFile::path)
+                .toList();
+    }
+
+    boolean hasMetadata() throws IOException {
+        return Files.isDirectory(path)
+                && (Files.exists(cluster()) || !localLog().isEmpty());
+    }
+
     /** Deletes files that a crash left incomplete. */
     void deleteTemporaryFiles() throws IOException {
         for (Path file : files()) {

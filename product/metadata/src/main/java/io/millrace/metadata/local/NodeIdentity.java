@@ -85,11 +85,40 @@ public record NodeIdentity(int brokerId, Uuid clusterId, Uuid directoryId) {
      * Records that the cluster has removed the broker. If it joins again, it has the same broker id, because it may have the last replicas of
      * some partitions, but a new directory id, because it is a new member of the Raft group.
      */
-    public static void markRemoved(Path metaDirectory) throws IOException {
+    public static void markRemoved(Path metaDirectory, Uuid nextDirectoryId) throws IOException {
         MetadataDirectory directory = new MetadataDirectory(metaDirectory);
         NodeIdentity last = read(directory.identity());
         int removedId = last.isMember() ? FIRST_REMOVED_ID - last.brokerId : last.brokerId;
-        new NodeIdentity(removedId, last.clusterId, Uuid.randomUuid()).write(directory);
+        new NodeIdentity(removedId, last.clusterId, nextDirectoryId).write(directory);
+    }
+
+    /** Creates the id with which this directory joins its cluster again. The first half stays, so that the cluster recognises it. */
+    public Uuid nextDirectoryId() {
+        return new Uuid(directoryId.getMostSignificantBits(), Uuid.randomUuid().getLeastSignificantBits());
+    }
+
+    /** Whether two different ids belong to the same directory. See {@link #nextDirectoryId}. */
+    public static boolean isSuccessor(Uuid next, Uuid earlier) {
+        return !next.equals(earlier) && next.getMostSignificantBits() == earlier.getMostSignificantBits();
+    }
+
+    /** Whether the file is damaged, or is missing although there are metadata or logs. */
+    public static boolean isLost(Path metaDirectory) throws IOException {
+        MetadataDirectory directory = new MetadataDirectory(metaDirectory);
+        if (!Files.exists(directory.identity())) {
+            return directory.hasMetadata() || LogDirIds.hasLogsBeside(metaDirectory);
+        }
+        try {
+            var _ = read(directory.identity());
+            return false;
+        } catch (CorruptMetadataException e) {
+            return !e.isFromNewerVersion();
+        }
+    }
+
+    /** Returns when the file is durable. */
+    public void write(Path metaDirectory) throws IOException {
+        write(MetadataDirectory.create(metaDirectory));
     }
 
     /** False before the broker has created or joined a cluster, and after its cluster has removed it. */
@@ -127,9 +156,9 @@ public record NodeIdentity(int brokerId, Uuid clusterId, Uuid directoryId) {
     }
 
     private static NodeIdentity create(MetadataDirectory directory, int brokerId, Uuid clusterId) throws IOException {
-        if (!directory.commandFiles().isEmpty() || !directory.snapshots().isEmpty()) {
+        if (directory.hasMetadata()) {
             throw new CorruptMetadataException("The file " + directory.identity()
-                    + " is missing, but the directory has metadata. Restore the file from a backup");
+                    + " is missing, but the directory has metadata. Restore only this file from a backup");
         }
         NodeIdentity identity = new NodeIdentity(brokerId, clusterId, Uuid.randomUuid());
         identity.write(directory);

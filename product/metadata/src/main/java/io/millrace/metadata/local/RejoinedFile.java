@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The empty file {@code returned} in the metadata directory: the cluster removed this broker, and it may join again. The cluster may have lost
- * metadata in between. So logs that its metadata does not know may be the last of their topics, and are kept aside instead of deleted.
+ * The empty file {@code returned} in the metadata directory: the cluster removed this broker, or its metadata was recovered. The cluster may have lost
+ * metadata in between. So logs that its metadata does not assign to it may be the last of their partitions, and are kept aside instead of deleted.
  */
 public final class RejoinedFile {
     private static final String NAME = "returned";

@@ -1,12 +1,14 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.UnsupportedFeatureLevelException;
+import io.millrace.metadata.local.CorruptMetadataException;
 import io.millrace.metadata.ratis.state.AppliedState;
 import io.millrace.metadata.ratis.state.AppliedStateListener;
 import io.millrace.metadata.ratis.state.QuorumEntry;
 import io.millrace.metadata.ratis.state.QuorumEntryCodec;
 import io.millrace.metadata.ratis.state.QuorumLogState;
 import io.millrace.metadata.ratis.state.QuorumLogState.Step;
+import io.millrace.metadata.witness.VoterWitness;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -28,11 +30,14 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final AppliedStateListener listener;
     private final DurableFileNames names;
     private final Runnable onMembersChanged;
+    private final VoterWitness witness;
     private final SnapshotFiles snapshots = new SnapshotFiles();
     private volatile AppliedState applied = AppliedState.NONE;
     private volatile long loadedIndex = RaftLog.INVALID_LOG_INDEX;
 
-    MetadataStateMachine(AppliedStateListener listener, DurableFileNames names, Runnable onMembersChanged) {
+    MetadataStateMachine(
+            AppliedStateListener listener, DurableFileNames names, Runnable onMembersChanged, VoterWitness witness) {
+        this.witness = witness;
         this.listener = listener;
         this.names = names;
         this.onMembersChanged = onMembersChanged;
@@ -40,6 +45,21 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     AppliedState applied() {
         return applied;
+    }
+
+    /**
+     * Fails the log if an entry of the current leader contradicts a committed one. That happens if it was elected with the vote of an
+     * older copy of a broker. Ratis would continue with two different states.
+     */
+    void requireSameHistory(AppliedState committed, long term, long index) throws CorruptMetadataException {
+        if (index <= committed.index() && term > committed.term()) {
+            var failure = new CorruptMetadataException(
+                    "The cluster has lost metadata that this broker has: the controller has entry " + index
+                            + " of term " + term + ", but entry " + committed.index() + " of term " + committed.term()
+                            + " was committed. Another broker has run with an older copy of its data directory");
+            listener.failed(failure);
+            throw failure;
+        }
     }
 
     /** Index of the last snapshot that was loaded. Entries of the log up to it may be leftovers of a deposed leader. */
@@ -103,6 +123,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             Step step = applied.state().apply(entry, logged.getTerm());
             applied = new AppliedState(step.after(), logged.getTerm(), logged.getIndex());
             updateLastAppliedTermIndex(logged.getTerm(), logged.getIndex());
+            witness.confirm(logged.getTerm(), logged.getIndex());
             listener.applied(applied, entry, step.outcome());
         } catch (RuntimeException e) {
             listener.failed(e);
@@ -120,6 +141,10 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        if (index > loadedIndex
+                && index <= applied.index() + 1) { // from the log; that of a snapshot may not be durable yet
+            witness.confirm(QuorumFileCheck.voters(index, configuration));
+        }
         onMembersChanged.run();
     }
 

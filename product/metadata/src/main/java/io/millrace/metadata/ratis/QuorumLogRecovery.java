@@ -22,11 +22,6 @@ final class QuorumLogRecovery {
     /** File of the group that Ratis locks while it runs. The broker locks one of this name in the directory above. */
     static final String LOCK = "in_use.lock";
 
-    /** Ends messages about damaged files. */
-    static final String NEXT_STEP =
-            ". If other brokers of the cluster are running, remove this one with 'millrace cluster remove' and let it"
-                    + " join again with an empty data directory. Otherwise restore its metadata directory from a backup";
-
     private static final Logger LOG = LoggerFactory.getLogger(QuorumLogRecovery.class);
     private static final int LOCK_ATTEMPTS = 50;
     private static final Duration LOCK_PAUSE = Duration.ofMillis(100);

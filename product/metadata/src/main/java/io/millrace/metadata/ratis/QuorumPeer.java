@@ -1,6 +1,7 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.controller.QuorumState;
+import io.millrace.metadata.local.CorruptMetadataException;
 import io.millrace.metadata.ratis.election.ControllerAbsence;
 import io.millrace.metadata.ratis.observer.LeaderAnnouncement;
 import io.millrace.metadata.ratis.observer.MetadataFeed;
@@ -335,13 +336,17 @@ final class QuorumPeer implements Closeable {
 
         @Override
         public PeerPosition confirmed(String peer) {
-            return applied.get().state().positions().getOrDefault(peer, PeerPosition.NONE);
+            return applied.get()
+                    .state()
+                    .positions()
+                    .getOrDefault(peer, PeerPosition.NONE)
+                    .max(role.get().confirmedBy(peer));
         }
 
         @Override
         public void rejectedBy(String peer, HandshakeRejection rejection) {
             if (rejection.kind() == HandshakeRejection.Kind.OUTDATED) {
-                listener.failed(new IOException(rejection.message()));
+                listener.failed(new CorruptMetadataException(rejection.message()));
             }
         }
     }

@@ -11,12 +11,14 @@ import io.millrace.metadata.ratis.state.AppliedState;
 import io.millrace.metadata.ratis.state.AppliedStateListener;
 import io.millrace.metadata.ratis.state.QuorumMember;
 import io.millrace.metadata.ratis.state.QuorumView;
+import io.millrace.metadata.witness.VoterWitness;
 import io.millrace.system.BlockingPool;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -51,6 +53,7 @@ final class QuorumRole implements Closeable {
     private volatile @Nullable RaftNode raft;
     private volatile CompletableFuture<Void> raftStart = CompletableFuture.completedFuture(null);
     private volatile long raftStartedNanos = System.nanoTime();
+    private volatile Map<String, PeerPosition> loggedPositions = Map.of();
     private volatile PeerPosition stoppedRaftPosition = PeerPosition.NONE;
     /** Whether the broker would start without Ratis. */
     private volatile boolean isOutsideGroup = true;
@@ -129,6 +132,16 @@ final class QuorumRole implements Closeable {
         return observed.max(node == null ? stoppedRaftPosition : node.position());
     }
 
+    /** The position that a peer has confirmed to this broker as its leader, or according to the log at the start of Ratis. */
+    PeerPosition confirmedBy(String peer) {
+        return raft().filter(RaftNode::isLeader)
+                .map(leader -> leader.confirmedPositions().get(peer))
+                // the term may have changed since the check for the leader
+                .map(position -> new PeerPosition(0, position.index()))
+                .orElse(PeerPosition.NONE)
+                .max(loggedPositions.getOrDefault(peer, PeerPosition.NONE));
+    }
+
     /** As {@link #position}, but waits while Ratis starts: it may call peers before its position is known here. */
     PeerPosition positionForHandshake() {
         raftStart.join();
@@ -172,11 +185,13 @@ final class QuorumRole implements Closeable {
     private RaftNode startRaft(boolean mayListen) throws IOException {
         LeftGroupFile.delete(observerDirectory);
         isOutsideGroup = false;
+        VoterWitness witness = new VoterWitness(RatisProperties.storage(settings.metaDirectory()));
+        loggedPositions = QuorumFileCheck.run(group, witness);
         QuorumLogRecovery.run(settings.metaDirectory(), group, flusher);
         SnapshotFiles.requireSupportedFeatureLevel(RatisProperties.snapshots(group));
         ListenerSupport listeners = new ListenerSupport(
                 settings.metaDirectory(), group, () -> applied.get().hasObservers(), mayListen);
-        RaftNode node = new RaftNode(settings, network, listeners, listener, flusher, timeouts);
+        RaftNode node = new RaftNode(settings, network, listeners, listener, flusher, timeouts, witness);
         CompletableFuture<Void> start = new CompletableFuture<>();
         raftStart = start;
         try {

@@ -161,6 +161,6 @@ final class QuorumSegmentReader {
     }
 
     private CorruptMetadataException damaged(String problem) {
-        return CorruptMetadataException.at(segment.path(), position, problem + QuorumLogRecovery.NEXT_STEP);
+        return CorruptMetadataException.at(segment.path(), position, problem);
     }
 }

@@ -10,6 +10,7 @@ import io.millrace.metadata.ratis.state.AppliedState;
 import io.millrace.metadata.ratis.state.AppliedStateListener;
 import io.millrace.metadata.ratis.state.QuorumMember;
 import io.millrace.metadata.ratis.state.QuorumView;
+import io.millrace.metadata.witness.VoterWitness;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -79,7 +80,8 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
             ListenerSupport listeners,
             AppliedStateListener listener,
             DurableFileNames.Flusher flusher,
-            ElectionTimeouts timeouts)
+            ElectionTimeouts timeouts,
+            VoterWitness witness)
             throws IOException {
         self = RaftPeerId.valueOf(settings.self());
         this.timeouts = timeouts;
@@ -90,7 +92,7 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
         Uuid cluster = settings.identity().clusterId();
         DurableFileNames names =
                 new DurableFileNames(RatisProperties.group(settings.metaDirectory(), cluster), flusher);
-        machine = new MetadataStateMachine(listener, names, this::membersChanged);
+        machine = new MetadataStateMachine(listener, names, this::membersChanged, witness);
         PeerRpcFactory.Dependencies dependencies = new PeerRpcFactory.Dependencies(
                 network, timing.call(), timeouts, appenders, names, listeners, this::configurationSet);
         server = RaftServer.newBuilder()
@@ -103,7 +105,7 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
                 .setParameters(dependencies.parameters())
                 .build();
         division = server.getDivision(group(cluster));
-        requests = new RaftRequests(division, names, listeners);
+        requests = new RaftRequests(division, names, listeners, machine, witness);
     }
 
     static RaftGroupId group(Uuid cluster) {

@@ -1,12 +1,17 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.ratis.listener.ListenerSupport;
+import io.millrace.metadata.ratis.state.AppliedState;
+import io.millrace.metadata.witness.VoterWitness;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.client.impl.ClientProtoUtils;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -28,8 +33,17 @@ final class RaftRequests {
     private final RaftServer.Division division;
     private final DurableFileNames names;
     private final ListenerSupport listeners;
+    private final MetadataStateMachine machine;
+    private final VoterWitness witness;
 
-    RaftRequests(RaftServer.Division division, DurableFileNames names, ListenerSupport listeners) {
+    RaftRequests(
+            RaftServer.Division division,
+            DurableFileNames names,
+            ListenerSupport listeners,
+            MetadataStateMachine machine,
+            VoterWitness witness) {
+        this.machine = machine;
+        this.witness = witness;
         raft = division.getRaftServer();
         this.division = division;
         this.names = names;
@@ -40,7 +54,7 @@ final class RaftRequests {
     CompletableFuture<byte[]> handle(PeerRequestType type, byte[] body) throws IOException {
         return switch (type) {
             case REQUEST_VOTE -> completed(requestVote(RequestVoteRequestProto.parseFrom(body)));
-            case APPEND_ENTRIES -> completed(appendEntries(withoutTermZero(AppendEntriesRequestProto.parseFrom(body))));
+            case APPEND_ENTRIES -> completed(appendEntries(AppendEntriesRequestProto.parseFrom(body)));
             case INSTALL_SNAPSHOT -> completed(installSnapshot(InstallSnapshotRequestProto.parseFrom(body)));
             case START_ELECTION -> completed(raft.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(body)));
             case SUBMIT ->
@@ -70,6 +84,9 @@ final class RaftRequests {
         }
         if (!request.getPreVote()) {
             names.flush();
+            if (reply.getServerReply().getSuccess() && !listeners.checksVotes(division)) {
+                witness.confirm(reply.getTerm(), RaftLog.INVALID_LOG_INDEX);
+            }
         }
         return reply.toBuilder().setShouldShutdown(false).build();
     }
@@ -110,12 +127,38 @@ final class RaftRequests {
     }
 
     private MessageLite appendEntries(AppendEntriesRequestProto request) throws IOException {
-        return listeners.checksVotes(division)
-                ? listeners.appendEntries(division, request)
-                : raft.appendEntries(request);
+        AppliedState committed = machine.applied();
+        List<LogEntryProto> entries = request.getEntriesList();
+        if (request.getLeaderTerm() >= division.getInfo().getCurrentTerm()) {
+            machine.requireSameHistory(
+                    committed,
+                    request.getPreviousLog().getTerm(),
+                    request.getPreviousLog().getIndex());
+            for (LogEntryProto entry : entries) {
+                machine.requireSameHistory(committed, entry.getTerm(), entry.getIndex());
+            }
+            if (!entries.isEmpty()) {
+                witness.mayTruncate(
+                        request.getLeaderTerm(),
+                        Math.max(committed.index() + 1, entries.getFirst().getIndex()));
+            }
+        }
+        AppendEntriesRequestProto passed = withoutTermZero(request);
+        MessageLite reply = listeners.checksVotes(division)
+                ? listeners.appendEntries(division, passed)
+                : raft.appendEntries(passed);
+        if (!entries.isEmpty()
+                && reply instanceof AppendEntriesReplyProto appended
+                && appended.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+            witness.confirm(
+                    entries.getLast().getTerm(),
+                    Math.min(entries.getLast().getIndex(), division.getRaftLog().getFlushIndex()));
+        }
+        return reply;
     }
 
     private MessageLite installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+        witness.mayTruncate(request.getLeaderTerm(), machine.applied().index() + 1);
         return listeners.checksVotes(division)
                 ? listeners.installSnapshot(division, request)
                 : raft.installSnapshot(request);

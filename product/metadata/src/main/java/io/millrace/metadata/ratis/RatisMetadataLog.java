@@ -173,7 +173,7 @@ public final class RatisMetadataLog implements MetadataLog {
     private void tick() {
         try {
             pending.expire();
-            heartbeats.tick(System.nanoTime());
+            heartbeats.tick(System.nanoTime(), image().version());
             node.tick(System.nanoTime());
         } catch (RuntimeException e) {
             LOG.error("A periodic task of the metadata log has failed", e);

@@ -35,10 +35,13 @@ final class RatisProperties {
     /** Doubles the timeout after four requests for votes, which are two elections among three voters. */
     private static final double VOTE_TIMEOUT_FACTOR = 1.2;
 
+    /** A constant, so that a stand-alone broker can use it without loading Ratis. */
+    static final String STORAGE = "ratis";
+
     private RatisProperties() {}
 
     static Path storage(Path metaDirectory) {
-        return metaDirectory.resolve("ratis");
+        return metaDirectory.resolve(STORAGE);
     }
 
     /** Directory of a cluster's Raft group. */

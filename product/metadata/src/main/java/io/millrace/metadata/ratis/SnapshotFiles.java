@@ -2,6 +2,7 @@ package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.UnsupportedFeatureLevelException;
 import io.millrace.metadata.codec.MetadataFormatException;
+import io.millrace.metadata.local.CorruptMetadataException;
 import io.millrace.metadata.local.DurableFiles;
 import io.millrace.metadata.ratis.state.QuorumLogState;
 import io.millrace.metadata.ratis.state.SnapshotFormatV1;
@@ -64,6 +65,13 @@ final class SnapshotFiles implements StateMachineStorage {
         return list(directory).stream().reduce((older, newer) -> newer);
     }
 
+    /** The index of the newest snapshot, or -1. */
+    static long lastIndex(Path directory) throws IOException {
+        return Files.exists(directory)
+                ? newest(directory).map(file -> position(file).getIndex()).orElse(-1L)
+                : -1;
+    }
+
     /** Checked before Ratis starts, because Ratis would hide the message among many stack traces. */
     static void requireSupportedFeatureLevel(Path directory) throws IOException {
         Optional<Path> newest = Files.exists(directory) ? newest(directory) : Optional.empty();
@@ -81,7 +89,7 @@ final class SnapshotFiles implements StateMachineStorage {
         try {
             return SnapshotFormatV1.decode(Files.readAllBytes(file));
         } catch (MetadataFormatException e) {
-            throw new IOException("Metadata snapshot " + file + ": " + e.getMessage() + QuorumLogRecovery.NEXT_STEP, e);
+            throw new CorruptMetadataException("Metadata snapshot " + file + ": " + e.getMessage());
         }
     }
 

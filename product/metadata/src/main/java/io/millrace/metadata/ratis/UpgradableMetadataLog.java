@@ -7,14 +7,18 @@ import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.local.ClusterFile;
+import io.millrace.metadata.local.DurableFiles;
 import io.millrace.metadata.local.LocalMetadataLog;
 import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.local.RejoinedFile;
+import io.millrace.metadata.witness.MetadataWitness;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.Uuid;
@@ -64,7 +68,28 @@ public final class UpgradableMetadataLog implements MetadataLog {
     }
 
     public static UpgradableMetadataLog openStandalone(Path metaDirectory) throws IOException {
-        return new UpgradableMetadataLog(LocalMetadataLog.open(metaDirectory));
+        return openStandalone(metaDirectory, 0);
+    }
+
+    /** @param minVersion a version that the log is known to have reached */
+    public static UpgradableMetadataLog openStandalone(Path metaDirectory, long minVersion) throws IOException {
+        return new UpgradableMetadataLog(LocalMetadataLog.open(metaDirectory, minVersion));
+    }
+
+    /** Writes the files {@code identity} and {@code cluster} again if they are lost, and the witness has their contents. */
+    public static void repairIdentityFiles(Path metaDirectory) throws IOException {
+        MetadataWitness.repairIdentity(metaDirectory);
+        if (!Files.isDirectory(metaDirectory.resolve(RatisProperties.STORAGE))
+                || !NodeIdentity.isMember(metaDirectory)
+                || !ClusterFile.isLost(metaDirectory)) {
+            return;
+        }
+        NodeIdentity identity = NodeIdentity.readOrCreate(metaDirectory, OptionalInt.empty());
+        if (MetadataWitness.of(metaDirectory, identity).isMember()
+                && ClusterFile.localLog(metaDirectory).isEmpty()) {
+            LOG.warn("The file 'cluster' in {} is missing or damaged. Writing it again. Check the disk", metaDirectory);
+            ClusterFile.create(metaDirectory, identity.clusterId(), 0);
+        }
     }
 
     public static UpgradableMetadataLog openCluster(RatisSettings settings) throws IOException {
@@ -98,10 +123,16 @@ public final class UpgradableMetadataLog implements MetadataLog {
         ClusterFile.create(metaDirectory, cluster, 0);
     }
 
-    /** Records that the cluster has removed the broker. If it joins again, it is a new member of the Raft group. */
-    public static void markRemoved(Path metaDirectory) throws IOException {
+    /** Records that the cluster has removed the broker. If it joins again, it is a new member of the Raft group. Its
+     * metadata is kept aside, because the cluster may have lost some of it. */
+    public static void markRemoved(Path metaDirectory, Uuid nextDirectoryId) throws IOException {
         RejoinedFile.create(metaDirectory);
-        NodeIdentity.markRemoved(metaDirectory);
+        List<Path> files = new ArrayList<>(ClusterFile.localLog(metaDirectory));
+        Optional.of(RatisProperties.storage(metaDirectory))
+                .filter(Files::exists)
+                .ifPresent(files::add);
+        DurableFiles.moveInto(metaDirectory.resolve("before-rejoin-" + nextDirectoryId), files);
+        NodeIdentity.markRemoved(metaDirectory, nextDirectoryId);
         ClusterFile.delete(metaDirectory);
     }
 

@@ -58,7 +58,7 @@ class CrashRecoveryTest {
     }
 
     private ClusterImage recovered() throws IOException {
-        return LocalLogRecovery.recover(new MetadataDirectory(directory)).image();
+        return LocalLogRecovery.recover(new MetadataDirectory(directory), 0).image();
     }
 
     /** Offsets of the entries, and the end of the file. */

@@ -49,7 +49,7 @@ class LocalMetadataLogTest {
 
     private static LocalMetadataLog open(Path directory, LogLimits limits, CommandFile.Opener opener)
             throws IOException {
-        return LocalMetadataLog.open(directory, Thread.ofPlatform().factory(), limits, opener);
+        return LocalMetadataLog.open(directory, Thread.ofPlatform().factory(), limits, opener, 0);
     }
 
     private static Applied apply(LocalMetadataLog log, MetadataCommand command) throws Exception {

@@ -151,7 +151,7 @@ class LogDirIdsTest {
         Files.createDirectory(first.resolve("topics").resolve("t-0"));
         assertThatThrownBy(() -> LogDirIds.requireNoLogsWithoutMetadata(first.resolve("meta"), List.of(first)))
                 .isInstanceOf(IOException.class)
-                .hasMessageContainingAll("Restore", "empty broker");
+                .hasMessageContainingAll("millrace cluster recover", "empty broker");
     }
 
     @Test

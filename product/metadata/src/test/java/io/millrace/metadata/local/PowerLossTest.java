@@ -58,7 +58,7 @@ class PowerLossTest {
     private static ClusterImage write(Path meta, int closeCommands) throws Exception {
         LogLimits limits = new LogLimits(1 << 20, 1_000, closeCommands, 64 << 20, 4 << 20);
         try (LocalMetadataLog log =
-                LocalMetadataLog.open(meta, Thread.ofPlatform().factory(), limits, CommandFile::open)) {
+                LocalMetadataLog.open(meta, Thread.ofPlatform().factory(), limits, CommandFile::open, 0)) {
             for (MetadataCommand command : RandomCommands.newCluster()) {
                 log.submit(command).get(30, TimeUnit.SECONDS);
             }

@@ -361,6 +361,6 @@ class ObserverTest {
         QuorumRecovery.plan(group.metaDirectory(1)).recover();
         group.restart(1);
 
-        assertThat(latest(1).nextProducerId()).isEqualTo(1);
+        assertThat(latest(1).nextProducerId()).isEqualTo(1_000_000_001);
     }
 }

@@ -131,7 +131,7 @@ class QuorumLogRecoveryTest {
             assertThatThrownBy(() -> recovered(damaged))
                     .as("bit flipped at %d", at)
                     .isInstanceOf(CorruptMetadataException.class)
-                    .hasMessageContainingAll(open.toString(), "byte " + position + ":", "millrace cluster remove");
+                    .hasMessageContainingAll(open.toString(), "byte " + position + ":");
             assertThat(Files.readAllBytes(open)).isEqualTo(damaged);
         }
     }

@@ -62,7 +62,9 @@ class QuorumRecoveryTest {
         assertThat(alone.latest().get(60, TimeUnit.SECONDS)).isEqualTo(recovery.after());
         group.join(2);
         apply(group.log(2), new AllocateProducerIds(1, 1));
-        assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(1001);
+        assertThat(group.awaitSameImage().nextProducerId())
+                .as("skips those of lost brokers")
+                .isEqualTo(1_000_001_001);
     }
 
     @Test

@@ -15,7 +15,9 @@ import io.millrace.metadata.ratis.state.QuorumMember;
 import io.millrace.metadata.ratis.state.QuorumMember.Role;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -272,6 +274,30 @@ class QuorumTest {
                 .hasMessageContaining(peer(outdated));
         assertThat(allocate(group.leader())).isEqualTo(20);
         group.exclude(outdated);
+    }
+
+    @Test
+    void voterThatHasLostConfirmedEntriesDoesNotElectALaggingOne() throws Exception {
+        group.join(1, 2);
+        int leader = group.leader();
+        int lagging = (leader + 1) % 3;
+        int damaged = (leader + 2) % 3;
+        group.kill(lagging);
+        Path backup = directory.resolve("backup");
+        TestQuorum.copy(group.metaDirectory(damaged), backup);
+        allocate(leader);
+        group.kill(leader);
+        group.kill(damaged);
+        Files.copy(
+                group.metaDirectory(damaged).resolve("ratis/witness"),
+                backup.resolve("ratis/witness"),
+                StandardCopyOption.REPLACE_EXISTING);
+        group.useDirectory(damaged, backup);
+
+        group.restart(lagging);
+        assertThatThrownBy(() -> group.restart(damaged)).hasMessageContaining("this broker has confirmed entry");
+        group.restart(leader);
+        assertThat(allocate(lagging)).isEqualTo(1);
     }
 
     /** The last entry that a broker knows another one to have confirmed. */

@@ -31,6 +31,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -399,7 +400,10 @@ public final class TestQuorum implements AutoCloseable {
     private static boolean tryCopy(Path from, Path to) throws IOException {
         try {
             List<Path> files = list(from);
-            for (Path file : files) {
+            // the witness first: no crash leaves one that is newer than the log
+            for (Path file : files.stream()
+                    .sorted(Comparator.comparing(each -> !Files.isDirectory(each) && !each.endsWith("witness")))
+                    .toList()) {
                 copyOne(file, to.resolve(from.relativize(file).toString()));
             }
             return files.equals(list(from));

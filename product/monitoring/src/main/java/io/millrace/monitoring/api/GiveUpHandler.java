@@ -17,16 +17,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.resource.ResourceType;
@@ -71,20 +65,9 @@ public final class GiveUpHandler<Q extends ApiMessage> extends ForwardingHandler
 
     @Override
     public CompletionStage<? extends @Nullable ApiMessage> handle(RequestContext context, Q request) {
-        var alter = (IncrementalAlterConfigsRequestData) request;
-        AlterConfigsResource resource =
-                alter.resources().size() == 1 ? alter.resources().iterator().next() : null;
-        if (resource == null
-                || alter.validateOnly()
-                || resource.resourceType() != ConfigResource.Type.BROKER.id()
-                || !resource.resourceName()
-                        .equals(Integer.toString(replication.replicas().brokerId()))
-                || resource.configs().size() != 1) {
-            return handler.handle(context, request);
-        }
-        AlterableConfig config = resource.configs().iterator().next();
-        Matcher value = VALUE.matcher(String.valueOf(config.value()));
-        if (!config.name().equals(KEY) || !value.matches()) {
+        var action = new BrokerAction(replication.replicas().brokerId(), KEY);
+        Matcher value = VALUE.matcher(action.valueIn(request).orElse(""));
+        if (!value.matches()) {
             return handler.handle(context, request);
         }
         var partition = new TopicPartition(value.group(1), Integer.parseInt(value.group(2)));
@@ -100,12 +83,7 @@ public final class GiveUpHandler<Q extends ApiMessage> extends ForwardingHandler
                                 "offsets " + offsets + " of partition " + partition,
                                 error.error());
                     }
-                    return new IncrementalAlterConfigsResponseData()
-                            .setResponses(List.of(new AlterConfigsResourceResponse()
-                                    .setResourceType(resource.resourceType())
-                                    .setResourceName(resource.resourceName())
-                                    .setErrorCode(error.error().code())
-                                    .setErrorMessage(error.message())));
+                    return action.response(error);
                 });
     }
 

@@ -73,7 +73,7 @@ public record UnknownTopics(
      *
      * @param force whether to go on without brokers that do not answer
      */
-    String adopt(ClientAccess access, String topicId, String newName, int partitions, boolean force)
+    public String adopt(ClientAccess access, String topicId, String newName, int partitions, boolean force)
             throws IOException {
         access.requireOnCluster(AclOperation.ALTER);
         ActivityReport<UnknownLogRow> report = activity.unknownLogs(access, topicId);
@@ -98,7 +98,7 @@ public record UnknownTopics(
     }
 
     /** Deletes the logs of this broker. */
-    void discard(ClientAccess access, String topicId) throws IOException {
+    public void discard(ClientAccess access, String topicId) throws IOException {
         access.requireOnCluster(AclOperation.ALTER);
         if (!deletionEnabled) {
             throw Errors.TOPIC_DELETION_DISABLED.exception();

@@ -243,7 +243,7 @@ class ClusterNodeTest {
         NodeSettings settings = settings("third", address);
         NodeIdentity.readOrCreateUnassigned(settings.metaDirectory())
                 .assign(settings.metaDirectory(), 4, new Uuid(6, 6));
-        NodeIdentity.markRemoved(settings.metaDirectory());
+        NodeIdentity.markRemoved(settings.metaDirectory(), Uuid.randomUuid());
         CompletableFuture<JoinRequest> received = new CompletableFuture<>();
         router.onJoinRequest(request -> {
             received.complete(request);

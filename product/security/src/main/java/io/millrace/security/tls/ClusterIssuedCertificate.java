@@ -54,7 +54,7 @@ public final class ClusterIssuedCertificate {
     }
 
     /**
-     * Returns the file with this broker's private key and certificate. Creates it if the present one is missing or
+     * Returns the file with this broker's private key and certificate. Creates it if the present one is missing, damaged or
      * about to expire, was issued by another authority, or lacks a host. Writes the authority's certificate, which
      * clients have to trust, to ca.pem beside it.
      *
@@ -65,8 +65,13 @@ public final class ClusterIssuedCertificate {
         Set<String> names =
                 hosts.stream().map(ClusterIssuedCertificate::canonical).collect(Collectors.toCollection(TreeSet::new));
         removeInvalidNames(names);
+        if (!Pem.isIntact(authority)) {
+            throw new IOException("The certificate authority in " + metaDirectory.resolve("cluster.key")
+                    + " is damaged. Replace the file by a copy from another broker or a backup");
+        }
         List<Certificate> issuer = Pem.certificates(authority);
-        if (!Files.exists(file) || !isValid(Pem.certificates(Files.readString(file)), issuer, names)) {
+        String present = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+        if (!Pem.isIntact(present) || !isValid(Pem.certificates(present), issuer, names)) {
             try (Keytool store = new Keytool(authority)) {
                 String extension = names.stream()
                         .map(name -> (isAddress(name) ? "ip:" : "dns:") + name)

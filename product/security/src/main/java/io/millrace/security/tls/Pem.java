@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -66,6 +67,24 @@ final class Pem {
             throw new IOException("The PEM text contains no private key");
         }
         return KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(found.getFirst()));
+    }
+
+    /** Whether the text has a private key, its certificate, and a chain of valid signatures. PEM has no checksum. */
+    static boolean isIntact(String text) {
+        try {
+            List<Certificate> chain = certificates(text);
+            for (Certificate certificate : chain) {
+                certificate.verify(chain.getLast().getPublicKey());
+            }
+            Signature signature = Signature.getInstance("SHA256withECDSA");
+            signature.initSign(key(text));
+            byte[] signed = signature.sign();
+            signature.initVerify(chain.getFirst().getPublicKey());
+            return signature.verify(signed)
+                    && StandardCharsets.US_ASCII.newEncoder().canEncode(text);
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            return false;
+        }
     }
 
     private static List<byte[]> blocks(String text, String label) {

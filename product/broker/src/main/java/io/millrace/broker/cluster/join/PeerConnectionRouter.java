@@ -76,6 +76,11 @@ public final class PeerConnectionRouter implements PeerConnections {
         }
     }
 
+    /** Closes connections to the metadata quorum until {@link #expectQuorum}. */
+    public void refuseQuorum() {
+        expectNoQuorum(PeerConnectionRouter::close);
+    }
+
     /** @param handler answers requests to join from now on. May block */
     public void onJoinRequest(Function<JoinRequest, JoinResponse> handler) {
         joinRequests = handler;

@@ -8,7 +8,6 @@ import io.millrace.coordinator.group.state.GroupStore;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DeletedTopics;
 import io.millrace.metadata.Deletion;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.protocol.KeptTopicName;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -93,21 +92,14 @@ public final class DeletedTopicOffsets {
         }
     }
 
-    /** The name under which the offsets of a topic belong. Null if the topic is gone for good. */
+    /** The name under which the offsets of a topic belong. Null if it is gone for good. An unknown topic may still be adopted. */
     private @Nullable String nameOf(Uuid id, String present) {
         if (id.equals(Uuid.ZERO_UUID)) {
             return deletedNames.contains(present) ? null : present;
         }
-        return image.deleted().kept().containsKey(id) || isUnknown(id)
+        return image.deleted().kept().containsKey(id) || image.isUnknown(id)
                 ? KeptTopicName.of(id)
                 : image.topicNames().get(id);
-    }
-
-    /** The offsets of a topic that the metadata has lost are kept for its adoption, until they expire. */
-    private boolean isUnknown(Uuid id) {
-        return image.featureLevel() >= FeatureLevel.DISK_FAULTS
-                && !image.topicNames().containsKey(id)
-                && !image.deleted().discarded().contains(id);
     }
 
     /** Never replaces a later commit for the same topic. */

@@ -144,10 +144,7 @@ public final class ObserverLog {
     }
 
     private CorruptMetadataException damaged(int position) {
-        return CorruptMetadataException.at(
-                file,
-                position,
-                "a record is damaged. Remove this broker with 'millrace cluster remove', and let it join again with an empty data directory");
+        return CorruptMetadataException.at(file, position, "a record is damaged");
     }
 
     /** Replaces everything by a snapshot. Returns when that is durable. */

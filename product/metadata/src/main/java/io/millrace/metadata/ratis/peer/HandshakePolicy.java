@@ -43,8 +43,7 @@ final class HandshakePolicy {
         String message = "The data directory of peer " + other.from()
                 + " is an older copy (a restored backup?): its metadata ends at entry " + position.index()
                 + " of term " + position.term() + ", but the peer has confirmed entry " + confirmed.index()
-                + " of term " + confirmed.term()
-                + ". Remove the broker from the cluster, and let it join again with an empty data directory";
+                + " of term " + confirmed.term();
         return Optional.of(new HandshakeRejection(HandshakeRejection.Kind.OUTDATED, message));
     }
 

@@ -1,4 +1,4 @@
-package io.millrace.monitoring.unknown;
+package io.millrace.monitoring.api;
 
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.ForwardingHandler;
@@ -6,21 +6,18 @@ import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.audit.AuditedChanges;
 import io.millrace.monitoring.activity.ActivityQuery;
 import io.millrace.monitoring.activity.ChangeHistory;
+import io.millrace.monitoring.unknown.UnknownTopics;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
@@ -61,26 +58,11 @@ public final class UnknownTopicHandler<Q extends ApiMessage> extends ForwardingH
 
     @Override
     public CompletionStage<? extends @Nullable ApiMessage> handle(RequestContext context, Q request) {
-        var alter = (IncrementalAlterConfigsRequestData) request;
-        AlterConfigsResource resource =
-                alter.resources().size() == 1 ? alter.resources().iterator().next() : null;
-        if (resource == null
-                || alter.validateOnly()
-                || resource.resourceType() != ConfigResource.Type.BROKER.id()
-                || !resource.resourceName()
-                        .equals(Integer.toString(topics.replicas().brokerId()))
-                || resource.configs().size() != 1
-                || !resource.configs().iterator().next().name().equals(KEY)) {
-            return handler.handle(context, request);
-        }
-        String value = String.valueOf(resource.configs().iterator().next().value());
-        return CompletableFuture.supplyAsync(() -> run(context, VALUE.matcher(value)), blocking)
-                .thenApply(error -> new IncrementalAlterConfigsResponseData()
-                        .setResponses(List.of(new AlterConfigsResourceResponse()
-                                .setResourceType(resource.resourceType())
-                                .setResourceName(resource.resourceName())
-                                .setErrorCode(error.error().code())
-                                .setErrorMessage(error.message()))));
+        var action = new BrokerAction(topics.replicas().brokerId(), KEY);
+        Optional<Matcher> value = action.valueIn(request).map(VALUE::matcher);
+        return value.isEmpty()
+                ? handler.handle(context, request)
+                : CompletableFuture.supplyAsync(() -> action.response(run(context, value.get())), blocking);
     }
 
     private ApiError run(RequestContext context, Matcher value) {

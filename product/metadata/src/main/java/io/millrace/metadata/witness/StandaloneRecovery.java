@@ -1,0 +1,54 @@
+package io.millrace.metadata.witness;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.command.QuorumRecoveryImage;
+import io.millrace.metadata.local.ClusterFile;
+import io.millrace.metadata.local.LocalLogSalvage;
+import io.millrace.metadata.local.NodeIdentity;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Lets a stand-alone broker continue with damaged, missing or older metadata ({@code millrace cluster recover}). Touches no log.
+ *
+ * @param image the metadata that is left
+ * @param lostChanges at least this many commands are missing in it
+ * @param wasMember whether the broker has belonged to a cluster of several, which may still have the metadata
+ */
+public record StandaloneRecovery(NodeIdentity identity, ClusterImage image, long lostChanges, boolean wasMember) {
+    /** Whether a stand-alone broker has used the directory, as far as its files tell. */
+    public static boolean appliesTo(Path metaDirectory) throws IOException {
+        return !ClusterFile.exists(metaDirectory)
+                && (NodeIdentity.isLost(metaDirectory) || NodeIdentity.isMember(metaDirectory));
+    }
+
+    /** @param execute false to leave the metadata as it is */
+    public static StandaloneRecovery run(Path metaDirectory, boolean execute) throws IOException {
+        try (LocalLogSalvage log = new LocalLogSalvage(metaDirectory)) {
+            Optional<NodeIdentity> known = NodeIdentity.isLost(metaDirectory)
+                    ? Optional.empty()
+                    : Optional.of(NodeIdentity.readOrCreate(metaDirectory, OptionalInt.empty()));
+            LocalLogSalvage.Remains remains =
+                    log.read(known.map(NodeIdentity::clusterId).orElseGet(Uuid::randomUuid));
+            ClusterImage image = remains.image();
+            NodeIdentity identity = known.orElseGet(() -> new NodeIdentity(
+                    image.brokers().keySet().stream().findFirst().orElse(NodeIdentity.FIRST_BROKER_ID),
+                    image.clusterId(),
+                    Uuid.randomUuid()));
+            identity.requireCluster(image);
+            MetadataWitness witness = MetadataWitness.of(metaDirectory, identity);
+            long lastVersion = Math.max(witness.version(), remains.lastVersion());
+            var recovery =
+                    new StandaloneRecovery(identity, image, lastVersion - remains.intactCommands(), witness.isMember());
+            if (execute) {
+                log.replace(QuorumRecoveryImage.ofStandalone(image, lastVersion));
+                identity.write(metaDirectory);
+                witness.setMember(false);
+            }
+            return recovery;
+        }
+    }
+}

@@ -1,0 +1,184 @@
+package io.millrace.server.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.controller.QuorumState;
+import io.millrace.metadata.local.CleanShutdownFile;
+import io.millrace.metadata.ratis.QuorumRecovery;
+import io.millrace.server.BrokerConfig;
+import io.millrace.server.BrokerServer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster of three in which one broker has damaged or older files loses nothing, and becomes whole again. */
+@Tag("system")
+@Timeout(600)
+class ClusterFaultsTest {
+    private static final List<Integer> IDS = List.of(0, 1, 2);
+    private static final Map<Integer, String> ADDRESSES = new ConcurrentHashMap<>();
+
+    @TempDir
+    private static Path root;
+
+    private static DiskState older;
+    private static DiskState killed;
+    private static DiskState stopped;
+
+    /** Brokers that start in the background, because each waits for a majority. */
+    private static final class Cluster implements AutoCloseable {
+        private final ExecutorService threads = Executors.newCachedThreadPool();
+        private final Map<Integer, Future<BrokerServer>> brokers = new HashMap<>();
+
+        void start(int id) {
+            Map<String, String> options = new HashMap<>(Map.of(
+                    "listen",
+                    ADDRESSES.getOrDefault(id, "127.0.0.1:0"),
+                    "data.dir",
+                    root.resolve(Integer.toString(id)).toString()));
+            if (!ADDRESSES.isEmpty()) {
+                options.put("join", String.join(",", ADDRESSES.values()));
+            }
+            brokers.put(
+                    id, threads.submit(() -> BrokerServer.start(BrokerConfig.of(Ledger.SETTINGS, Map.of(), options))));
+        }
+
+        BrokerServer broker(int id) throws Exception {
+            return Objects.requireNonNull(brokers.get(id)).get(90, TimeUnit.SECONDS);
+        }
+
+        void awaitWhole() throws Exception {
+            for (int id : IDS) {
+                BrokerServer broker = broker(id);
+                await().pollDelay(Duration.ZERO)
+                        .atMost(Ledger.TIMEOUT)
+                        .ignoreExceptions()
+                        .untilAsserted(() -> {
+                            assertThat(broker.quorum().get().members())
+                                    .hasSize(3)
+                                    .allMatch(QuorumState.Member::votes);
+                            assertThat(broker.image().topics().values())
+                                    .flatMap(TopicImage::partitions)
+                                    .allMatch(partition -> partition.inSync().size() == 3);
+                        });
+            }
+        }
+
+        void assertHealed() throws Exception {
+            awaitWhole();
+            try (Ledger ledger = new Ledger(broker(0))) {
+                ledger.assertComplete();
+                assertThat(ledger.unknownLogs()).isEmpty();
+            }
+            for (int id : IDS) {
+                assertThat(broker(id).broken()).isNotDone();
+            }
+        }
+
+        @Override
+        public void close() {
+            threads.shutdownNow();
+            threads.close();
+            brokers.values().parallelStream()
+                    .filter(start -> start.state() == Future.State.SUCCESS)
+                    .forEach(start -> start.resultNow().closeWithCluster());
+        }
+    }
+
+    @BeforeAll
+    static void writeHistory() throws Exception {
+        try (Cluster cluster = new Cluster()) {
+            for (int id : IDS) {
+                cluster.start(id);
+                ADDRESSES.put(id, "127.0.0.1:" + Ledger.port(cluster.broker(id)));
+            }
+            cluster.awaitWhole();
+            try (Ledger ledger = new Ledger(cluster.broker(0))) {
+                ledger.writeFirstPart(3);
+            }
+        }
+        try (Cluster cluster = new Cluster()) { // a new term, with a segment of its own
+            IDS.forEach(cluster::start);
+            cluster.awaitWhole();
+            older = DiskState.of(root);
+            try (Ledger ledger = new Ledger(cluster.broker(0))) {
+                ledger.writeSecondPart(3);
+            }
+            cluster.awaitWhole();
+            killed = DiskState.of(root);
+        }
+        for (int id : IDS) {
+            CleanShutdownFile.markClean(root.resolve(id + "/meta"));
+        }
+        stopped = DiskState.of(root);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> healsADamagedFile() {
+        return DynamicTest.stream(
+                DiskState.sample(stopped, killed, older, 2), DiskState.Case::name, fault -> check(fault.state()));
+    }
+
+    private static void check(DiskState state) throws Exception {
+        state.writeTo(root);
+        try (Cluster cluster = new Cluster()) {
+            IDS.forEach(cluster::start);
+            cluster.assertHealed();
+        }
+    }
+
+    @Test
+    void healsAnOlderCopyOfAWholeDirectory() throws Exception {
+        check(killed.with("0/", older));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "faults", matches = ".*")
+    void healsAMissingMetadataDirectory() throws Exception {
+        check(stopped.without("0/meta/"));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "faults", matches = ".*")
+    void adoptsFromReturningBrokersWhatARecoveredOneLacks() throws Exception {
+        stopped.with("0/", older).writeTo(root);
+        QuorumRecovery.plan(root.resolve("0/meta")).recover();
+        try (Cluster cluster = new Cluster()) {
+            for (int id : IDS) { // one at a time: together the other two would be the old majority
+                cluster.start(id);
+                cluster.broker(id);
+            }
+            await().atMost(Ledger.TIMEOUT)
+                    .until(() -> cluster.broker(0).image().brokers().values().stream()
+                                    .filter(BrokerRegistration::active)
+                                    .count()
+                            == 3);
+            try (Ledger ledger = new Ledger(cluster.broker(0))) {
+                ledger.adoptAll();
+                ledger.write(Ledger.LATE, Ledger.RECORDS);
+                ledger.assertRecords(Ledger.LATE, 2 * Ledger.RECORDS);
+                ledger.assertRecords(Ledger.ADDED, Ledger.RECORDS);
+            }
+        }
+    }
+}

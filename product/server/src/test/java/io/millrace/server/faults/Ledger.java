@@ -1,0 +1,215 @@
+package io.millrace.server.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.monitoring.activity.ActivityQuery;
+import io.millrace.monitoring.activity.ActivityReport;
+import io.millrace.monitoring.activity.DamageRow;
+import io.millrace.monitoring.activity.UnknownLogRow;
+import io.millrace.monitoring.activity.VerifyRow;
+import io.millrace.monitoring.api.UnknownTopicHandler;
+import io.millrace.server.BrokerServer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/** Clients that write a known history in two parts, and check it. */
+final class Ledger implements AutoCloseable {
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
+    static final TopicPartition EARLY = new TopicPartition("early", 0);
+    static final TopicPartition ADDED = new TopicPartition("early", 1);
+    static final TopicPartition LATE = new TopicPartition("late", 0);
+    static final int RECORDS = 10;
+
+    /** Few and small files. */
+    static final Map<String, String> SETTINGS = Map.of(
+            "offsets.topic.num.partitions",
+            "2",
+            "transaction.state.log.num.partitions",
+            "1",
+            "log.index.size.max.bytes",
+            "4096",
+            "log.index.interval.bytes",
+            "200",
+            "auto.create.topics.enable",
+            "false",
+            "num.network.threads",
+            "1");
+
+    private final Map<String, Object> config;
+    private final Admin admin;
+
+    Ledger(BrokerServer broker) {
+        config = Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + port(broker),
+                "fetch.max.wait.ms",
+                10,
+                "retry.backoff.ms",
+                20,
+                "isolation.level",
+                "read_committed",
+                "auto.offset.reset",
+                "earliest",
+                "enable.metrics.push",
+                false);
+        admin = Admin.create(config);
+    }
+
+    static int port(BrokerServer broker) {
+        return broker.addresses().values().iterator().next().getPort();
+    }
+
+    Admin admin() {
+        return admin;
+    }
+
+    void writeFirstPart(int replicas) throws Exception {
+        create(EARLY.topic(), replicas);
+        write(EARLY, 0);
+    }
+
+    void writeSecondPart(int replicas) throws Exception {
+        write(EARLY, RECORDS);
+        abortTransaction();
+        admin.createPartitions(Map.of(ADDED.topic(), NewPartitions.increaseTo(2)))
+                .all()
+                .get();
+        write(ADDED, 0);
+        create(LATE.topic(), replicas);
+        write(LATE, 0);
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> admin.alterConsumerGroupOffsets("readers", Map.of(LATE, new OffsetAndMetadata(7)))
+                        .all()
+                        .get());
+    }
+
+    void create(String topic, int replicas) throws Exception {
+        admin.createTopics(List.of(new NewTopic(topic, 1, (short) replicas)))
+                .all()
+                .get();
+    }
+
+    private void abortTransaction() throws Exception {
+        Map<String, Object> transactional = new HashMap<>(config);
+        transactional.put("transactional.id", "aborts");
+        var producer = new KafkaProducer<>(transactional, new StringSerializer(), new StringSerializer());
+        try {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(EARLY.topic(), 0, "key", "aborted"))
+                    .get();
+            producer.abortTransaction();
+        } finally {
+            producer.close(Duration.ZERO);
+        }
+    }
+
+    void write(TopicPartition partition, int first) throws Exception {
+        var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+        try {
+            for (int number = first; number < first + RECORDS; number++) {
+                producer.send(new ProducerRecord<>(partition.topic(), partition.partition(), "key", "record " + number))
+                        .get();
+            }
+        } finally {
+            producer.close(Duration.ZERO);
+        }
+    }
+
+    /** Also writes more records, which fails or is ignored if leader epochs or producer ids are used again. */
+    void assertComplete() throws Exception {
+        assertThat(admin.listTopics().names().get()).contains(EARLY.topic(), LATE.topic());
+        write(EARLY, 2 * RECORDS);
+        assertRecords(EARLY, 3 * RECORDS);
+        assertRecords(ADDED, RECORDS);
+        assertRecords(LATE, RECORDS);
+        await().pollDelay(Duration.ZERO)
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(admin.listConsumerGroupOffsets("readers")
+                                .partitionsToOffsetAndMetadata()
+                                .get())
+                        .containsEntry(LATE, new OffsetAndMetadata(7)));
+    }
+
+    void assertRecords(TopicPartition partition, int count) {
+        List<String> values = new ArrayList<>();
+        try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(List.of(partition));
+            await("the last record of " + partition)
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .atMost(TIMEOUT)
+                    .until(() -> {
+                        consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+                        return values.contains("record " + (count - 1));
+                    });
+        }
+        assertThat(values)
+                .isEqualTo(IntStream.range(0, count)
+                        .mapToObj(number -> "record " + number)
+                        .toList());
+    }
+
+    /** Checks all logs as {@code millrace cluster verify} does. */
+    List<DamageRow> damage() throws Exception {
+        String check = new VerifyRow.Request(1, Integer.MAX_VALUE, "").argument();
+        await().atMost(TIMEOUT)
+                .until(() -> report(ActivityQuery.Subject.VERIFY, check, VerifyRow.class).stream()
+                        .allMatch(VerifyRow::finished));
+        return report(ActivityQuery.Subject.DAMAGE, "", DamageRow.class);
+    }
+
+    <R extends Record> List<R> report(ActivityQuery.Subject subject, String argument, Class<R> type) throws Exception {
+        var resource = new ConfigResource(
+                ConfigResource.Type.TOPIC, new ActivityQuery(false, subject, argument).resourceName());
+        Map<String, String> entries = new HashMap<>();
+        admin.describeConfigs(List.of(resource))
+                .all()
+                .get()
+                .values()
+                .forEach(found -> found.entries().forEach(entry -> entries.put(entry.name(), entry.value())));
+        return ActivityReport.parse(type, entries).rows();
+    }
+
+    List<UnknownLogRow> unknownLogs() throws Exception {
+        return report(ActivityQuery.Subject.UNKNOWN, "", UnknownLogRow.class);
+    }
+
+    void adoptAll() throws Exception {
+        for (String id :
+                unknownLogs().stream().map(UnknownLogRow::topicId).distinct().toList()) {
+            send(UnknownTopicHandler.adopt(id, "", 0, false));
+        }
+    }
+
+    void send(String action) throws Exception {
+        var operation = new AlterConfigOp(new ConfigEntry(UnknownTopicHandler.KEY, action), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, "0"), List.of(operation)))
+                .all()
+                .get();
+    }
+
+    @Override
+    public void close() {
+        admin.close(Duration.ZERO);
+    }
+}

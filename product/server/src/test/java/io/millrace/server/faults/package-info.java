@@ -1,0 +1,5 @@
+/** Starts real brokers on data directories in which one file is damaged. */
+@NullMarked
+package io.millrace.server.faults;
+
+import org.jspecify.annotations.NullMarked;

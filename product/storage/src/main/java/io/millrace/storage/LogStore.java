@@ -63,11 +63,6 @@ public interface LogStore extends AutoCloseable {
         return false;
     }
 
-    /** As {@link #hasFullDirectory}, for the directory of one log. */
-    default boolean isInFullDirectory(TopicIdPartition partition) {
-        return false;
-    }
-
     /**
      * Sets a listener for directories that go offline, and calls it for those that are. It runs on the thread that finds the
      * failure, and must not block.

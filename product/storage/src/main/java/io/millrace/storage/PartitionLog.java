@@ -163,6 +163,11 @@ public interface PartitionLog {
     /** Returns the size of all local segments. */
     long sizeInBytes();
 
+    /** Whether the log's directory rejects appends of clients for lack of space. */
+    default boolean isInFullDirectory() {
+        return false;
+    }
+
     /**
      * Returns the last stable offset for a high watermark: before it every transaction has ended, with a marker below the high
      * watermark.

@@ -119,7 +119,7 @@ final class FollowerPartition {
         return writing;
     }
 
-    private PartitionLog log() {
+    PartitionLog log() {
         return Objects.requireNonNull(partition.logIfOpen(), "the log must be open before the partition is fetched");
     }
 

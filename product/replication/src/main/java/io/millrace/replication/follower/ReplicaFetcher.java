@@ -201,10 +201,12 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
 
     @Override
     public boolean waitsForSpace(FollowerPartition follower, ByteBuffer batches) {
-        Partition partition = follower.partition();
-        if (!partition.isInFullDirectory()
+        if (!follower.log().isInFullDirectory()
                 || !FullFollowers.postpones(
-                        environment.metadata().image(), replicaState.get().replicaId(), partition.id(), batches)) {
+                        environment.metadata().image(),
+                        replicaState.get().replicaId(),
+                        follower.partition().id(),
+                        batches)) {
             return false;
         }
         pause(follower);

@@ -177,10 +177,6 @@ public final class Partition implements LogListener {
         return role.stopped() == Errors.KAFKA_STORAGE_ERROR || logs.isOffline(id);
     }
 
-    public boolean isInFullDirectory() {
-        return logs.isInFullDirectory(id);
-    }
-
     /** Null until the log has been opened. */
     public @Nullable PartitionLog logIfOpen() {
         return pendingAppends.log();

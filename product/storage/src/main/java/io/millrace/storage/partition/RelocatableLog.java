@@ -367,6 +367,11 @@ public final class RelocatableLog implements PartitionLog {
     }
 
     @Override
+    public boolean isInFullDirectory() {
+        return location.log.volume().isShortOfSpace();
+    }
+
+    @Override
     public LogPosition stableBefore(LogPosition highWatermark) {
         return read(seen -> seen.log.stableBefore(highWatermark));
     }

@@ -211,15 +211,6 @@ public final class DiskLogStore implements LogStore {
     }
 
     @Override
-    public boolean isInFullDirectory(TopicIdPartition partition) {
-        return hasFullDirectory()
-                && directories
-                        .directoryOf(partition)
-                        .filter(directory -> directory.volume().isShortOfSpace())
-                        .isPresent();
-    }
-
-    @Override
     public void onOffline(Consumer<Path> listener) {
         onOffline = listener;
         directories.unopened().forEach(listener);

@@ -76,7 +76,7 @@ public interface LogStore extends AutoCloseable {
     void expireProducersAfter(long idleMs);
 
     /** Lets tiered logs evict only what a guard confirms. */
-    default void guardEvictions(EvictionGuard guard) {}
+    default void guardEvictions(Tiering.EvictionGuard guard) {}
 
     /** Flushes all logs, writes the checkpoints, and stops all threads of the store. */
     @Override

@@ -1,5 +1,7 @@
 package io.millrace.storage;
 
+import org.apache.kafka.common.TopicIdPartition;
+
 /**
  * The tiered storage of one log (KIP-405). A tiered log evicts uploaded segments by its local retention. It does not apply
  * retention.ms and retention.bytes: the partition's leader does, because they include the remote records.
@@ -39,5 +41,15 @@ public record Tiering(boolean enabled, long localRetentionMs, long localRetentio
         public boolean differsFrom(int leaderEpoch) {
             return lastLeaderEpoch >= 0 && leaderEpoch != lastLeaderEpoch;
         }
+    }
+
+    /** Confirms that the object store still has the records that a log is about to evict. Safe for any thread; never blocks. */
+    @FunctionalInterface
+    public interface EvictionGuard {
+        /** Trusts the committed remote range. */
+        EvictionGuard NONE = (_, _, endOffset) -> endOffset;
+
+        /** Returns the end of the records of a range that may be evicted now. The log asks for the rest again every second. */
+        long confirmedEnd(TopicIdPartition partition, long startOffset, long endOffset);
     }
 }

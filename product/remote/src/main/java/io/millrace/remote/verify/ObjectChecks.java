@@ -5,7 +5,7 @@ import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.remote.RemoteTopic;
 import io.millrace.remote.log.RemoteLogCheck.Depth;
-import io.millrace.storage.EvictionGuard;
+import io.millrace.storage.Tiering.EvictionGuard;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -185,13 +185,17 @@ abstract class ObjectStoreContract {
         assertThat(keys("")).isEmpty();
     }
 
-/** The checks of segments look keys up in this way. */
-@Test
-void listsByAndAfterPartsOfNames() throws IOException {
-for (String key : List.of("c/p/01-a.log", "c/p/02-b.index", "c/p/02-b.log", "c/p/03-c.index")) { store().put(key, bytes(1)); }
+    /** The checks of segments look keys up in this way. */
+    @Test
+    void listsByAndAfterPartsOfNames() throws IOException {
+        for (String key : List.of("c/p/01-a.log", "c/p/02-b.index", "c/p/02-b.log", "c/p/03-c.index")) {
+            store().put(key, bytes(1));
+        }
 
-assertThat(store().list("c/p/", "c/p/02-b.inde").getFirst().key()).isEqualTo("c/p/02-b.index");
-assertThat(store().list("c/p/02", "")).extracting(ObjectStore.Listed::key).containsExactly("c/p/02-b.index", "c/p/02-b.log");
-assertThat(store().list("c/p/02", "c/p/02-b.log")).isEmpty();
-}
+        assertThat(store().list("c/p/", "c/p/02-b.inde").getFirst().key()).isEqualTo("c/p/02-b.index");
+        assertThat(store().list("c/p/02", ""))
+                .extracting(ObjectStore.Listed::key)
+                .containsExactly("c/p/02-b.index", "c/p/02-b.log");
+        assertThat(store().list("c/p/02", "c/p/02-b.log")).isEmpty();
+    }
 }

@@ -1,8 +1,8 @@
 package io.millrace.storage.retention;
 
-import io.millrace.storage.EvictionGuard;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogPosition;
+import io.millrace.storage.Tiering.EvictionGuard;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;

@@ -1,10 +1,10 @@
 package io.millrace.storage.retention;
 
 import io.millrace.protocol.ErrorMapping;
-import io.millrace.storage.EvictionGuard;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.Tiering;
+import io.millrace.storage.Tiering.EvictionGuard;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.directory.OpenLogDirs;
 import io.millrace.storage.directory.OpenLogs;

@@ -2,7 +2,6 @@ package io.millrace.storage.store;
 
 import io.millrace.storage.AlterLogDirs;
 import io.millrace.storage.CleanerConfig;
-import io.millrace.storage.EvictionGuard;
 import io.millrace.storage.FlushTimes;
 import io.millrace.storage.KeptLogs;
 import io.millrace.storage.LogChecks;
@@ -12,6 +11,7 @@ import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PreviousLogDirs;
+import io.millrace.storage.Tiering.EvictionGuard;
 import io.millrace.storage.compact.LogCleaner;
 import io.millrace.storage.damage.CheckRunner;
 import io.millrace.storage.directory.LogDirDescription;

@@ -51,7 +51,7 @@ final class QuorumFileCheck {
         return new Voters(
                 index,
                 configuration.getPeersList().stream()
-                        .map(peer -> peer.getId().toStringUtf8())
+                        .map(peer -> peer.getId().toStringUtf8() + '@' + peer.getAddress())
                         .sorted()
                         .toList()
                         .hashCode());

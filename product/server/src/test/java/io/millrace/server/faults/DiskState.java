@@ -9,12 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
@@ -26,8 +27,8 @@ import org.apache.kafka.common.utils.Utils;
 record DiskState(SortedMap<String, ByteBuffer> files) {
     static final long SEED = Long.getLong("seed", 1);
 
-    /** A state with one damaged file. */
-    record Case(String name, FileKind kind, String file, DiskState state) {}
+    /** A state with one damaged file. The rank is random, and does not depend on the other cases. */
+    record Case(String name, long rank, FileKind kind, String file, DiskState state) {}
 
     /** Reads until nothing changes in between. So the files of running brokers are those that a kill would leave. */
     static DiskState of(Path root) {
@@ -114,7 +115,12 @@ record DiskState(SortedMap<String, ByteBuffer> files) {
                         && Pattern.compile(System.getProperty("faults", ""))
                                 .matcher(name)
                                 .find()) {
-                    cases.add(new Case(name + ' ' + file + ", seed " + SEED, kind, file, new DiskState(damaged)));
+                    cases.add(new Case(
+                            name + ' ' + file + ", seed " + SEED,
+                            new SplittableRandom(SEED + name.hashCode()).nextLong(),
+                            kind,
+                            file,
+                            new DiskState(damaged)));
                 }
             }
         });
@@ -125,7 +131,7 @@ record DiskState(SortedMap<String, ByteBuffer> files) {
     static Stream<Case> sample(DiskState stopped, DiskState killed, DiskState older, int size) {
         List<Case> cases = new ArrayList<>(stopped.cases("stopped", older));
         cases.addAll(killed.cases("killed", older));
-        Collections.shuffle(cases, new Random(SEED));
+        cases.sort(Comparator.comparingLong(Case::rank));
         return cases.stream().limit(System.getProperty("faults") == null ? size : cases.size());
     }
 }

@@ -106,7 +106,7 @@ class SingleBrokerFaultsTest {
                 ledger.adoptAll();
             }
             if (fault.kind() == FileKind.SEGMENT) {
-                await().atMost(Duration.ofSeconds(20))
+                await().atMost(Ledger.TIMEOUT)
                         .untilAsserted(() -> assertThat(ledger.damage())
                                 .isNotEmpty()
                                 .allMatch(row -> fault.file().contains(row.topic() + '-' + row.partition())));

@@ -106,7 +106,7 @@ class DeletedTopicLogsTest {
     }
 
     private PartitionLog log(String topic) {
-        return Objects.requireNonNull(replicas.partition(topic, 0)).log().join();
+        return Objects.requireNonNull(replicas.partition(topic, 0)).anyLog().join();
     }
 
     private void append(String topic) {

@@ -51,8 +51,9 @@ final class ShortReplicaIT {
             assertThat(values(clients, "idle")).containsExactly("old");
             assertThat(write(clients, "busy", "conflicting")).isEqualTo(1);
             // Nothing else opens these logs.
-assertThat(hit.millrace("cluster", "verify", "--wait", "0").exitCode()).isEqualTo(1);
-await(() -> assertThat(hit.millrace("doctor").out())
+            assertThat(hit.millrace("cluster", "verify", "--wait", "0").exitCode())
+                    .isEqualTo(1);
+            await(() -> assertThat(hit.millrace("doctor").out())
                     .contains("awaited-0 is unavailable", "forced-0 is unavailable"));
             assertThat(hit.millrace("topic", "give-up", "forced", "--execute").describe())
                     .contains("brokers [1] may have the offsets");

@@ -113,12 +113,14 @@ final class FetchedPartition {
         return new FollowerPosition(currentLeaderEpoch, logStartOffset, fetchOffset, durableOffset);
     }
 
-    /** Returns the summary of the follower's log once, so that a session does not keep it. */
+    /** The follower's log, until it is accepted. A rejection must be repeated: the follower ignores the response to an overtaken fetch. */
     @Nullable
-    LogSummary takeSummary() {
-        LogSummary taken = summary;
+    LogSummary summary() {
+        return summary;
+    }
+
+    void summaryAccepted() {
         summary = null;
-        return taken;
     }
 
     /** The result of the last prefetch, null before the first. Safe for any thread. */

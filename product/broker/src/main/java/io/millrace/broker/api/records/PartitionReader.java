@@ -88,7 +88,7 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
             boolean isFirstRead,
             FetchDownloads downloads) {
         PartitionLog log = partition.logIfOpen();
-        LogSummary summary = requested.takeSummary();
+        LogSummary summary = requested.summary();
         boolean mayFetch = summary == null
                 || !(fetcher instanceof Follower sender)
                 || replication.compare(
@@ -102,6 +102,7 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
         if (error != Errors.NONE || log == null) {
             return new PartitionRead(readError(requested, error));
         }
+        requested.summaryAccepted();
         try {
             EpochEnd divergence = divergence(partition, log, requested);
             if (divergence != null) {

@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -50,6 +52,7 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(30);
     private static final Duration CLOSE_CHECK = Duration.ofMillis(10);
+    private static final Duration ELECTION_CHECK = Duration.ofMillis(200);
 
     private final RaftPeerId self;
     private final RatisSettings.Timing timing;
@@ -366,9 +369,19 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
     void closeForRestart() {
         finishRequests();
         close();
-        synchronized (division) { // the lock under which a candidate writes its term and vote
+        while (isElectionRunning()) {
+            LockSupport.parkNanos(ELECTION_CHECK.toNanos());
+        }
+        synchronized (division) { // the lock under which a follower writes its term and vote
             LOG.debug("Ratis has stopped at {}", position());
         }
+    }
+
+    /** Ratis does not wait for the thread of a candidate, which writes its term and vote without the server's lock. */
+    private boolean isElectionRunning() {
+        String name = Pattern.quote(self.toString()) + ".*-LeaderElection\\d+";
+        Set<Thread> threads = Thread.getAllStackTraces().keySet();
+        return threads.stream().anyMatch(thread -> thread.getName().matches(name));
     }
 
     private static void awaitWhile(BooleanSupplier condition) {

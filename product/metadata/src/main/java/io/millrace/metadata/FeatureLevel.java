@@ -40,7 +40,7 @@ public final class FeatureLevel {
     /** The schema registry, and the validation of records against it. */
     public static final int SCHEMAS = TIERED_STORAGE;
 
-    /** Replicas that have lost records, or have a full disk, give up their leadership. Older restore points are kept. */
+    /** Replicas that have lost records, or have a full disk, give up their leadership. Unknown logs can be adopted. */
     public static final int DISK_FAULTS = 9;
 
     /**

@@ -70,19 +70,26 @@ public final class RemoteLogCheck {
     public List<UnreadableRange> run(long fromOffset, long toOffset) throws IOException {
         long from = Math.max(fromOffset, log.startOffset());
         if (from < Math.min(toOffset, log.endOffset())) {
-            visit(
-                    new PageReference(
-                            log.manifest(),
-                            ManifestRebuild.MANIFEST_LEVEL,
-                            log.startOffset(),
-                            log.endOffset(),
-                            log.sizeInBytes(),
-                            log.segmentCount(),
-                            log.maxTimestampMs()),
-                    from,
-                    toOffset);
+            visit(manifest(), from, toOffset);
         }
         return List.copyOf(found);
+    }
+
+    /** Checks only the manifest. */
+    public List<UnreadableRange> runOnManifest() throws IOException {
+        var _ = entries(manifest());
+        return List.copyOf(found);
+    }
+
+    private PageReference manifest() {
+        return new PageReference(
+                log.manifest(),
+                ManifestRebuild.MANIFEST_LEVEL,
+                log.startOffset(),
+                log.endOffset(),
+                log.sizeInBytes(),
+                log.segmentCount(),
+                log.maxTimestampMs());
     }
 
     /** Returns the number of segments, manifests and pages that were missing or damaged. */

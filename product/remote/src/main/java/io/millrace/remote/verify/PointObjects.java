@@ -3,6 +3,7 @@ package io.millrace.remote.verify;
 import io.millrace.metadata.remote.RestorePoints;
 import io.millrace.remote.log.DamagedObjectException;
 import io.millrace.remote.log.ObjectNames;
+import io.millrace.remote.log.RemoteLogCheck.Depth;
 import io.millrace.remote.restore.ObjectRange;
 import io.millrace.remote.restore.PointStore;
 import io.millrace.remote.restore.RestorePoint;
@@ -22,7 +23,7 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks the roots and packs of the kept restore points, and keeps the findings. Safe for any thread. */
+/** Checks the objects of the kept restore points, and keeps the findings. Safe for any thread. */
 final class PointObjects {
     private static final Logger LOG = LoggerFactory.getLogger(PointObjects.class);
 
@@ -31,7 +32,11 @@ final class PointObjects {
     /** The first bad object of each point. */
     private final Map<Long, Fault> faults = new ConcurrentSkipListMap<>();
 
-    private record Fault(String key, String cause) {}
+    private record Fault(String key, String cause, boolean needsDownload) {
+        Fault(String key, String cause) {
+            this(key, cause, false);
+        }
+    }
 
     PointObjects(CheckEnvironment environment) {
         this.environment = environment;
@@ -69,18 +74,27 @@ final class PointObjects {
         Uuid clusterId = environment.metadata().image().clusterId();
         PointStore points = new PointStore(environment.store(), clusterId);
         Map<String, Long> sizes = points.objects();
+        var pointers = new ReplacedPointers(environment, downloads);
         for (long number : kept.reversed()) {
             Fault earlier = faults.get(number);
             boolean readsAll = readsLatest && number == kept.getLast();
             List<Fault> found;
             try {
+                RestorePoint point = points.read(number).contents();
                 found = read(
-                        ranges(points.read(number).contents())
+                        ranges(point)
                                 .filter(range -> readsAll
                                         || !range.isIn(sizes)
                                         || (earlier != null && earlier.key().equals(range.key())))
                                 .toList(),
                         downloads);
+                if (found.isEmpty()) {
+                    // Only a download can clear a finding that came from one.
+                    boolean downloadsSegments = readsAll || (earlier != null && earlier.needsDownload());
+                    found = pointers.firstFault(point, downloadsSegments ? Depth.RECORDS : Depth.LISTING).stream()
+                            .map(range -> new Fault(range.key(), range.cause(), downloadsSegments))
+                            .toList();
+                }
             } catch (DamagedObjectException e) {
                 found = List.of(new Fault(e.key(), String.valueOf(e.getMessage())));
             }

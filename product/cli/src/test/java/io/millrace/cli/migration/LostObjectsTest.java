@@ -23,7 +23,9 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -160,6 +162,82 @@ class LostObjectsTest {
                 bucket.file(ObjectNames.before(ObjectNames.folderOf(manifest), 9) + "-999-0123456789abcdef.manifest"));
 
         assertThat(broker.run(ExitCode.FAILED, "cluster verify")).contains(manifest + " is missing");
+    }
+
+    @Test
+    void namesLostObjectsThatOnlyRestorePointsNeed() throws Exception {
+        LocalCluster broker = bucket.start("a", POINT_INTERVAL, "100");
+        Path segment = fill(broker);
+        Path manifest = bucket.file(pointer(broker, "events").manifest());
+        awaitPoint(broker);
+        bucket.stop(broker);
+        LocalCluster later = bucket.start("a");
+        later.logs()
+                .admin()
+                .deleteRecords(Map.of(new TopicPartition("events", 0), RecordsToDelete.beforeOffset(2)))
+                .all()
+                .get();
+        produce(later, "events", 5, 6);
+        bucket.segment(later, "events", 4);
+        until(() -> pointer(later, "events").startOffset() == 2);
+
+        for (Path object : List.of(manifest, segment)) {
+            Path aside = Files.move(object, directory.resolve("aside"));
+            assertThat(later.run(ExitCode.FAILED, "cluster verify --no-download"))
+                    .contains("cannot be restored completely", object.getFileName() + " is missing");
+            Files.move(aside, object);
+        }
+        damage(segment);
+        later.run("cluster verify --no-download");
+        assertThat(later.run(ExitCode.FAILED, "cluster verify")).contains(segment.getFileName() + " is damaged");
+        later.run(ExitCode.FAILED, "cluster verify --no-download");
+    }
+
+    @Test
+    void repairsLostFilesOfCompactedLogsFromRestorePoint() throws Exception {
+        LocalCluster broker = bucket.start(
+                "a",
+                POINT_INTERVAL,
+                "100",
+                "log.cleaner.backoff.ms",
+                "50",
+                "transaction.state.log.num.partitions",
+                "1");
+        List<String> topics = List.of("before", "after");
+        for (String topic : topics) {
+            broker.run("topic create " + topic + " -c cleanup.policy=compact -c internal.segment.bytes=1024"
+                    + " -c min.cleanable.dirty.ratio=0 -c min.compaction.lag.ms=86400000");
+            try (var producer = broker.producer(Map.of("transactional.id", topic))) {
+                producer.initTransactions();
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>(topic, "aborted", "aborted")).get();
+                producer.abortTransaction();
+            }
+            until(() -> broker.logs().endOffset(new TopicPartition(topic, 0)) == 2);
+            produce(broker, topic, 0, 2);
+            produce(broker, topic, 1, 5);
+        }
+        // One log is compacted before its point, and one after it.
+        List<String> expected = compact(broker, "before");
+        topics.forEach(topic -> broker.run("config set --topic " + topic + " restore.point.enable=true"));
+        awaitPoint(broker);
+        compact(broker, "after");
+        bucket.stop(broker);
+        Utils.delete(directory.resolve("a/topics/before-0").toFile());
+        Files.delete(localSegment("after", 0));
+
+        LocalCluster restarted = bucket.start("a");
+
+        for (String topic : topics) {
+            until(() -> restarted.read(topic).containsAll(expected));
+            assertThat(restarted.read(topic)).doesNotContain("0:aborted");
+        }
+    }
+
+    private static List<String> compact(LocalCluster broker, String topic) {
+        broker.run("config set --topic " + topic + " min.compaction.lag.ms=0");
+        until(() -> broker.read(topic).size() == 5);
+        return broker.read(topic);
     }
 
     @Test

@@ -66,7 +66,8 @@ public record DamageRow(
         return switch (state) {
             case REPAIRING -> "The broker is looking for an intact copy, or copying it. Wait for that.";
             case WAITING_FOR_REPLICA ->
-                "An intact copy may exist on a replica that does not answer. Start the brokers that are down.";
+                "An intact copy may exist on a replica that does not answer. Start the brokers that are down."
+                        + " If all are running, this broker's log says why it cannot copy from them or from the object store.";
             case NEEDS_FEATURE_LEVEL ->
                 "An intact copy may exist on another replica. The repair starts after 'millrace cluster upgrade --execute'.";
             case NO_INTACT_COPY ->

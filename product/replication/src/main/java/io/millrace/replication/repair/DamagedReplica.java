@@ -95,7 +95,7 @@ final class DamagedReplica {
             return CompletableFuture.completedFuture(null);
         }
         LogRepairs.Source source = attempt.brokerId() == RepairRound.OBJECT_STORE
-                ? services.remote().orElseThrow().source(id, isCompacted())
+                ? storeSource(attempt.mayMerge())
                 : (from, end) -> new CopyRequest(id.topicId(), id.partition(), from, end)
                         .send(services.environment().leaders(), services.brokerId(), attempt.brokerId());
         return services.logs()
@@ -117,6 +117,14 @@ final class DamagedReplica {
                     return round;
                 })
                 .thenCompose(this::ask);
+    }
+
+    private LogRepairs.Source storeSource(boolean merges) {
+        RemoteCopies remote = services.remote().orElseThrow();
+        PartitionLog log = partition.logIfOpen();
+        return merges
+                ? remote.sourceForMerge(id, log == null ? 0 : log.compactedTo())
+                : remote.source(id, isCompacted());
     }
 
     private boolean isCompacted() {

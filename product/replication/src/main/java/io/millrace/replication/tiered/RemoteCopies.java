@@ -98,7 +98,7 @@ public record RemoteCopies(ObjectStore store, Executor blocking, Supplier<Cluste
     }
 
     /**
-     * Returns the remote segments of a partition and its tails in restore points as the source of one repair. A part is at most one block.
+     * Returns the remote segments of a partition and its tails in restore points as the source of one repair without a merge. A part is at most one block.
      *
      * @param compacted whether compaction may have removed records of the partition
      */
@@ -114,6 +114,25 @@ public record RemoteCopies(ObjectStore store, Executor blocking, Supplier<Cluste
             return from < log.endOffset()
                     ? uploaded
                     : points.copy(image.get(), from, end).orElse(uploaded);
+        });
+    }
+
+    /**
+     * Returns the source for a merge of compacted logs: the remote segments if there are any, and otherwise one restore point.
+     *
+     * @param compactedTo of the damaged log
+     */
+    public LogRepairs.Source sourceForMerge(TopicIdPartition id, long compactedTo) {
+        PointCopies points = new PointCopies(store, id, true);
+        return (from, end) -> read(id, log -> {
+            if (log.isEmpty()) {
+                return points.copyForMerge(image.get(), compactedTo, from, end);
+            }
+            if (log.endOffset() < compactedTo) {
+                throw new IOException("The remote segments end before offset " + compactedTo
+                        + ", where the compaction of the log has ended");
+            }
+            return copy(log, from, end);
         });
     }
 

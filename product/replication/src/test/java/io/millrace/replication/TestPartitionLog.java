@@ -40,6 +40,11 @@ public abstract class TestPartitionLog implements PartitionLog {
     }
 
     @Override
+    public boolean hasUnknownTransactions() {
+        return false;
+    }
+
+    @Override
     public List<LogDamage> damage() {
         return List.of();
     }

@@ -74,6 +74,9 @@ public interface PartitionLog {
     /** Returns the known damage behind the local start, in the order of its offsets. */
     List<LogDamage> damage();
 
+    /** Whether the last stable offset stays before damage until the repair, because the transactions behind it are unknown. */
+    boolean hasUnknownTransactions();
+
     /**
      * Returns the end offset that the log had before the disk lost its last flushed records, or -1. It is set when the log is opened,
      * and survives restarts, truncations and moves. It ends when {@link #durableEnd} reaches it. Meanwhile the caller must not let the

@@ -18,6 +18,7 @@ import io.millrace.storage.log.DamageReports;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.read.SegmentExport;
+import io.millrace.storage.recovery.IncompleteProducers;
 import io.millrace.storage.verification.Verifications;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -280,6 +281,11 @@ public final class RelocatableLog implements PartitionLog {
     @Override
     public CompletableFuture<LogPosition> skipLostEnd() {
         return operations.skipLostEnd(this);
+    }
+
+    @Override
+    public boolean hasUnknownTransactions() {
+        return location.log.state().incompleteProducersFrom() != IncompleteProducers.NONE;
     }
 
     @Override

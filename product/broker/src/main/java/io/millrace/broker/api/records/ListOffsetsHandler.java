@@ -158,9 +158,11 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
             result.setErrorCode((error != Errors.NONE ? error : Errors.KAFKA_STORAGE_ERROR).code());
             return Optional.empty();
         }
-        LogPosition limit = request.replicaId() == CONSUMER
-                ? partition.limit(IsolationLevel.forId(request.isolationLevel()))
-                : log.end();
+        // A last stable offset that stays before damage would tell clients that the partition ends there.
+        IsolationLevel isolation = log.hasUnknownTransactions()
+                ? IsolationLevel.READ_UNCOMMITTED
+                : IsolationLevel.forId(request.isolationLevel());
+        LogPosition limit = request.replicaId() == CONSUMER ? partition.limit(isolation) : log.end();
         boolean mayBeIncomplete = request.replicaId() == CONSUMER && partition.isBehindEarlierLeader();
         var search = find(context, partition, log, requested.timestamp(), limit.offset());
         CompletableFuture<?> filled = withTimeout(context, request, search).handle((found, failure) -> {

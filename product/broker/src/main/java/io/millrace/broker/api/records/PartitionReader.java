@@ -197,6 +197,13 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
         boolean committed = consumer.level() == IsolationLevel.READ_COMMITTED;
         result.setAbortedTransactions(committed ? List.of() : null);
         if (!mayRead(log, requested, limits)) {
+            if (committed && log.hasUnknownTransactions() && requested.fetchOffset() >= result.lastStableOffset()) {
+                // Clients would take an empty response for the end of the partition.
+                if (log.damage().isEmpty()) {
+                    return new PartitionRead(readError(requested, DamagedReads.RETRIED), true);
+                }
+                throw new CorruptRecordException("The transactions behind damaged records are unknown");
+            }
             return new PartitionRead(result);
         }
         ReadRequest read = new ReadRequest(

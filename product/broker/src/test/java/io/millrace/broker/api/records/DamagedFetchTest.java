@@ -6,20 +6,30 @@ import io.millrace.broker.api.BrokerFixture;
 import io.millrace.broker.api.FetchRequests;
 import io.millrace.broker.api.TestCluster;
 import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.storage.PartitionLog;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,10 +64,51 @@ class DamagedFetchTest {
         }
     }
 
+    @Test
+    void doesNotReportALostSegmentAsTheEndToReadCommittedConsumers(@TempDir Path directory) throws Exception {
+        var create = new CreateTopic("t", Uuid.randomUuid(), List.of(List.of(0)), Map.of("segment.bytes", "100"));
+        try (BrokerFixture broker = new BrokerFixture(directory)) {
+            broker.cluster.apply(create);
+            for (String value : List.of("a", "b", "c")) {
+                broker.produce("t", 0, value);
+            }
+        }
+        Path log = directory.resolve("data/topics/t-0");
+        Files.delete(log.resolve("00000000000000000000.log"));
+        Files.deleteIfExists(log.resolve("sealed-segments"));
+        Files.move(directory.resolve("meta"), directory.resolve("first-meta")); // the fixture creates a cluster
+        try (BrokerFixture broker = new BrokerFixture(directory)) {
+            broker.cluster.apply(create);
+            byte committed = IsolationLevel.READ_COMMITTED.id();
+            var latest = new ListOffsetsTopic()
+                    .setName("t")
+                    .setPartitions(List.of(new ListOffsetsPartition().setTimestamp(-1)));
+            var request = new ListOffsetsRequestData()
+                    .setReplicaId(-1)
+                    .setIsolationLevel(committed)
+                    .setTopics(List.of(latest));
+
+            var offsets =
+                    broker.send(new ListOffsetsHandler(broker.replicas), 7, request, ListOffsetsResponseData.class);
+            PartitionData fetched = fetch(broker, FetchRequests.of("t", 0, 0).setIsolationLevel(committed));
+
+            assertThat(broker.partition("t", 0)
+                            .limit(IsolationLevel.READ_COMMITTED)
+                            .offset())
+                    .isZero();
+            assertThat(offsets.topics().getFirst().partitions().getFirst().offset())
+                    .isEqualTo(3);
+            assertThat(Errors.forCode(fetched.errorCode())).isEqualTo(Errors.CORRUPT_MESSAGE);
+        }
+    }
+
     private static PartitionData fetch(BrokerFixture broker, long offset) throws Exception {
+        return fetch(broker, FetchRequests.of("t", 0, offset));
+    }
+
+    private static PartitionData fetch(BrokerFixture broker, FetchRequestData request) throws Exception {
         FetchHandler handler =
                 new FetchHandler(broker.replication, new FetchSessions(1), broker.cluster.metadata::image, 1 << 20);
-        return FetchRequests.only(broker.send(
-                handler, VERSION, FetchRequests.of("t", 0, offset).setMaxWaitMs(10), FetchResponseData.class));
+        return FetchRequests.only(broker.send(handler, VERSION, request.setMaxWaitMs(10), FetchResponseData.class));
     }
 }

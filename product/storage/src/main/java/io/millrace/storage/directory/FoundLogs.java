@@ -7,6 +7,7 @@ import io.millrace.storage.journal.JournalEntry;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.LogNames;
 import io.millrace.storage.log.PartitionMetadata;
+import io.millrace.storage.log.ReturnedLogs;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.recovery.LogTruncationFiles;
 import io.millrace.storage.segment.SegmentName;
@@ -84,7 +85,7 @@ public final class FoundLogs {
         }
     }
 
-    /** Returns logs that were deleted when there was no space for a new checkpoint. Other logs may use their names now. */
+    /** Returns logs that were deleted after the checkpoint was written, as on a full volume. Other logs may use their names now. */
     private List<TopicIdPartition> deletedLogs() throws IOException {
         Set<String> names =
                 disk.list(volume.topics()).stream().map(LogNames::withoutNumber).collect(Collectors.toSet());
@@ -102,7 +103,11 @@ public final class FoundLogs {
         for (TopicIdPartition log : points.keySet()) {
             String name = LogNames.of(log);
             boolean mayBeDeleted = deletedPrefixes.contains(LogNames.deletedPrefix(name));
-            if (mayBeDeleted
+            if (volume.checkpointFile().mayBeOutdated()
+                    && names.contains(name)
+                    && ReturnedLogs.otherTopic(volume, log, volume.pathOf(log)).isPresent()) {
+                logs.add(log);
+            } else if (mayBeDeleted
                     ? !names.contains(name) || !isOwner(log)
                     : !names.contains(name) && !isLost(log, moving, renamed)) {
                 logs.add(log);

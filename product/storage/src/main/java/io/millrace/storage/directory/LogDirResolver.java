@@ -3,6 +3,7 @@ package io.millrace.storage.directory;
 import io.millrace.protocol.KeptTopicName;
 import io.millrace.protocol.UnknownTopicName;
 import io.millrace.storage.log.LogNames;
+import io.millrace.storage.log.ReturnedLogs;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.maintenance.MaintenanceTask;
 import java.io.IOException;
@@ -25,9 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogDirResolver {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirResolver.class);
-
-    /** Name of the directory with the logs that are kept but not used. */
-    private static final String RETURNED = "returned";
 
     private LogDirResolver() {}
 
@@ -91,7 +89,7 @@ public final class LogDirResolver {
                     log,
                     owner.path(),
                     outdated.path(),
-                    RETURNED);
+                    ReturnedLogs.DIRECTORY);
             return putAside(outdated, log);
         }
         LOG.info("{} has moved to {}. Deleting it from {}", log, owner.path(), outdated.path());
@@ -110,7 +108,7 @@ public final class LogDirResolver {
         if (!volume.assigned().remove(LogNames.of(log), log)) {
             return CompletableFuture.completedFuture(null);
         }
-        Path keptIn = volume.path().resolve(RETURNED).resolve(log.topicId().toString());
+        Path keptIn = ReturnedLogs.directoryOf(volume, log.topicId());
         MaintenanceTask.DeleteLog task = MaintenanceTask.DeleteLog.keptIn(keptIn, log, volume.pathOf(log));
         return directory.whenReplayed().thenCompose(nothing -> {
             directory.workers().maintenance().put(task);

@@ -6,6 +6,7 @@ import io.millrace.storage.append.LogDirWorkers;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.LogNames;
 import io.millrace.storage.log.PartitionMetadata;
+import io.millrace.storage.log.ReturnedLogs;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.maintenance.MaintenanceTask;
 import io.millrace.storage.partition.LogOperations;
@@ -151,6 +152,7 @@ public final class OpenLogs {
         try {
             return OsError.whenFilesCanBeOpened(() -> {
                 LogDirResolver.confirm(volume, partition, directories.areAllOnline());
+                ReturnedLogs.keepIfOtherTopic(volume, partition, volume.pathOf(partition));
                 PartitionMetadata.restore(volume, volume.pathOf(partition), partition.topicId());
                 Checkpoint.Point point = directory.found().point(partition);
                 return SegmentedLog.load(directory.workers(), partition, config, volume.pathOf(partition), point);

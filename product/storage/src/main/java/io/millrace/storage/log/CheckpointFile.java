@@ -26,6 +26,7 @@ public final class CheckpointFile {
     private final Path file;
     private final Path generationFile;
     private long generation = 1;
+    private boolean mayBeOutdated;
 
     CheckpointFile(Path logDirectory) {
         this.file = logDirectory.resolve(Volume.CHECKPOINT);
@@ -57,8 +58,16 @@ public final class CheckpointFile {
             LOG.warn("Ignoring {}: logs were deleted or truncated after it was written", entries);
             return new HashMap<>();
         }
+        mayBeOutdated |= contents.generation() == 0
+                && generation > 1
+                && !contents.points().isEmpty();
         generation = Math.max(generation, contents.generation());
         return contents.points();
+    }
+
+    /** Whether an older release has written the entries, either before the generations began or after a downgrade. */
+    public boolean mayBeOutdated() {
+        return mayBeOutdated;
     }
 
     /** Writes another file with entries, which counts until the next generation. */

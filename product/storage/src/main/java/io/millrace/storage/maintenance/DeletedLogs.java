@@ -2,6 +2,7 @@ package io.millrace.storage.maintenance;
 
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
+import io.millrace.storage.log.ReturnedLogs;
 import io.millrace.storage.log.Volume;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -66,26 +67,16 @@ final class DeletedLogs {
             return false;
         }
         if (task.keptIn != null) {
-            keep(task.path, task.keptIn);
+            ReturnedLogs.keep(volume, task.path, task.keptIn);
+            return true;
+        }
+        if (ReturnedLogs.keepIfOtherTopic(volume, task.partition, task.path)) {
             return true;
         }
         Path renamed = volume.newDeletedPath(task.path);
         disk.rename(task.path, renamed);
         deletes.add(renamed, volume.nowMs() + task.delayMs);
         return true;
-    }
-
-    /** Moves a log to a directory, beside older copies of the same log. */
-    private void keep(Path log, Path directory) throws IOException {
-        disk.createDirectories(directory);
-        Path target = directory.resolve(String.valueOf(log.getFileName()));
-        for (int number = 1; disk.exists(target); number++) {
-            target = directory.resolve(log.getFileName() + "." + number);
-        }
-        disk.rename(log, target);
-        disk.syncDirectory(directory);
-        disk.syncDirectory(directory.resolveSibling(""));
-        disk.syncDirectory(volume.path());
     }
 
     /** Completes the deletions. Their new names must be durable. */

@@ -11,6 +11,7 @@ import io.millrace.storage.SimStore;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.disk.CheckedFile;
+import io.millrace.storage.log.PartitionMetadata;
 import io.millrace.storage.log.SealedSegments;
 import io.millrace.storage.segment.CleanedSegment;
 import io.millrace.storage.segment.SegmentName;
@@ -31,6 +32,9 @@ class LostFilesTest {
     private static final LogConfig CONFIG = TestConfigs.segmentBytes(2048);
     private static final Path LOG = Path.of("/a/data/topics/t-0");
     private static final int END = 28;
+    private static final Path CHECKPOINT = Path.of("/a/data/checkpoint");
+    private static final TopicIdPartition SUCCESSOR =
+            new TopicIdPartition(new Uuid(-2, -2), Replica.ID.topicPartition());
 
     private final Replica replica = new Replica(1, CONFIG);
     private final Replica intact = new Replica(2, CONFIG);
@@ -186,6 +190,42 @@ class LostFilesTest {
 
         assertThat(replica.log().deletedOffset()).isZero();
         assertThat(replica.bytes()).isEqualTo(intact.bytes());
+    }
+
+    @Test
+    void keepsTheDirectoryOfAnotherTopicAsideInsteadOfServingIt() throws IOException {
+        PartitionMetadata.replace(sim.disk(), LOG, SUCCESSOR.topicId());
+
+        assertThat(replica.log().end().offset()).isZero();
+        assertThat(replica.log().lostEndOffset()).isEqualTo(END);
+        assertSuccessorIsKept();
+    }
+
+    @Test
+    void keepsTheDirectoryOfAnotherTopicAsideInsteadOfDeletingIt() throws IOException {
+        PartitionMetadata.replace(sim.disk(), LOG, SUCCESSOR.topicId());
+
+        replica.await(sim.store().delete(Replica.ID).thenApply(_ -> END));
+
+        assertSuccessorIsKept();
+    }
+
+    private void assertSuccessorIsKept() throws IOException {
+        Path kept = Path.of("/a/data/returned", SUCCESSOR.topicId().toString(), "t-0");
+        assertThat(sim.disk().size(SegmentName.path(kept, 0, SegmentName.LOG))).isPositive();
+    }
+
+    @Test
+    void ignoresTheEntryOfAnEarlierTopicInACheckpointWithoutGeneration() throws IOException {
+        ByteBuffer header = CheckedFile.readAll(sim.disk(), CHECKPOINT);
+        var format = new CheckedFile(header.getInt(), header.getShort());
+        ByteBuffer older = format.read(sim.disk(), CHECKPOINT).orElseThrow();
+        sim.append(sim.log(SUCCESSOR, CONFIG), Batches.batch(1, "new"));
+        sim.restart();
+        format.write(sim.disk(), CHECKPOINT, older.putLong(older.limit() - Long.BYTES, 0));
+        sim.kill();
+
+        assertThat(TestStore.values(sim.log(SUCCESSOR, CONFIG), 0)).containsExactly("new");
     }
 
     @Test

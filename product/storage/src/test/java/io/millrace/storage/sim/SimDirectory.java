@@ -50,10 +50,18 @@ final class SimDirectory implements SimNode {
         change(entries -> entries.remove(name));
     }
 
-    void rename(String from, String to) {
+    /** A move to another directory is durable at once, so that a crash leaves exactly one name. */
+    void move(String from, SimDirectory target, String to) {
         SimNode node = present.get(from);
         if (node == null) {
             throw new IllegalStateException("no " + from);
+        }
+        if (!target.equals(this)) {
+            remove(from);
+            target.add(to, node);
+            sync();
+            target.sync();
+            return;
         }
         change(entries -> {
             entries.remove(from);

@@ -321,11 +321,11 @@ public final class SimDisk implements Disk {
     @Override
     public void rename(Path from, Path to) throws IOException {
         boolean done = change(SimOp.RENAME, from);
-        if (!exists(from) || !parentOf(from).equals(parentOf(to))) {
+        if (!exists(from)) {
             throw new NoSuchFileException(from.toString());
         }
         if (done) {
-            parentOf(from).rename(nameOf(from), nameOf(to));
+            parentOf(from).move(nameOf(from), parentOf(to), nameOf(to));
         }
         if (!isDirectory(to)) {
             renamed.accept(to);

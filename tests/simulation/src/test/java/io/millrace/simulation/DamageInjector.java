@@ -4,34 +4,26 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.replication.partition.Partition;
+import io.millrace.simulation.check.ReplicaChecker;
 import io.millrace.simulation.cluster.Broker;
 import io.millrace.simulation.cluster.Cluster;
 import io.millrace.simulation.cluster.SimulatedHost;
 import io.millrace.simulation.runtime.Timeline;
-import io.millrace.storage.CheckConfig;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.PartitionLog;
-import io.millrace.storage.disk.Disk;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.partition.RelocatableLog;
-import io.millrace.storage.partition.SegmentedLog;
-import io.millrace.storage.recovery.IntactBatches;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.Segment;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
@@ -39,8 +31,6 @@ import org.apache.kafka.common.TopicIdPartition;
  * most, so that all records can be repaired.
  */
 final class DamageInjector {
-    private static final CheckConfig FREQUENT_CHECKS = new CheckConfig(4_000, 1 << 20);
-
     private static final int BATCH_RECORDS_MAX = 8;
 
     /** Most random choices find no suitable batch. */
@@ -49,21 +39,22 @@ final class DamageInjector {
     private final Cluster cluster;
     private final Timeline timeline;
     private final Random random;
+    private final ReplicaChecker replicas;
     private final Map<TopicIdPartition, BitSet> damagedOffsets = new LinkedHashMap<>();
     private boolean ended;
     private int injected;
 
     private record Batch(int position, int size, long baseOffset, long lastOffset) {}
 
-    DamageInjector(Cluster cluster) {
+    DamageInjector(Cluster cluster, ReplicaChecker replicas) {
+        this.replicas = replicas;
         this.cluster = cluster;
         timeline = cluster.timeline();
         random = timeline.random();
     }
 
-    /** Damages a replica if one is suitable, and schedules the next attempt. Keeps the background check of new brokers on. */
+    /** Damages a replica if one is suitable, and schedules the next attempt. */
     void start() {
-        brokers().forEach(broker -> broker.logs().checks().reconfigure(FREQUENT_CHECKS));
         if (!ended) {
             try {
                 int before = injected;
@@ -79,10 +70,6 @@ final class DamageInjector {
 
     void stop() {
         ended = true;
-    }
-
-    private Stream<Broker> brokers() {
-        return cluster.hosts().stream().map(SimulatedHost::broker).filter(Objects::nonNull);
     }
 
     private void damage(SimulatedHost host) throws IOException {
@@ -103,6 +90,7 @@ final class DamageInjector {
         int chosen = random.nextInt(segments.size());
         Segment segment = segments.get(chosen);
         long safeEnd = safeEnd(partition.id(), topic.partitions().get(index), state);
+        replicas.watch(partition.id());
         BitSet damaged = damagedOffsets.computeIfAbsent(partition.id(), _ -> new BitSet());
         long end = segments.endOf(chosen, Long.MAX_VALUE);
         if (end <= Math.min(safeEnd, state.recoveryPoint().segmentBaseOffset())
@@ -181,69 +169,5 @@ final class DamageInjector {
             }
             return batches;
         });
-    }
-
-    /** Describes the replicas that are still damaged, or differ from another one. Reads the files, so that it makes no broker notice damage. */
-    List<String> unrepaired() {
-        List<String> problems = new ArrayList<>();
-        for (TopicIdPartition id : damagedOffsets.keySet()) {
-            // A former replica may still have the records that an unclean election has replaced.
-            List<SegmentedLog> logs = brokers()
-                    .filter(broker -> broker.replicas().partition(id.topic(), id.partition()) != null)
-                    .flatMap(broker -> broker.logs().opened(id).stream())
-                    .map(log -> ((RelocatableLog) log).current())
-                    .toList();
-            long start = logs.stream()
-                    .mapToLong(log -> log.state().localStartOffset())
-                    .max()
-                    .orElse(0);
-            long end = logs.stream().mapToLong(SegmentedLog::committed).min().orElse(0);
-            try {
-                Set<List<ByteBuffer>> contents = new HashSet<>();
-                for (SegmentedLog log : logs) {
-                    List<ByteBuffer> batches = contents(log.volume().disk(), log.state(), start, end);
-                    contents.add(log.config().cleanup().compacts() ? List.of() : batches);
-                }
-                if (contents.size() > 1) {
-                    problems.add("the replicas of " + id + " differ");
-                }
-            } catch (IOException e) {
-                problems.add(id + " is damaged: " + e.getMessage());
-            }
-            if (!cluster.quorum()
-                    .latest()
-                    .topic(id.topicId())
-                    .orElseThrow()
-                    .partitions()
-                    .get(id.partition())
-                    .recovery()
-                    .damaged()
-                    .isEmpty()) {
-                problems.add(id + " has a replica that is reported as damaged");
-            }
-        }
-        return problems;
-    }
-
-    private static List<ByteBuffer> contents(Disk disk, LogState log, long start, long end) throws IOException {
-        List<ByteBuffer> contents = new ArrayList<>();
-        SegmentList segments = log.segments();
-        for (int i = 0; i < segments.size(); i++) {
-            try (var batches = IntactBatches.from(
-                    disk, segments.get(i), 0, segments.endOf(i, log.end().offset()))) {
-                while (batches.next()) {
-                    BatchCursor batch = batches.batch();
-                    if (batch.baseOffset() >= start && batch.lastOffset() < end) {
-                        contents.add(ByteBuffer.allocate(batch.sizeInBytes())
-                                .put(batch.batch())
-                                .flip());
-                    }
-                }
-                if (batches.found().stream().anyMatch(range -> range.lastOffset() >= log.localStartOffset())) {
-                    throw new IOException(batches.found().toString());
-                }
-            }
-        }
-        return contents;
     }
 }

@@ -11,6 +11,7 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.simulation.check.OneTimeActions;
 import io.millrace.simulation.check.RecordChecker;
 import io.millrace.simulation.cluster.Broker;
+import io.millrace.simulation.cluster.BrokerComponents;
 import io.millrace.simulation.cluster.Cluster;
 import io.millrace.simulation.cluster.SimulatedHost;
 import io.millrace.simulation.cluster.SimulatedHost.Termination;
@@ -30,7 +31,9 @@ final class FaultInjector {
     private static final long MAX_OUTAGE_NANOS = 3 * Timeline.SECONDS;
 
     /** Later than the clocks of all hosts, so that every transaction may have begun before a deletion. */
-    private static final long FAR_FUTURE_MS = Long.MAX_VALUE / 2;
+    static final long FAR_FUTURE_MS = Long.MAX_VALUE / 2;
+
+    private static final String VOLUME = BrokerComponents.DIRECTORY.getName(0).toString();
 
     private final Cluster cluster;
     private final RecordChecker checker;
@@ -56,6 +59,8 @@ final class FaultInjector {
                 this::stopBroker,
                 this::restartAllBrokersInTurn,
                 this::failDisk,
+                this::fillDisk,
+                this::pauseBroker,
                 this::cutOneDirection,
                 this::isolateBroker,
                 this::slowDownNetwork,
@@ -82,6 +87,7 @@ final class FaultInjector {
         cluster.hosts().forEach(host -> {
             host.disk().crashAtChange(Integer.MAX_VALUE);
             host.disk().repair();
+            host.disk().capacity(VOLUME, Long.MAX_VALUE);
         });
         startAllBrokers();
     }
@@ -144,6 +150,7 @@ final class FaultInjector {
      */
     private boolean othersHaveAllRecords(SimulatedHost host) {
         return cluster.hosts().stream().allMatch(other -> other.equals(host) || other.loss() == DataLoss.NONE)
+                && cluster.hosts().stream().noneMatch(SimulatedHost::hasFaultyFiles)
                 && cluster.quorum().latest().deleted().kept().isEmpty()
                 && cluster.quorum().latest().topics().values().stream()
                         .flatMap(topic -> topic.partitions().stream())
@@ -191,6 +198,28 @@ final class FaultInjector {
         if (isDurableOnDisk && host.broker() != null) {
             cluster.trace().add("the disk of broker %d will fail", host.id());
             host.disk().failAtChange(1 + random.nextInt(40));
+        }
+    }
+
+    private void fillDisk() {
+        SimulatedHost host = randomHost();
+        int freeBytes = random.nextInt(2_000);
+        cluster.trace().add("the disk of broker %d has %d free bytes", host.id(), freeBytes);
+        host.disk().capacity(VOLUME, (long) host.disk().usedBytes(VOLUME) + freeBytes);
+        timeline.after(timeline.between(0, 2 * MAX_OUTAGE_NANOS), () -> {
+            cluster.trace().add("the disk of broker %d has space again", host.id());
+            host.disk().capacity(VOLUME, Long.MAX_VALUE);
+        });
+    }
+
+    /** Half of the pauses are longer than the broker's session. */
+    private void pauseBroker() {
+        SimulatedHost host = randomHost();
+        Broker broker = host.broker();
+        if (broker != null) {
+            long nanos = timeline.between(0, 2 * MAX_OUTAGE_NANOS);
+            cluster.trace().add("broker %d pauses for %d ms", host.id(), nanos / Timeline.MILLIS);
+            broker.process().pause(nanos);
         }
     }
 

@@ -12,9 +12,11 @@ import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.metadata.controller.ImageBalance;
 import io.millrace.metadata.load.ClusterLoad;
 import io.millrace.replication.partition.Partition;
+import io.millrace.simulation.SimulationPlan.Extra;
 import io.millrace.simulation.check.Invariant;
 import io.millrace.simulation.check.LogChecker;
 import io.millrace.simulation.check.RecordChecker;
+import io.millrace.simulation.check.ReplicaChecker;
 import io.millrace.simulation.check.Violation;
 import io.millrace.simulation.check.Violations;
 import io.millrace.simulation.client.Client;
@@ -29,6 +31,7 @@ import io.millrace.simulation.cluster.Cluster;
 import io.millrace.simulation.cluster.PlantedBug;
 import io.millrace.simulation.cluster.SimulatedHost;
 import io.millrace.simulation.cluster.WorkloadTopics;
+import io.millrace.simulation.files.FileCase;
 import io.millrace.simulation.runtime.Timeline;
 import io.millrace.simulation.runtime.Trace;
 import io.millrace.simulation.runtime.TraceAppender;
@@ -38,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -70,34 +74,66 @@ final class Simulation {
     private final LogChecker logs;
     private final TransactionalWorkload transactions;
     private final GroupWorkload group;
-    private final DamageInjector damage;
-    private final boolean hasDamage;
+    private final ReplicaChecker replicas;
+    private final Optional<FileCase> fileCase;
+    private final Optional<RetentionWorkload> retention;
     private final Optional<TieredWorkload> tiered;
     private final List<PartitionProducer> producers = new ArrayList<>();
     private final List<PartitionConsumer> consumers = new ArrayList<>();
 
     /** @param traced whether to record a trace, which slows the run down */
     Simulation(long seed, PlantedBug bug, boolean traced) {
+        this(seed, bug, Optional.empty(), traced);
+    }
+
+    /** Creates a run whose only fault is that of a generated case. */
+    Simulation(long seed, FileCase fileCase, boolean traced) {
+        this(seed, PlantedBug.NONE, Optional.of(fileCase), traced);
+    }
+
+    private Simulation(long seed, PlantedBug bug, Optional<FileCase> fileCase, boolean traced) {
+        this.fileCase = fileCase;
         timeline = new Timeline(seed);
         trace = new Trace(timeline, traced);
         TraceAppender.install(trace, timeline);
-        plan = SimulationPlan.random(timeline.random());
+        plan = fileCase.isPresent()
+                ? SimulationPlan.of(fileCase.get(), timeline.random())
+                : SimulationPlan.random(
+                        timeline.random(), bug == PlantedBug.NONE ? SimulationPlan.extrasOf(seed) : Set.of());
         trace.add("%s", plan);
         violations = new Violations(trace);
         records = new RecordChecker(violations);
-        cluster = new Cluster(timeline, trace, plan.brokers(), bug, bug == PlantedBug.NONE && seed % 5 == 4);
+        cluster =
+                new Cluster(timeline, trace, plan.brokers(), bug, plan.has(Extra.TIERED_STORAGE), plan.segmentBytes());
         logs = new LogChecker(
                 cluster, WorkloadTopics.PLAIN, plan.partitions(), records, (broker, batches, position) -> {});
-        damage = new DamageInjector(cluster);
-        hasDamage = bug == PlantedBug.NONE && seed % 2 == 1;
+        RecordChecker retained = new RecordChecker(violations);
+        retention =
+                plan.has(Extra.RETENTION) ? Optional.of(new RetentionWorkload(cluster, retained)) : Optional.empty();
+        replicas =
+                new ReplicaChecker(cluster, Map.of(WorkloadTopics.PLAIN, records, WorkloadTopics.RETAINED, retained));
         group = new GroupWorkload(cluster, plan.partitions(), violations);
         transactions = new TransactionalWorkload(cluster, plan.jobs(), records);
         tiered = cluster.bucket()
                 .map(_ -> new TieredWorkload(cluster, plan.partitions(), records, transactions.records()));
     }
 
-    String trace() {
-        return trace.text();
+    void runAndPrintTrace() {
+        try {
+            run();
+        } finally {
+            System.out.println(trace.text());
+        }
+    }
+
+    /** Runs the simulation, and returns the reason if it fails. */
+    Optional<Throwable> failure() {
+        try {
+            run();
+            return Optional.empty();
+        } catch (RuntimeException | Error e) {
+            return Optional.of(e);
+        }
     }
 
     int eventCount() {
@@ -116,32 +152,70 @@ final class Simulation {
         configureRepair();
         createTopics();
         startClients();
-        tiered.ifPresent(TieredWorkload::start);
-        FaultInjector faults = new FaultInjector(cluster, records, plan.isDurableOnDisk());
-        timeline.after(Timeline.SECONDS, faults::start);
-        if (hasDamage) {
-            timeline.after(Timeline.SECONDS, damage::start);
-        }
-        long end = timeline.nowNanos() + plan.faultsNanos();
-        while (timeline.nowNanos() < end) {
-            step();
-        }
-        faults.repairAll();
-        damage.stop();
+        retention.ifPresent(RetentionWorkload::start);
+        tiered.ifPresent(TieredWorkload::startRestorePoints);
+        fileCase.ifPresentOrElse(
+                chosen -> new FileCaseScript(this, cluster, replicas, chosen).run(), this::injectRandomFaults);
+        retention.ifPresent(RetentionWorkload::stop);
         tiered.ifPresent(TieredWorkload::repairAndStop);
         producers.forEach(PartitionProducer::stop);
         transactions.stop();
         await("all replicas are in sync, and all records are written and read", this::hasRecovered);
         await("the cluster is balanced", () -> hasRecovered() && isBalanced());
+        retention.ifPresent(workload -> await("retention has deleted the old segments", workload::isSettled));
         producers.forEach(PartitionProducer::checkRecords);
         transactions.checkTransactions();
         violations.check();
         tiered.ifPresent(this::finish);
     }
 
+    private void injectRandomFaults() {
+        FaultInjector faults = new FaultInjector(cluster, records, plan.isDurableOnDisk());
+        DamageInjector damage = new DamageInjector(cluster, replicas);
+        FileFaultInjector files = new FileFaultInjector(cluster, replicas);
+        tiered.ifPresent(TieredWorkload::changeStoreFaults);
+        timeline.after(Timeline.SECONDS, faults::start);
+        if (plan.has(Extra.DAMAGED_BATCHES)) {
+            timeline.after(Timeline.SECONDS, damage::start);
+        }
+        if (plan.has(Extra.FILE_FAULTS)) {
+            timeline.after(Timeline.SECONDS, files::start);
+            startRereading();
+        } else {
+            // That topic commits records with one copy, which a faulty file would lose.
+            tiered.ifPresent(TieredWorkload::startUncleanElections);
+        }
+        runFor(plan.faultsNanos());
+        faults.repairAll();
+        damage.stop();
+        files.stop();
+    }
+
+    /** Adds consumers that read all partitions from their start, again and again. */
+    void startRereading() {
+        for (int partition = 0; partition < plan.partitions(); partition++) {
+            new PartitionConsumer(client("rereader" + partition), partition, records).startRereading();
+        }
+        transactions.startRereading();
+    }
+
+    void runFor(long nanos) {
+        runUntil(() -> false, nanos);
+    }
+
+    void runUntil(BooleanSupplier condition, long nanosMax) {
+        long end = timeline.nowNanos() + nanosMax;
+        while (timeline.nowNanos() < end && !condition.getAsBoolean()) {
+            step();
+        }
+    }
+
     private void finish(TieredWorkload workload) {
         await("unused objects are deleted", () -> hasRecovered() && workload.isSettled());
         workload.finish();
+        // Turning tiered storage off deletes the old records.
+        records.onDeletionOfAllRequested();
+        transactions.records().onDeletionOfAllRequested();
         violations.check();
         await("the object store is empty without tiered topics", workload::isBucketEmpty);
     }
@@ -150,11 +224,12 @@ final class Simulation {
         timeline.step();
         logs.check();
         transactions.checkLogs();
+        retention.ifPresent(RetentionWorkload::check);
         tiered.ifPresent(TieredWorkload::check);
         violations.check();
     }
 
-    private void await(String description, BooleanSupplier condition) {
+    void await(String description, BooleanSupplier condition) {
         long deadline = timeline.nowNanos() + RECOVERY_TIMEOUT_NANOS;
         long nextPoll = 0;
         while (timeline.nowNanos() < nextPoll || !condition.getAsBoolean()) {
@@ -189,7 +264,7 @@ final class Simulation {
                 .filter(consumer -> !hasReadAll(consumer))
                 .forEach(consumer -> problems.add(consumer + " has not read all records"));
         problems.addAll(transactions.unfinished());
-        problems.addAll(damage.unrepaired());
+        problems.addAll(replicas.differences());
         group.unassignedPartitions().forEach(partition -> problems.add("partition " + partition + " has no owner"));
         cluster.hosts().forEach(host -> problems.add("broker " + host.id() + " has " + describeLogs(host)));
         return String.join("; ", problems);
@@ -240,6 +315,7 @@ final class Simulation {
         Map<String, String> configs = tiered.isPresent() ? TieredWorkload.CONFIGS : Map.of();
         createTopic(WorkloadTopics.PLAIN, plan.partitions(), configs);
         createTopic(WorkloadTopics.TRANSACTIONAL, WorkloadTopics.TRANSACTIONAL_PARTITIONS, configs);
+        retention.ifPresent(_ -> createTopic(WorkloadTopics.RETAINED, 1, RetentionWorkload.CONFIGS));
         createTopic(Topic.TRANSACTION_STATE_TOPIC_NAME, BrokerComponents.COORDINATOR_PARTITIONS, COMPACTED);
         createTopic(Topic.GROUP_METADATA_TOPIC_NAME, BrokerComponents.COORDINATOR_PARTITIONS, COMPACTED);
     }
@@ -252,6 +328,8 @@ final class Simulation {
                 .toList();
         boolean allowsUncleanElection = cluster.bug() == PlantedBug.ELECTS_OUT_OF_SYNC_REPLICAS;
         Map<String, String> all = new TreeMap<>(configs);
+        // Transaction markers have the time of the real clock.
+        all.put(TopicConfig.RETENTION_MS_CONFIG, "-1");
         all.put(TopicConfigs.DURABILITY, plan.isDurableOnDisk() ? "disk" : "memory");
         all.put(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, Integer.toString(SimulationPlan.MIN_IN_SYNC_REPLICAS));
         all.put(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, Boolean.toString(allowsUncleanElection));
@@ -274,7 +352,7 @@ final class Simulation {
             int partition = consumer.partition();
             Client client =
                     new Client(cluster, "deleter" + partition, FIRST_DELETER_HOST + partition, WorkloadTopics.PLAIN);
-            new RecordDeleter(client, consumer, records).start();
+            new RecordDeleter(client, consumer, records, plan.deletedShare()).start();
         }
         transactions.start(this::start);
         group.start();
@@ -303,7 +381,7 @@ final class Simulation {
                         .allMatch(
                                 topic -> topic.partitions().stream().allMatch(partition -> isInSync(topic, partition)))
                 && consumers.stream().allMatch(this::hasReadAll)
-                && damage.unrepaired().isEmpty();
+                && replicas.differences().isEmpty();
     }
 
     /** Sizes are left out: they only cause moves that keep the counts even. */

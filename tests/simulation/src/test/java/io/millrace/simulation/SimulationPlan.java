@@ -1,7 +1,11 @@
 package io.millrace.simulation;
 
+import io.millrace.simulation.files.FileCase;
+import io.millrace.simulation.files.FileKind;
 import io.millrace.simulation.runtime.Timeline;
+import java.util.EnumSet;
 import java.util.Random;
+import java.util.Set;
 
 /**
  * The parameters of a run, which its seed determines.
@@ -13,20 +17,74 @@ import java.util.Random;
  * @param pauseNanos approximate pause of a producer between two batches
  */
 record SimulationPlan(
-        int brokers, int partitions, int jobs, boolean isDurableOnDisk, long faultsNanos, long pauseNanos) {
+        int brokers,
+        int partitions,
+        int jobs,
+        boolean isDurableOnDisk,
+        long faultsNanos,
+        long pauseNanos,
+        Set<Extra> extras) {
     static final int REPLICATION_FACTOR = 3;
     static final int MIN_IN_SYNC_REPLICAS = 2;
 
-    static SimulationPlan random(Random random) {
+    /** The parts that only some runs have. */
+    enum Extra {
+        TIERED_STORAGE,
+        RETENTION,
+        DAMAGED_BATCHES,
+        FILE_FAULTS
+    }
+
+    static SimulationPlan random(Random random, Set<Extra> extras) {
         int brokers = 3 + random.nextInt(3);
-        boolean isDurableOnDisk = random.nextInt(4) > 0;
+        // At durability=memory, a power failure beside a faulty file would hit two copies of a record.
+        boolean isDurableOnDisk = random.nextInt(4) > 0 || extras.contains(Extra.FILE_FAULTS);
         int jobs = random.nextInt(3);
         if (random.nextInt(8) == 0) {
             // High load: followers always fetch more than they have flushed.
-            return new SimulationPlan(brokers, 1, jobs, isDurableOnDisk, 3 * Timeline.SECONDS, 4 * Timeline.MILLIS);
+            return new SimulationPlan(
+                    brokers, 1, jobs, isDurableOnDisk, 3 * Timeline.SECONDS, 4 * Timeline.MILLIS, extras);
         }
         long faultsNanos = (3 + random.nextInt(7)) * Timeline.SECONDS;
         int partitions = 1 + random.nextInt(3);
-        return new SimulationPlan(brokers, partitions, jobs, isDurableOnDisk, faultsNanos, 150 * Timeline.MILLIS);
+        return new SimulationPlan(
+                brokers, partitions, jobs, isDurableOnDisk, faultsNanos, 150 * Timeline.MILLIS, extras);
+    }
+
+    static Set<Extra> extrasOf(long seed) {
+        Set<Extra> extras = EnumSet.allOf(Extra.class);
+        extras.removeIf(extra -> switch (extra) {
+            case TIERED_STORAGE -> seed % 5 != 4;
+            case RETENTION -> seed % 7 != 3;
+            case DAMAGED_BATCHES -> seed % 2 != 1;
+            case FILE_FAULTS -> seed % 4 != 2;
+        });
+        return extras;
+    }
+
+    static SimulationPlan of(FileCase fileCase, Random random) {
+        Set<Extra> extras = EnumSet.of(Extra.FILE_FAULTS);
+        if (random.nextInt(5) == 0 || fileCase.kind() == FileKind.CACHED_BLOCK) {
+            extras.add(Extra.TIERED_STORAGE);
+        }
+        boolean isDurableOnDisk = random.nextInt(4) > 0 || fileCase.kind() == FileKind.JOURNAL;
+        return new SimulationPlan(
+                REPLICATION_FACTOR, 2, 1, isDurableOnDisk, 2 * Timeline.SECONDS, 150 * Timeline.MILLIS, extras);
+    }
+
+    int segmentBytes() {
+        return has(Extra.FILE_FAULTS) ? 800 : 2_500;
+    }
+
+    boolean has(Extra extra) {
+        return extras.contains(extra);
+    }
+
+    /** The part of the consumed records that clients delete. Uploads and faults of files need old segments. */
+    double deletedShare() {
+        if (has(Extra.FILE_FAULTS)) {
+            return 0.2;
+        }
+        return has(Extra.TIERED_STORAGE) ? 0.5 : 1;
     }
 }

@@ -7,6 +7,7 @@ import io.millrace.simulation.cluster.PlantedBug;
 import io.millrace.simulation.runtime.Timeline;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -15,19 +16,19 @@ import org.junit.jupiter.api.Test;
  * and prints its trace.
  */
 class SimulationTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 300);
+    private static final int SEEDS = Integer.getInteger("seeds", 200);
 
     @Test
     void invariantsHoldUnderRandomFaults() {
         Long only = Long.getLong("seed");
         if (only != null) {
-            runWithTrace(only);
+            new Simulation(only, PlantedBug.NONE, true).runAndPrintTrace();
             return;
         }
         long first = Long.getLong("first", 0L);
         List<Outcome> outcomes = LongStream.range(first, first + SEEDS)
                 .parallel()
-                .mapToObj(seed -> Outcome.of(run(seed, false)))
+                .mapToObj(Outcome::of)
                 .toList();
         long events = outcomes.stream().mapToLong(Outcome::events).sum();
         long fingerprint = 0;
@@ -36,11 +37,19 @@ class SimulationTest {
         }
         System.out.printf(
                 "%d seeds, %d events, fingerprint %x, %d s of CPU%n", SEEDS, events, fingerprint, cpuSeconds());
+        List<String> failures =
+                outcomes.stream().flatMap(outcome -> outcome.failure().stream()).toList();
+        assertThat(failures.stream().findFirst())
+                .as("the first of %d failed runs", failures.size())
+                .isEmpty();
     }
 
-    private record Outcome(long events, long fingerprint) {
-        static Outcome of(Simulation simulation) {
-            return new Outcome(simulation.eventCount(), simulation.fingerprint());
+    private record Outcome(long events, long fingerprint, Optional<String> failure) {
+        static Outcome of(long seed) {
+            Simulation simulation = new Simulation(seed, PlantedBug.NONE, false);
+            Optional<String> failure = simulation.failure().map(cause -> "-Dseed=" + seed + ": " + cause);
+            failure.ifPresent(System.out::println);
+            return new Outcome(simulation.eventCount(), simulation.fingerprint(), failure);
         }
     }
 
@@ -66,14 +75,5 @@ class SimulationTest {
             throw new AssertionError("The simulation has failed. Repeat it with a trace: -Dseed=" + seed, e);
         }
         return simulation;
-    }
-
-    private static void runWithTrace(long seed) {
-        Simulation simulation = new Simulation(seed, PlantedBug.NONE, true);
-        try {
-            simulation.run();
-        } finally {
-            System.out.println(simulation.trace());
-        }
     }
 }

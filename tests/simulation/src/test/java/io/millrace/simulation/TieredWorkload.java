@@ -1,8 +1,5 @@
 package io.millrace.simulation;
 
-import io.millrace.metadata.BrokerRegistration;
-import io.millrace.metadata.BrokerState;
-import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
@@ -25,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -47,6 +45,8 @@ final class TieredWorkload {
     private final SimulatedBucket bucket;
     private final List<RemoteChecker> checkers = new ArrayList<>();
     private final PartitionProducer producer;
+    private final Violations violations;
+    private Optional<RestorePointWorkload> points = Optional.empty();
     private boolean ended;
 
     TieredWorkload(Cluster cluster, int plainPartitions, RecordChecker plain, RecordChecker transactional) {
@@ -59,7 +59,7 @@ final class TieredWorkload {
         for (int index = 0; index < WorkloadTopics.TRANSACTIONAL_PARTITIONS; index++) {
             checkers.add(new RemoteChecker(cluster, WorkloadTopics.TRANSACTIONAL, index, transactional));
         }
-        checkers.add(new RemoteChecker(cluster, WorkloadTopics.UNCLEAN, 0, new RecordChecker(plain.violations())));
+        violations = plain.violations();
         // An unclean election may lose acknowledged records that are not uploaded.
         RecordChecker ignored = new RecordChecker(new Violations(new Trace(timeline, false)));
         producer = new PartitionProducer(
@@ -69,7 +69,16 @@ final class TieredWorkload {
                 ignored);
     }
 
-    void start() {
+    /** Half of the runs take none, because points delay the deletion of objects. */
+    void startRestorePoints() {
+        if (timeline.oneIn(2)) {
+            points = Optional.of(new RestorePointWorkload(cluster, checkers));
+            points.get().start();
+        }
+    }
+
+    void startUncleanElections() {
+        checkers.add(new RemoteChecker(cluster, WorkloadTopics.UNCLEAN, 0, new RecordChecker(violations)));
         Map<String, String> configs = new HashMap<>(CONFIGS);
         configs.put(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, "true");
         cluster.quorum()
@@ -79,12 +88,11 @@ final class TieredWorkload {
                         List.of(List.of(0, 1)),
                         configs));
         producer.start();
-        changeStoreFaults();
         timeline.after(timeline.between(500 * Timeline.MILLIS, 2 * Timeline.SECONDS), this::provokeUncleanElection);
     }
 
     /** Each change also applies the late writes. One that is later than the delete delay would leave an object behind. */
-    private void changeStoreFaults() {
+    void changeStoreFaults() {
         heal();
         if (!ended) {
             bucket.faults().fail(timeline.oneIn(2) ? 0 : 0.03, Fault.values()).away(timeline.oneIn(5));
@@ -140,10 +148,7 @@ final class TieredWorkload {
 
     private void killAndFence(SimulatedHost host) {
         host.terminate(SimulatedHost.Termination.KILL);
-        BrokerRegistration broker = cluster.quorum().latest().brokers().get(host.id());
-        if (broker != null) {
-            cluster.quorum().append(new ChangeBrokerState(broker.id(), broker.epoch(), BrokerState.FENCED));
-        }
+        host.fence();
     }
 
     void check() {
@@ -154,6 +159,7 @@ final class TieredWorkload {
         ended = true;
         heal();
         producer.stop();
+        points.ifPresent(RestorePointWorkload::stop);
     }
 
     boolean isSettled() {
@@ -178,6 +184,7 @@ final class TieredWorkload {
         cluster.quorum()
                 .append(new ChangeConfigs(Stream.of(
                                 WorkloadTopics.PLAIN, WorkloadTopics.TRANSACTIONAL, WorkloadTopics.UNCLEAN)
+                        .filter(cluster.quorum().latest().topics()::containsKey)
                         .map(topic -> new ConfigChange(
                                 new ConfigResource(ConfigResource.Type.TOPIC, topic),
                                 off,

@@ -7,6 +7,7 @@
  *   cluster       hosts with the real code of a broker
  *   runtime       simulated time, processes and network
  *   check         invariants, checked after each event
+ *   files         faults of whole files and directories
  * </pre>
  */
 @NullMarked

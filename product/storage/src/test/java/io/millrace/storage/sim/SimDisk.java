@@ -11,8 +11,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -98,6 +100,11 @@ public final class SimDisk implements Disk {
         faults.clear();
     }
 
+    /** Calls a listener with the paths of each change before it is made, until the next crash. */
+    public void onChange(Consumer<Path> listener) {
+        faults.onChange(listener);
+    }
+
     /** Number of changes so far. */
     public int changes() {
         return faults.changes();
@@ -132,6 +139,39 @@ public final class SimDisk implements Disk {
     /** Lets reads of the sector with a position fail with EIO, also after a crash, until the sector is written or removed. */
     public void makeUnreadable(Path file, int at) throws IOException {
         file(file).makeUnreadable(at);
+    }
+
+    /** Returns a copy of all files, whatever faults the disk has. */
+    public NavigableMap<Path, byte[]> contents() {
+        NavigableMap<Path, byte[]> files = new TreeMap<>();
+        collect(Path.of("/"), root, files);
+        return files;
+    }
+
+    private static void collect(Path path, SimNode node, Map<Path, byte[]> files) {
+        if (node instanceof SimDirectory directory) {
+            directory.entries().forEach((name, child) -> collect(path.resolve(name), child, files));
+        } else if (node instanceof SimFile file) {
+            files.put(path, file.contents());
+        }
+    }
+
+    /** Removes a file or a whole directory, durably. */
+    public void lose(Path path) throws IOException {
+        parentOf(path).remove(nameOf(path));
+        parentOf(path).sync();
+    }
+
+    /** Creates or replaces a file, durably and also on a full volume. */
+    public void replace(Path path, byte[] contents) throws IOException {
+        createDirectories(path.resolveSibling(""));
+        SimFile file = new SimFile();
+        write(file, 0, contents, contents.length);
+        file.force();
+        parentOf(path).add(nameOf(path), file);
+        for (Path above = path.getParent(); above != null; above = above.getParent()) {
+            directory(above).sync();
+        }
     }
 
     boolean operate(SimOp operation, Path path) throws IOException {
@@ -321,6 +361,7 @@ public final class SimDisk implements Disk {
     @Override
     public void rename(Path from, Path to) throws IOException {
         boolean done = change(SimOp.RENAME, from);
+        faults.announce(to);
         if (!exists(from)) {
             throw new NoSuchFileException(from.toString());
         }

@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Counts the operations of a disk, and decides which of them crash, fail or have no effect. */
 final class SimFaults {
     static final int NEVER = Integer.MAX_VALUE;
 
     private final List<Counted> faults = new ArrayList<>();
+    private Consumer<Path> onChange = _ -> {};
     private int changes;
     private int crashAt = NEVER;
     private int failAt = NEVER;
@@ -36,6 +38,14 @@ final class SimFaults {
         failAt = NEVER;
     }
 
+    void onChange(Consumer<Path> listener) {
+        onChange = listener;
+    }
+
+    void announce(Path changed) {
+        onChange.accept(changed);
+    }
+
     int changes() {
         return changes;
     }
@@ -54,6 +64,7 @@ final class SimFaults {
 
     /** Counts a change. Returns false if it must have no effect but report success. */
     boolean change(SimOp operation, Path path) throws IOException {
+        announce(path);
         if (++changes >= crashAt) {
             throw new SimulatedCrash();
         }

@@ -40,6 +40,10 @@ final class SimFile implements SimNode {
         return size;
     }
 
+    byte[] contents() {
+        return Arrays.copyOf(seen, size);
+    }
+
     /** As on Linux, a read returns the bytes before an unreadable sector, and fails if there are none. */
     int read(ByteBuffer into, long from) throws IOException {
         if (from >= size) {

@@ -32,6 +32,9 @@ public enum Invariant {
     /** Neither eviction nor a restart raises the log start offset. */
     LOG_START_RISES_ONLY_BY_DELETION,
 
+    /** A kept restore point has all committed records up to its end, whatever is deleted later. */
+    RESTORE_POINTS_STAY_READABLE,
+
     /** In the end, the object store has no object that a commit has made unused. */
     NO_OBJECT_LEAKS,
 

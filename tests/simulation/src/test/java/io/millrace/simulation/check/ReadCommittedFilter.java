@@ -1,5 +1,6 @@
 package io.millrace.simulation.check;
 
+import io.millrace.simulation.check.SimulatedRecords.ReadRecord;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -25,13 +26,11 @@ public final class ReadCommittedFilter {
                 .toList());
     }
 
-    /** The values of all committed records from this offset on. */
-    public static List<String> committedValues(PartitionData response, long fromOffset) {
+    /** The committed records from this offset on. */
+    public static List<ReadRecord> committedRecords(PartitionData response, long fromOffset) {
         List<AbortedTransaction> aborted = response.abortedTransactions();
         ReadCommittedFilter filter = new ReadCommittedFilter(aborted == null ? List.of() : aborted);
-        return SimulatedRecords.read((MemoryRecords) response.records(), fromOffset, filter::isCommitted).stream()
-                .map(SimulatedRecords.ReadRecord::value)
-                .toList();
+        return SimulatedRecords.read((MemoryRecords) response.records(), fromOffset, filter::isCommitted);
     }
 
     private boolean isCommitted(RecordBatch batch) {

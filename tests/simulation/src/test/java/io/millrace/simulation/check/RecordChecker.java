@@ -129,12 +129,19 @@ public final class RecordChecker {
         }
     }
 
-    /** A consumer got this high watermark from a leader. */
-    public void onHighWatermark(int partition, KnownLeader leader, long offset) {
-        Long before = highWatermarks
-                .computeIfAbsent(partition, index -> new HashMap<>())
-                .put(leader, offset);
-        if (before != null && before > offset) {
+    /** The high watermark that consumers have got from a leader so far. */
+    public long highWatermark(int partition, KnownLeader leader) {
+        return highWatermarks.getOrDefault(partition, Map.of()).getOrDefault(leader, 0L);
+    }
+
+    /**
+     * A consumer got this high watermark from a leader.
+     *
+     * @param before the {@link #highWatermark} when the consumer sent its request
+     */
+    public void onHighWatermark(int partition, KnownLeader leader, long before, long offset) {
+        highWatermarks.computeIfAbsent(partition, index -> new HashMap<>()).merge(leader, offset, Math::max);
+        if (before > offset) {
             violations.add(
                     Invariant.HIGH_WATERMARK_NEVER_DECREASES,
                     "%s has returned high watermark %d for partition %d, and %d before",
@@ -161,7 +168,12 @@ public final class RecordChecker {
         requestedDeletions.merge(partition, offset, Math::max);
     }
 
-    long deletionRequested(int partition) {
+    public void onDeletionOfAllRequested() {
+        committed.forEach((partition, records) -> onDeletionRequested(partition, records.size()));
+    }
+
+    /** The offset before which DeleteRecords or retention may have deleted records. */
+    public long deletionRequested(int partition) {
         return requestedDeletions.getOrDefault(partition, 0L);
     }
 
@@ -180,6 +192,15 @@ public final class RecordChecker {
      * @param known records that were deleted when the consumer sent its request
      */
     public void onLogStartOffset(int partition, KnownLeader leader, DeletedRecords known, long logStartOffset) {
+        if (logStartOffset > deletionRequested(partition)) {
+            violations.add(
+                    Invariant.LOG_START_RISES_ONLY_BY_DELETION,
+                    "%s has returned log start offset %d for partition %d, but only records before %d may be deleted",
+                    leader,
+                    logStartOffset,
+                    partition,
+                    deletionRequested(partition));
+        }
         if (leader.epoch() >= known.leaderEpoch() && logStartOffset < known.offset()) {
             violations.add(
                     Invariant.DELETED_RECORDS_STAY_DELETED,

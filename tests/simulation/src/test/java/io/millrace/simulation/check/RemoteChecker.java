@@ -7,6 +7,8 @@ import io.millrace.remote.log.ManifestPages;
 import io.millrace.remote.log.ObjectNames;
 import io.millrace.remote.log.RemoteLogReader;
 import io.millrace.remote.log.RemoteSegment;
+import io.millrace.remote.restore.SavedPartition;
+import io.millrace.remote.restore.TailChunk;
 import io.millrace.remote.store.MemoryObjectStore;
 import io.millrace.replication.partition.Partition;
 import io.millrace.simulation.check.SimulatedRecords.ReadRecord;
@@ -23,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
@@ -95,7 +98,9 @@ public final class RemoteChecker {
             for (RemoteSegment segment : segments(pointer)) {
                 objects.get(segment.indexKey(), 0, 0).close();
                 try (InputStream in = objects.get(segment.dataKey(), 0, segment.sizeInBytes())) {
-                    next = segment.endOffset() > readFrom ? checkBatches(in.readAllBytes(), next) : segment.endOffset();
+                    next = segment.endOffset() > readFrom
+                            ? checkBatches(ByteBuffer.wrap(in.readAllBytes()), next)
+                            : segment.endOffset();
                 }
             }
             if (next != pointer.endOffset()) {
@@ -116,10 +121,10 @@ public final class RemoteChecker {
         return new RemoteLogReader(pointer, ManifestPages.of(objects));
     }
 
-    private long checkBatches(byte[] batches, long fromOffset) {
+    private long checkBatches(ByteBuffer batches, long fromOffset) {
         List<ReadRecord> committed = records.committed(index);
         long next = fromOffset;
-        for (ReadRecord record : SimulatedRecords.read(MemoryRecords.readableRecords(ByteBuffer.wrap(batches)), next)) {
+        for (ReadRecord record : SimulatedRecords.read(MemoryRecords.readableRecords(batches), next)) {
             ReadRecord known = next < committed.size() ? committed.get((int) next) : uploaded.get(next);
             if (record.offset() != next || (known != null && !known.equals(record))) {
                 add(Invariant.COMMITTED_RECORDS_NEVER_CHANGE, record + " is uploaded at " + next + ", not " + known);
@@ -127,6 +132,26 @@ public final class RemoteChecker {
             uploaded.put(next++, record);
         }
         return next;
+    }
+
+    public TopicIdPartition id() {
+        return new TopicIdPartition(topicId, index, topic);
+    }
+
+    /** Reads the partition's entry in a restore point, which must have all committed records up to its end. */
+    public void checkSaved(SavedPartition saved) {
+        saved.remote().ifPresent(pointer -> checkRecords(pointer, 0));
+        long next = saved.tailOffset();
+        try {
+            for (TailChunk chunk : saved.chunks()) {
+                next = checkBatches(chunk.bytes().read(objects), next);
+            }
+        } catch (IOException e) {
+            add(Invariant.RESTORE_POINTS_STAY_READABLE, e.toString());
+        }
+        if (next != saved.endOffset() || saved.startOffset() > records.deletionRequested(index)) {
+            add(Invariant.RESTORE_POINTS_STAY_READABLE, saved + " lacks records. It can be read up to " + next);
+        }
     }
 
     /** Whether all replicas have caught up with the remote log, and no sweep is due. */

@@ -1,5 +1,6 @@
 package io.millrace.simulation.client;
 
+import io.millrace.simulation.check.CommittedValues;
 import io.millrace.simulation.check.Invariant;
 import io.millrace.simulation.check.KnownLeader;
 import io.millrace.simulation.check.ReadCommittedFilter;
@@ -9,7 +10,7 @@ import io.millrace.simulation.check.SimulatedRecords;
 import io.millrace.simulation.check.SimulatedRecords.ReadRecord;
 import io.millrace.simulation.runtime.Timeline;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
+import java.util.Optional;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -26,11 +27,14 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionConsumer {
     private static final short VERSION = 12;
     private static final int NO_SESSION = -1;
+    private static final long REREAD_PAUSE_NANOS = 500 * Timeline.MILLIS;
 
     private final Client client;
     private final int partition;
     private final RecordChecker checker;
-    private final @Nullable Consumer<String> committedValues;
+    private final @Nullable CommittedValues committedValues;
+    private final Optional<ConsumerSession> session;
+    private boolean rereads;
     private long offset;
     private int lastEpoch = -1;
 
@@ -40,15 +44,28 @@ public final class PartitionConsumer {
     }
 
     /** @param committedValues receives the values that an application would get; if null, the consumer reads uncommitted records, too */
-    PartitionConsumer(Client client, int partition, RecordChecker checker, @Nullable Consumer<String> committedValues) {
+    PartitionConsumer(Client client, int partition, RecordChecker checker, @Nullable CommittedValues committedValues) {
         this.client = client;
         this.partition = partition;
         this.checker = checker;
         this.committedValues = committedValues;
+        session = client.process().timeline().oneIn(3) ? Optional.empty() : Optional.of(new ConsumerSession());
     }
 
     public void start() {
         client.refreshLeaders(this::fetch);
+    }
+
+    /** Reads the partition again and again, so that it meets faults in old records. */
+    public void startRereading() {
+        rereads = true;
+        rewind();
+    }
+
+    private void rewind() {
+        offset = checker.deletionRequested(partition);
+        lastEpoch = -1;
+        client.process().after(REREAD_PAUSE_NANOS, this::start);
     }
 
     /** The next offset to read. */
@@ -85,21 +102,34 @@ public final class PartitionConsumer {
                         .setPartitionMaxBytes(1 << 14));
         request.topics().add(topic);
         DeletedRecords deleted = checker.deleted(partition);
+        long highWatermark = checker.highWatermark(partition, leader);
+        session.ifPresent(open -> open.prepare(leader.id(), request));
         var _ = client.send(leader.id(), ApiKeys.FETCH, VERSION, request)
-                .whenComplete((response, failure) -> onResponse(leader, deleted, response));
+                .whenComplete((response, failure) -> onResponse(leader, deleted, highWatermark, response));
     }
 
     private void fetchLater() {
         client.process().after(100 * Timeline.MILLIS, () -> client.refreshLeaders(this::fetch));
     }
 
-    private void onResponse(KnownLeader leader, DeletedRecords deleted, @Nullable ApiMessage received) {
-        if (!(received instanceof FetchResponseData response)) {
+    private void onResponse(
+            KnownLeader leader, DeletedRecords deleted, long highWatermark, @Nullable ApiMessage received) {
+        if (!(received instanceof FetchResponseData response) || response.errorCode() != Errors.NONE.code()) {
+            session.ifPresent(ConsumerSession::onFailure);
             fetchLater();
+            return;
+        }
+        session.ifPresent(open -> open.onResponse(response));
+        if (response.responses().isEmpty()) {
+            fetch();
             return;
         }
         PartitionData data = response.responses().getFirst().partitions().getFirst();
         Errors error = Errors.forCode(data.errorCode());
+        if (error == Errors.OFFSET_OUT_OF_RANGE && offset < checker.deletionRequested(partition)) {
+            rewind();
+            return;
+        }
         if (error == Errors.OFFSET_OUT_OF_RANGE || data.divergingEpoch().endOffset() >= 0) {
             checker.violations()
                     .add(
@@ -114,8 +144,12 @@ public final class PartitionConsumer {
             fetchLater();
             return;
         }
-        checker.onHighWatermark(partition, leader, data.highWatermark());
+        checker.onHighWatermark(partition, leader, highWatermark, data.highWatermark());
         checker.onLogStartOffset(partition, leader, deleted, data.logStartOffset());
+        read(data);
+    }
+
+    private void read(PartitionData data) {
         ByteBuffer bytes = ((MemoryRecords) data.records()).buffer();
         ByteBuffer intact = SimulatedRecords.intact(bytes);
         if (bytes.hasRemaining() && !intact.hasRemaining()) {
@@ -123,15 +157,20 @@ public final class PartitionConsumer {
             return;
         }
         data.setRecords(MemoryRecords.readableRecords(intact.slice()));
-        if (committedValues != null) {
-            ReadCommittedFilter.committedValues(data, offset).forEach(committedValues);
-        }
+        long from = offset;
         for (ReadRecord record : SimulatedRecords.read((MemoryRecords) data.records(), offset)) {
             checker.onRead(partition, client.name(), offset, record);
             offset = record.offset() + 1;
             lastEpoch = record.leaderEpoch();
         }
-        fetch();
+        if (committedValues != null) {
+            committedValues.onRead(from, Math.max(from, offset), ReadCommittedFilter.committedRecords(data, from));
+        }
+        if (rereads && offset >= data.lastStableOffset()) {
+            rewind();
+        } else {
+            fetch();
+        }
     }
 
     @Override

@@ -25,8 +25,11 @@ public final class RecordDeleter {
     private final Client client;
     private final PartitionConsumer consumer;
     private final RecordChecker checker;
+    private final double share;
 
-    public RecordDeleter(Client client, PartitionConsumer consumer, RecordChecker checker) {
+    /** @param share the part of the consumed records to delete, from 0 to 1 */
+    public RecordDeleter(Client client, PartitionConsumer consumer, RecordChecker checker, double share) {
+        this.share = share;
         this.client = client;
         this.consumer = consumer;
         this.checker = checker;
@@ -46,8 +49,7 @@ public final class RecordDeleter {
             start();
             return;
         }
-        // With tiered storage, some of the uploaded records stay.
-        long limit = client.cluster().bucket().isPresent() ? consumer.offset() / 2 : consumer.offset();
+        long limit = (long) (consumer.offset() * share);
         long offset = checker.acknowledgedEnd(consumer.partition(), limit);
         checker.onDeletionRequested(consumer.partition(), offset);
         DeleteRecordsTopic topic = new DeleteRecordsTopic().setName(client.topic());

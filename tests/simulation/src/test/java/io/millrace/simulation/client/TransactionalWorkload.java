@@ -1,5 +1,6 @@
 package io.millrace.simulation.client;
 
+import io.millrace.simulation.check.CommittedValues;
 import io.millrace.simulation.check.LogChecker;
 import io.millrace.simulation.check.RecordChecker;
 import io.millrace.simulation.check.TransactionChecker;
@@ -20,6 +21,7 @@ public final class TransactionalWorkload {
     private final LogChecker logs;
     private final List<TransactionalJob> jobs = new ArrayList<>();
     private final List<PartitionConsumer> consumers = new ArrayList<>();
+    private final List<PartitionConsumer> rereaders = new ArrayList<>();
 
     /**
      * @param jobCount number of jobs; may be 0
@@ -45,7 +47,11 @@ public final class TransactionalWorkload {
         }
         for (int i = 0; jobCount > 0 && i < WorkloadTopics.TRANSACTIONAL_PARTITIONS; i++) {
             Client client = new Client(cluster, "committed" + i, FIRST_CONSUMER_HOST + i, WorkloadTopics.TRANSACTIONAL);
-            consumers.add(new PartitionConsumer(client, i, records, transactions::onRead));
+            CommittedValues values = new CommittedValues(records.violations(), transactions::onRead);
+            consumers.add(new PartitionConsumer(client, i, records, values));
+            Client other =
+                    new Client(cluster, "recommitted" + i, FIRST_CONSUMER_HOST + i, WorkloadTopics.TRANSACTIONAL);
+            rereaders.add(new PartitionConsumer(other, i, records, values));
         }
     }
 
@@ -53,6 +59,10 @@ public final class TransactionalWorkload {
     public void start(Consumer<PartitionConsumer> starter) {
         jobs.forEach(TransactionalJob::start);
         consumers.forEach(starter);
+    }
+
+    public void startRereading() {
+        rereaders.forEach(PartitionConsumer::startRereading);
     }
 
     public RecordChecker records() {

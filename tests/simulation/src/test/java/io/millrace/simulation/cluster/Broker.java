@@ -109,6 +109,10 @@ public final class Broker {
         return metadata;
     }
 
+    public boolean isRegistered() {
+        return epoch >= 0;
+    }
+
     public LogStore logs() {
         return components.logs();
     }
@@ -213,6 +217,11 @@ public final class Broker {
             stopping = true;
             process.after(SHUTDOWN_TIMEOUT_NANOS, this::stopNow);
         }
+    }
+
+    /** Stops cleanly while it still leads partitions, as when the controller cannot be reached. */
+    public void stopWithoutHandover() {
+        process.after(0, this::stopNow);
     }
 
     private void stopNow() {

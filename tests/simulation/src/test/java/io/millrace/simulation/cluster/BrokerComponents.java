@@ -42,6 +42,7 @@ import io.millrace.server.settings.TopicSettingsResolver;
 import io.millrace.simulation.runtime.SimulatedEventLoop;
 import io.millrace.simulation.runtime.SimulatedProcess;
 import io.millrace.simulation.runtime.Timeline;
+import io.millrace.storage.CheckConfig;
 import io.millrace.storage.CleanerConfig;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
@@ -73,7 +74,8 @@ public final class BrokerComponents {
             10,
             List.of("uniform", "range"),
             MigrationPolicy.BIDIRECTIONAL);
-    static final Path DIRECTORY = Path.of("/data");
+    public static final Path DIRECTORY = Path.of("/data");
+    private static final CheckConfig FREQUENT_CHECKS = new CheckConfig(4_000, 1 << 20);
     private static final int CHUNK_BYTES = 4_096;
 
     private final SimulatedHost host;
@@ -98,9 +100,11 @@ public final class BrokerComponents {
         this.metadata = metadata;
         effective = new EffectiveConfig(host.id(), StaticConfig.EMPTY);
         TopicSettingsSource resolved = new TopicSettingsResolver(host.id(), effective);
-        TopicSettingsSource settings = (image, topic) -> withSmallSegments(resolved, image, topic);
+        TopicSettingsSource settings =
+                (image, topic) -> withSmallSegments(resolved, cluster.segmentBytes(), image, topic);
         logs = openLogs(cluster, settings);
         logs.onOffline(path -> process.after(Timeline.MILLIS, host::onDiskFailure));
+        logs.checks().reconfigure(FREQUENT_CHECKS);
         replicas = new Replicas(host.id(), logs, settings);
         SimulatedEventLoop timer = new SimulatedEventLoop(process);
         replication = new Replication(
@@ -133,7 +137,7 @@ public final class BrokerComponents {
         ClusterImage image = metadata.image();
         try {
             return DiskLogStore.open(
-                    storeConfig(settings, cluster.bucket().isPresent() ? 300 : 60_000),
+                    storeConfig(settings, cluster.bucket().isPresent() ? 300 : 1_000),
                     host.disk(),
                     new SimulatedWorkers(process, cluster.randomFlushNanos()),
                     new PreviousLogDirs(image::has, Map.of(), Set.of()));
@@ -142,9 +146,11 @@ public final class BrokerComponents {
         }
     }
 
-    private TopicSettings withSmallSegments(TopicSettingsSource resolved, ClusterImage image, String topic) {
+    private TopicSettings withSmallSegments(
+            TopicSettingsSource resolved, int segmentBytes, ClusterImage image, String topic) {
         TopicSettings settings = resolved.settings(image, topic);
-        return SmallSegments.of(settings, bug.durability(settings.log().durability(), image, topic, host.id()));
+        return SmallSegments.of(
+                settings, segmentBytes, bug.durability(settings.log().durability(), image, topic, host.id()));
     }
 
     private LogStoreConfig storeConfig(TopicSettingsSource settings, long retentionCheckIntervalMs) {
@@ -224,9 +230,11 @@ public final class BrokerComponents {
                 StateBudget.unlimited(StateKind.FETCH_SESSIONS));
     }
 
-    /** Starts to lead and follow partitions as the cluster image says. */
+    /** Handles unknown and stray logs as a real start does, and starts to lead and follow partitions as the cluster image says. */
     void serve() {
+        replicas.unknownLogs().setAside(metadata.image());
         services.follow();
+        var _ = replicas.deleteStrays(metadata.image());
         metadata.subscribe(bug.listener(replicas));
         tiered.ifPresent(components -> metadata.subscribe(components.uploads()));
     }

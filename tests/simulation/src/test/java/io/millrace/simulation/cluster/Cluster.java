@@ -1,6 +1,5 @@
 package io.millrace.simulation.cluster;
 
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.simulation.runtime.SimulatedNetwork;
 import io.millrace.simulation.runtime.Timeline;
@@ -21,10 +20,12 @@ public final class Cluster {
     private final PlantedBug bug;
     private final BuggyCoordinators coordinators;
     private final Optional<SimulatedBucket> bucket;
+    private final int segmentBytes;
     private int memberIds;
 
     /** @param bug the bug that all brokers have, or NONE */
-    public Cluster(Timeline timeline, Trace trace, int size, PlantedBug bug, boolean isTiered) {
+    public Cluster(Timeline timeline, Trace trace, int size, PlantedBug bug, boolean isTiered, int segmentBytes) {
+        this.segmentBytes = segmentBytes;
         bucket = isTiered ? Optional.of(SimulatedBucket.on(timeline)) : Optional.empty();
         this.bug = bug;
         coordinators = new BuggyCoordinators(bug);
@@ -39,7 +40,7 @@ public final class Cluster {
 
     /** Writes the first metadata command and starts all brokers. */
     public void start() {
-        quorum.append(new CreateCluster(new Uuid(1, 1), FeatureLevel.LATEST));
+        quorum.append(new CreateCluster(new Uuid(1, 1), bug.featureLevel()));
         hosts.forEach(SimulatedHost::start);
     }
 
@@ -70,6 +71,10 @@ public final class Cluster {
 
     public PlantedBug bug() {
         return bug;
+    }
+
+    int segmentBytes() {
+        return segmentBytes;
     }
 
     BuggyCoordinators coordinators() {

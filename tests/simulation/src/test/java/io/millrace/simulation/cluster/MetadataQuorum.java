@@ -116,9 +116,15 @@ public final class MetadataQuorum {
 
     private boolean hasMajority(int host) {
         long reachable = members.keySet().stream()
+                .filter(this::isRunning)
                 .filter(other -> other == host || network.connects(host, other))
                 .count();
-        return members.containsKey(host) && reachable > size / 2;
+        return isRunning(host) && reachable > size / 2;
+    }
+
+    private boolean isRunning(int host) {
+        SimulatedMetadataLog member = members.get(host);
+        return member != null && !member.isPaused();
     }
 
     private void checkLeader() {

@@ -1,6 +1,7 @@
 package io.millrace.simulation.cluster;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.replication.Replicas;
@@ -31,6 +32,11 @@ public enum PlantedBug {
     COMMITS_PENDING_OFFSETS,
     /** A partition of a consumer group is assigned to another member before its owner has released it. */
     REASSIGNS_BEFORE_RELEASE;
+
+    /** From level 9 on, a restarted follower compares its log before it leads, which hides that it has lost records. */
+    int featureLevel() {
+        return this == COUNTS_FETCHED_AS_DURABLE ? FeatureLevel.DISK_FAULTS - 1 : FeatureLevel.LATEST;
+    }
 
     /** Alters the fetch requests of followers. */
     void alter(FetchRequestData request) {

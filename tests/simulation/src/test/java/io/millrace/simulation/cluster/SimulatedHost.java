@@ -1,5 +1,8 @@
 package io.millrace.simulation.cluster;
 
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.BrokerState;
+import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.DataLoss;
 import io.millrace.simulation.runtime.HostClock;
 import io.millrace.simulation.runtime.Timeline;
@@ -18,6 +21,7 @@ public final class SimulatedHost {
     private DataLoss loss = DataLoss.NONE;
     private int persistedEntries;
     private boolean lostForGood;
+    private boolean hasFaultyFiles;
     private @Nullable Broker broker;
 
     SimulatedHost(Cluster cluster, int id) {
@@ -55,6 +59,25 @@ public final class SimulatedHost {
         return persistedEntries;
     }
 
+    /** Number of metadata entries that a snapshot of the disk would have now. */
+    public int metadataEntries() {
+        return broker == null ? persistedEntries : broker.metadata().applied();
+    }
+
+    /** The disk was replaced with an older snapshot. */
+    public void rewindMetadata(int entries) {
+        persistedEntries = entries;
+    }
+
+    /** True from a fault of this host's files until its repair. The broker is not told. */
+    public boolean hasFaultyFiles() {
+        return hasFaultyFiles;
+    }
+
+    public void setFaultyFiles(boolean areFaulty) {
+        hasFaultyFiles = areFaulty;
+    }
+
     /** The running broker; null if there is none. */
     public @Nullable Broker broker() {
         return broker;
@@ -75,6 +98,14 @@ public final class SimulatedHost {
         terminate(Termination.KILL);
         lostForGood = true;
         loss = DataLoss.ALL;
+    }
+
+    /** Fences the broker at once, as the controller does when its address refuses connections. */
+    public void fence() {
+        BrokerRegistration registered = cluster.quorum().latest().brokers().get(id);
+        if (registered != null) {
+            cluster.quorum().append(new ChangeBrokerState(id, registered.epoch(), BrokerState.FENCED));
+        }
     }
 
     public boolean isLostForGood() {

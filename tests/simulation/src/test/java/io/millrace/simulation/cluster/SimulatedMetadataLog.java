@@ -63,6 +63,10 @@ final class SimulatedMetadataLog implements MetadataLog {
         return host;
     }
 
+    boolean isPaused() {
+        return process.isPaused();
+    }
+
     /** Number of applied entries. */
     int applied() {
         return applied;
@@ -71,6 +75,21 @@ final class SimulatedMetadataLog implements MetadataLog {
     @Override
     public ClusterImage image() {
         return publisher.image();
+    }
+
+    @Override
+    public CompletableFuture<ClusterImage> latest() {
+        CompletableFuture<ClusterImage> result = new CompletableFuture<>();
+        completeWhenApplied(quorum.entries().size(), result);
+        return result;
+    }
+
+    private void completeWhenApplied(int entries, CompletableFuture<ClusterImage> result) {
+        if (applied >= entries) {
+            result.complete(image());
+        } else {
+            process.after(20 * Timeline.MILLIS, () -> completeWhenApplied(entries, result));
+        }
     }
 
     @Override

@@ -15,6 +15,9 @@ public final class WorkloadTopics {
     /** Has two replicas and allows unclean elections. Exists only with tiered storage. */
     public static final String UNCLEAN = "unclean";
 
+    /** Has a small {@code retention.bytes}. Exists only in some runs. */
+    public static final String RETAINED = "retained";
+
     private WorkloadTopics() {}
 
     public static Uuid topicId(String topic) {

@@ -1,6 +1,8 @@
 package io.millrace.simulation.runtime;
 
 import io.millrace.storage.sim.SimulatedCrash;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
@@ -11,6 +13,8 @@ public final class SimulatedProcess {
     private final HostClock clock;
     private final BooleanSupplier hasCrashed;
     private final Runnable onCrash;
+    private final Queue<Runnable> postponed = new ArrayDeque<>();
+    private boolean paused;
     private boolean ended;
     private int lastEvent;
 
@@ -59,7 +63,42 @@ public final class SimulatedProcess {
         return timeline.after(nanos, () -> run(task));
     }
 
+    /** Stops all threads for some time, as SIGSTOP or a garbage collection does. The clocks continue. */
+    public void pause(long nanos) {
+        if (!paused) {
+            paused = true;
+            timeline.after(nanos, this::resume);
+        }
+    }
+
+    public boolean isPaused() {
+        return paused;
+    }
+
+    /** Runs the postponed tasks in order, each as an event of its own. */
+    private void resume() {
+        Runnable next = postponed.poll();
+        paused = next != null;
+        if (next != null) {
+            timeline.after(0, this::resume);
+            runNow(next);
+        }
+    }
+
     public void run(Runnable task) {
+        if (!paused) {
+            runNow(task);
+            return;
+        }
+        Timeline.Event event = timeline.current();
+        postponed.add(() -> {
+            if (!event.isCancelled()) {
+                task.run();
+            }
+        });
+    }
+
+    private void runNow(Runnable task) {
         if (ended) {
             return;
         }

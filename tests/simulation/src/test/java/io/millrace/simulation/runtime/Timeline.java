@@ -1,7 +1,9 @@
 package io.millrace.simulation.runtime;
 
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Simulated time with a queue of events, and the random numbers of a run. All events run in one thread, and the seed alone determines their
@@ -14,6 +16,7 @@ public final class Timeline {
 
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final Random random;
+    private @Nullable Event current;
     private long nowNanos;
     private long lastOrder;
     private int eventCount;
@@ -31,6 +34,10 @@ public final class Timeline {
             this.atNanos = atNanos;
             this.order = order;
             this.task = task;
+        }
+
+        boolean isCancelled() {
+            return cancelled;
         }
 
         public void cancel() {
@@ -64,6 +71,11 @@ public final class Timeline {
         activeProcess = name;
     }
 
+    /** The event that is running. */
+    Event current() {
+        return Objects.requireNonNull(current);
+    }
+
     /** Number of events so far. */
     public int eventCount() {
         return eventCount;
@@ -86,6 +98,7 @@ public final class Timeline {
         while (next.cancelled) {
             next = events.remove();
         }
+        current = next;
         nowNanos = next.atNanos;
         eventCount++;
         fingerprint = 31 * fingerprint + nowNanos;

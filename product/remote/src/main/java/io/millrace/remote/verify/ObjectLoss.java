@@ -42,7 +42,7 @@ public record ObjectLoss(
                 isLatest,
                 "Restore point " + number + " cannot be restored completely. " + cause + '.',
                 isLatest
-                        ? "Wait for the next restore point, which uploads the contents again."
+                        ? "Wait for the next restore point, which uploads the contents again. If none comes, 'millrace doctor' says why."
                         : "Restore a later point, or put the object back from an earlier version or a copy of the bucket.");
     }
 }

@@ -194,7 +194,7 @@ public final class StartedBroker implements AutoCloseable {
     /** Returns the latest lines of the log, without the frequent ones about replicas. */
     String recentLog() {
         var lines = log().lines()
-                .filter(line -> !line.contains("requesting the in-sync set"))
+                .filter(line -> !line.contains("requesting the in-sync set") && !line.contains("Evicting the records"))
                 .toList();
         return String.join("\n", lines.subList(Math.max(0, lines.size() - RECENT_LINES), lines.size()));
     }
@@ -327,6 +327,11 @@ public final class StartedBroker implements AutoCloseable {
     /** Permits any error until the next start, because the test is about to break the broker's disk. */
     public void expectFailuresUntilRestart() {
         uncheckedLog.put(logLength(), Long.MAX_VALUE);
+    }
+
+    /** Permits any error between an earlier {@link #logLength} and now, while the broker had damaged files. */
+    public void expectFailuresSince(long position) {
+        uncheckedLog.put(position, logLength());
     }
 
     private String checkedLog() {

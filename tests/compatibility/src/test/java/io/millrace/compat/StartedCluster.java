@@ -1,5 +1,8 @@
 package io.millrace.compat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -8,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -22,6 +26,8 @@ public final class StartedCluster implements AutoCloseable {
     public static final String UNDER_LOAD = "cluster under load";
 
     private final List<StartedBroker> brokers = new ArrayList<>();
+
+    private Map<String, String> security = Map.of();
 
     private StartedCluster() {}
 
@@ -77,7 +83,16 @@ public final class StartedCluster implements AutoCloseable {
     }
 
     public JavaClients clients() {
-        return new JavaClients(bootstrap());
+        return new JavaClients(bootstrap(), security);
+    }
+
+    /** Gives all later {@link #clients} the TLS and SASL settings of a broker's {@code client.properties}. */
+    public void logIn(Path clientConfig) throws IOException {
+        var file = new Properties();
+        try (var text = Files.newBufferedReader(clientConfig)) {
+            file.load(text);
+        }
+        security = file.stringPropertyNames().stream().collect(Collectors.toMap(key -> key, file::getProperty));
     }
 
     /** Creates a topic with a replica on each broker and returns its unique name when all replicas are in sync. */
@@ -100,7 +115,9 @@ public final class StartedCluster implements AutoCloseable {
                     .ignoreExceptions()
                     .until(() -> inSync(admin, List.of(topic)));
         }
-        awaitMetadata();
+        if (security.isEmpty()) {
+            awaitMetadata();
+        }
     }
 
     /** Waits until all running brokers have applied the committed metadata. */

@@ -1,7 +1,10 @@
 package io.millrace.compat.crash;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.Host;
+import io.millrace.compat.JavaClients;
 import io.millrace.compat.Prerequisite;
 import io.millrace.compat.StartedBroker;
 import java.io.IOException;
@@ -12,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowingConsumer;
 import org.awaitility.Awaitility;
 
 /**
@@ -88,6 +92,14 @@ record BrokerDisk(StartedBroker broker) {
             sys.exit("the block is still readable")
             """;
 
+    /** Leaves out the remains of repaired segments, which can have unreadable blocks. */
+    private static final String REPLACE_FILES = """
+            set -e -o pipefail
+            mkdir -p "$2"
+            find "$2" -mindepth 1 -maxdepth 1 ! -name lost+found -exec rm -r {} +
+            tar -C "$1" --sparse --exclude=lost+found --exclude='*.damaged' -cf - . | tar -C "$2" -xf -
+            """;
+
     static void prerequisite() {
         Prerequisite.command("debugfs");
         Prerequisite.command("mkfs.ext4");
@@ -134,7 +146,52 @@ record BrokerDisk(StartedBroker broker) {
 
     /** The data directory as other processes reach it, while the broker runs. */
     Path data() {
-        return Path.of("/proc/" + broker.pid() + "/root" + broker.home().resolve("data"));
+        return data(broker.pid());
+    }
+
+    private Path data(long pid) {
+        return Path.of("/proc/" + pid + "/root" + broker.home().resolve("data"));
+    }
+
+    /** Mounts the disk of a broker that has ended, and passes its data directory to an action. */
+    void whileMounted(ThrowingConsumer<Path> action) {
+        var holder = ForkedCommand.of(
+                        hostWithDisk(Host.LOCAL).command(List.of("sh", "-c", "echo mounted; exec sleep 3600")))
+                .directory(broker.home())
+                .start();
+        try {
+            Awaitility.await("the mount")
+                    .untilAsserted(() ->
+                            assertThat(holder.outSoFar()).as(holder::errSoFar).contains("mounted"));
+            action.accept(data(holder.process().pid()));
+        } finally {
+            holder.process().destroy();
+            var _ = holder.result(JavaClients.LIMIT);
+        }
+    }
+
+    /** The directory that {@link #takeCopy} fills. */
+    Path copy() {
+        return broker.home().resolve("copy");
+    }
+
+    /** Copies the files of the running broker at one moment, like a snapshot of its volume. A last write can make an attempt fail. */
+    void takeCopy() {
+        broker.pause();
+        CampaignCluster.await("a copy of the disk").untilAsserted(() -> replaceFiles(data(), copy()));
+        broker.resume();
+    }
+
+    /** Replaces the mounted data directory by the {@link #copy}. */
+    void restoreCopy(Path data) {
+        replaceFiles(copy(), data);
+    }
+
+    private static void replaceFiles(Path from, Path to) {
+        ForkedCommand.of("bash", "-c", REPLACE_FILES, "bash", from.toString(), to.toString())
+                .timeout(CampaignCluster.TIMEOUT)
+                .run()
+                .assertSucceeded();
     }
 
     private ForkedCommand runPython(String program, int... arguments) {

@@ -7,6 +7,7 @@ import io.millrace.compat.ClusterMetadata;
 import io.millrace.compat.StartedBroker;
 import io.millrace.compat.StartedCluster;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -25,19 +26,22 @@ final class BrokerFaults {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** Faults that the brokers have to find and repair themselves. */
-    static final List<String> DAMAGE = List.of("flipped byte", "unreadable sector");
+    private static final List<String> DAMAGE = List.of("flipped byte", "unreadable sector");
 
     private final StartedCluster cluster;
     private final Network network;
     private final Random random;
     private final Map<String, IntConsumer> faults;
+    private final List<String> required = new ArrayList<>(DAMAGE);
 
     /**
      * @param topic the topic whose segments are damaged
+     * @param tiered the topic whose objects are lost
      * @param durable whether acknowledged records are on disk. Otherwise only one machine at a time may lose its power
      */
-    BrokerFaults(StartedCluster cluster, Network network, String topic, Random random, boolean durable) {
-        this.cluster = cluster;
+    BrokerFaults(
+            CampaignCluster campaign, Network network, String topic, String tiered, Random random, boolean durable) {
+        this.cluster = campaign.brokers();
         this.network = network;
         this.random = random;
         faults = new TreeMap<>(Map.of(
@@ -54,13 +58,27 @@ final class BrokerFaults {
         faults.put("disk is slow", this::slowDisk);
         faults.put(DAMAGE.getFirst(), id -> new SegmentFaults(cluster.broker(id), topic, random).flipByte());
         faults.put(DAMAGE.getLast(), id -> new SegmentFaults(cluster.broker(id), topic, random).loseSector());
+        faults.putAll(new FileFaults(campaign, topic, random).byName());
+        faults.put(BucketFaults.LOST_OBJECT, _ -> new BucketFaults(campaign, tiered, random).loseObject());
         if (durable) {
+            required.addAll(
+                    0,
+                    List.of(
+                            FileFaults.LOST_ENDS,
+                            FileFaults.OLDER_COPY,
+                            FileFaults.DAMAGED_FILE,
+                            BucketFaults.LOST_OBJECT));
             faults.put("power loss of several", this::losePowerOfSeveral);
         }
     }
 
     List<String> names() {
         return List.copyOf(faults.keySet());
+    }
+
+    /** The faults that even the shortest campaign has. */
+    List<String> required() {
+        return List.copyOf(required);
     }
 
     void inject(String name, int brokerId) {
@@ -126,18 +144,22 @@ final class BrokerFaults {
     private void loseDisk(int brokerId) {
         failDiskAndAwaitStop(brokerId);
         new BrokerDisk(cluster.broker(brokerId)).replace();
-        try (var admin = cluster.clients().admin()) {
-            Awaitility.await("broker " + brokerId + " to be removed")
-                    .atMost(TIMEOUT)
-                    .ignoreExceptions()
-                    .until(() -> unregister(admin, brokerId));
-        }
+        remove(brokerId);
         cluster.broker(brokerId)
                 .joinAs(
                         brokerId,
                         cluster.broker((brokerId + 1) % cluster.size()).bootstrap());
         cluster.broker(brokerId).startAgain();
         ClusterMetadata.awaitThreeVoters(cluster.clients());
+    }
+
+    /** Removes a broker that has ended from the cluster. */
+    void remove(int brokerId) {
+        try (var admin = cluster.clients().admin()) {
+            CampaignCluster.await("broker " + brokerId + " to be removed")
+                    .ignoreExceptions()
+                    .until(() -> unregister(admin, brokerId));
+        }
     }
 
     private static boolean unregister(Admin admin, int brokerId) {

@@ -3,10 +3,13 @@ package io.millrace.compat.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.compat.BrokerUnderTest;
+import io.millrace.compat.Host;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.Seed;
 import io.millrace.compat.StartedBroker;
 import io.millrace.compat.StartedCluster;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
@@ -27,13 +30,16 @@ import org.apache.kafka.common.Node;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The fault campaign. Each broker has its own network address and disk. Random faults hit processes, network, disks and machines,
- * while producers, a consumer group and a transactional producer run. At the end one more broker joins, and another is lost for good.
+ * The fault campaign. Each broker has its own network address and disk. Random faults hit processes, network, disks, files,
+ * machines and the bucket, while producers, a consumer group and a transactional producer run.
+ * At the end one more broker joins, another is lost for good, and the bucket is restored into a new broker.
  *
  * <p>{@code -Dcompat.campaign.seconds=3600} sets the duration, {@code -Dcompat.campaign.brokers=5} the number of brokers, and
  * {@code -Dcompat.campaign.faults="disk fails,power loss"} limits the faults.
@@ -41,7 +47,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("campaign")
 @ResourceLock(StartedCluster.UNDER_LOAD)
 final class ClusterFaultsIT {
-    private static final String NAME = "ClusterFaultsIT";
     private static final String NEVER_RETURNS = "broker never returns";
     private static final int PARTITIONS = 6;
     private static final int BROKERS = Integer.getInteger("compat.campaign.brokers", 3);
@@ -56,27 +61,21 @@ final class ClusterFaultsIT {
     private final List<String> injected = new ArrayList<>();
     private final List<String> remainingInRound = new ArrayList<>();
 
-    /** With durability=memory, records survive the loss of one machine at a time. That part takes a quarter of the campaign. */
+    /** With durability=memory, records survive the loss of one machine at a time. A fifth of the time is left for required faults. */
     @ParameterizedTest
-    @CsvSource({"disk, 0.75", "memory, 0.25"})
+    @CsvSource({"disk, 0.6", "memory, 0.2"})
     @Timeout(value = 1, unit = TimeUnit.DAYS)
-    void acknowledgedRecordsSurviveRandomFaults(String durability, double share) {
+    void acknowledgedRecordsSurviveRandomFaults(
+            String durability, double share, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
+            throws IOException {
         Network.prerequisite();
         BrokerDisk.prerequisite();
-        var settings = Map.of(
-                "group.initial.rebalance.delay.ms", "0",
-                "durability", durability,
-                "auto.repair.delay.ms", "3000",
-                "log.verify.interval.ms", "2000");
         try (var network = Network.of(BROKERS + 1)) {
             var hosts = network.hosts().stream().map(BrokerDisk::hostWithDisk).toList();
-            var cluster = StartedCluster.start(NAME, hosts.subList(0, BROKERS), settings);
+            var campaign = CampaignCluster.start(hosts.subList(0, BROKERS), folder, durability);
+            var cluster = campaign.brokers();
             try {
-                var topic = cluster.createTopic(
-                        "faults", PARTITIONS, Map.of("segment.bytes", "1048576", "min.insync.replicas", "2"));
-                var faults = new BrokerFaults(cluster, network, topic, random, durability.equals("disk"));
-                Runnable addSpare = () -> cluster.addBroker(NAME, hosts.getLast(), settings);
-                runCampaign(cluster, topic, faults, addSpare, (long) (SECONDS * share));
+                runCampaign(campaign, network, hosts.getLast(), durability.equals("disk"), (long) (SECONDS * share));
             } catch (RuntimeException | AssertionError e) {
                 throw new AssertionError(e + "\nFaults: " + injected + "\n" + cluster.recentLogs(), e);
             } finally {
@@ -86,11 +85,16 @@ final class ClusterFaultsIT {
         }
     }
 
-    private void runCampaign(
-            StartedCluster cluster, String topic, BrokerFaults faults, Runnable addSpare, long seconds) {
+    private void runCampaign(CampaignCluster campaign, Network network, Host spare, boolean durable, long seconds) {
+        var cluster = campaign.brokers();
         var clients = cluster.clients();
         var group = BrokerUnderTest.unique("faults");
-        var numbers = cluster.createTopic("numbers", PARTITIONS, Map.of("min.insync.replicas", "2"));
+        var topic = cluster.createTopic(
+                "faults",
+                PARTITIONS,
+                Map.of("segment.bytes", "1048576", "min.insync.replicas", "2", "restore.point.enable", "true"));
+        var numbers = cluster.createTopic("numbers", PARTITIONS, BucketFaults.TIERED);
+        var faults = new BrokerFaults(campaign, network, topic, numbers, random, durable);
         var verifier = new LogVerifier(clients, topic, PARTITIONS);
         try (var load = new ClientLoad(clients, topic, PARTITIONS, group);
                 var transactions = new TransactionalLoad(clients, numbers, PARTITIONS)) {
@@ -107,31 +111,56 @@ final class ClusterFaultsIT {
                 faults.inject(name, chooseBroker(name, load, clients));
                 verifyAfterFault(cluster, load, transactions, verifier);
             }
-            for (String name : BrokerFaults.DAMAGE) {
+            for (String name : faults.required()) {
                 if (isEnabled(name) && injected.stream().noneMatch(line -> line.contains(name))) {
                     faults.inject(name, chooseBroker(name, load, clients));
+                    verifyAfterFault(cluster, load, transactions, verifier);
                 }
             }
             if (isEnabled(NEVER_RETURNS)) {
                 int lost = chooseBroker(NEVER_RETURNS, load, clients);
-                addSpare.run();
+                campaign.addBroker(spare);
                 cluster.broker(lost).kill();
                 awaitFullReplication(clients, lost);
+                faults.remove(lost); // "cluster verify" fails while a broker is absent
                 verifyAfterFault(cluster, load, transactions, verifier);
             }
             load.finish();
-            verifier.verifyNewRecords(load.acknowledged());
-            verifier.assertUnchanged();
-            transactions.assertAtomic();
-            assertThat(load.failures()).isEmpty();
+            verifyAtEnd(campaign, load, transactions, verifier, durable);
             System.out.println("ClusterFaultsIT: " + injected.size() + " faults, " + verifier.recordsSeen()
                     + " records, " + transactions.count() + " transactions, none lost");
         }
+    }
+
+    /** Stops the brokers. */
+    private static void verifyAtEnd(
+            CampaignCluster campaign,
+            ClientLoad load,
+            TransactionalLoad transactions,
+            LogVerifier verifier,
+            boolean restores) {
+        var cluster = campaign.brokers();
+        transactions.assertAtomic();
+        long endMs = System.currentTimeMillis();
+        verifier.verifyNewRecords(load.acknowledged());
+        verifier.assertUnchanged();
+        transactions.assertSameIn(cluster.clients());
+        assertThat(load.failures()).isEmpty();
         cluster.awaitAllInSync();
+        campaign.verify();
+        campaign.awaitRestorePoint(endMs);
+
         var running = cluster.brokers().stream().filter(StartedBroker::isAlive).toList();
         assertThat(running).hasSize(BROKERS);
         running.reversed().forEach(StartedBroker::stop);
-        ReplicaFiles.assertEqual(running, topic, PARTITIONS);
+        ReplicaFiles.assertEqual(running, load.topic(), PARTITIONS);
+        if (restores) {
+            // Points that were taken during the shutdown can be incomplete.
+            campaign.restore(campaign.awaitRestorePoint(endMs), restored -> {
+                verifier.assertSameIn(restored);
+                transactions.assertSameIn(restored);
+            });
+        }
     }
 
     private static void verifyAfterFault(
@@ -171,14 +200,14 @@ final class ClusterFaultsIT {
     }
 
     /**
-     * Each round has every kind of fault once, so that a short campaign has as many kinds as possible. Damage comes last, because it needs
-     * closed segments. A campaign that ends earlier adds it.
+     * Each round has every kind of fault once, so that a short campaign has as many kinds as possible. Required faults come last,
+     * because some need closed segments. A campaign that ends earlier adds them.
      */
     private String nextFault(BrokerFaults faults) {
         if (remainingInRound.isEmpty()) {
             faults.names().stream().filter(ClusterFaultsIT::isEnabled).forEach(remainingInRound::add);
             Collections.shuffle(remainingInRound, random);
-            remainingInRound.sort(Comparator.comparing(BrokerFaults.DAMAGE::contains));
+            remainingInRound.sort(Comparator.comparing(faults.required()::contains));
         }
         return remainingInRound.removeFirst();
     }

@@ -43,7 +43,7 @@ final class LogVerifier {
      * @param acknowledged the last acknowledged number of each {@code producer/partition}
      */
     void verifyNewRecords(Map<String, Long> acknowledged) {
-        read(positions, checksums, lastNumbers);
+        read(clients, positions, checksums, lastNumbers);
         acknowledged.forEach((stream, number) -> assertThat(lastNumbers.getOrDefault(stream, -1L))
                 .as("last record of producer/partition %s, whose record %d was acknowledged", stream, number)
                 .isGreaterThanOrEqualTo(number));
@@ -51,9 +51,14 @@ final class LogVerifier {
 
     /** Reads the whole topic again, and compares it with what was read before. */
     void assertUnchanged() {
+        assertSameIn(clients);
+    }
+
+    /** As {@link #assertUnchanged}, for a copy of the topic in another cluster. */
+    void assertSameIn(JavaClients cluster) {
         var newPositions = new HashMap<TopicPartition, Long>();
         var newChecksums = new HashMap<TopicPartition, CRC32>();
-        read(newPositions, newChecksums, new HashMap<>());
+        read(cluster, newPositions, newChecksums, new HashMap<>());
         assertThat(newPositions).isEqualTo(positions);
         for (var partition : partitions) {
             assertThat(checksum(newChecksums, partition).getValue())
@@ -62,8 +67,12 @@ final class LogVerifier {
         }
     }
 
-    private void read(Map<TopicPartition, Long> offsets, Map<TopicPartition, CRC32> crcs, Map<String, Long> numbers) {
-        try (var consumer = clients.consumer(Map.of("auto.offset.reset", "none", "fetch.max.wait.ms", 20))) {
+    private void read(
+            JavaClients cluster,
+            Map<TopicPartition, Long> offsets,
+            Map<TopicPartition, CRC32> crcs,
+            Map<String, Long> numbers) {
+        try (var consumer = cluster.consumer(Map.of("auto.offset.reset", "none", "fetch.max.wait.ms", 20))) {
             var ends = consumer.endOffsets(partitions);
             for (var partition : partitions) {
                 assertThat(ends.get(partition))

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -80,6 +81,7 @@ final class TransactionalLoad implements AutoCloseable {
                     new ProducerRecord<>(partition.topic(), partition.partition(), null, Integer.toString(number)));
         }
         if (number % 8 == 7) {
+            producer.flush(); // an abort drops the records that are not sent yet
             producer.abortTransaction();
         } else {
             producer.commitTransaction();
@@ -132,6 +134,17 @@ final class TransactionalLoad implements AutoCloseable {
         }
         verifyNewRecords();
         assertThat(seen).allSatisfy(numbers -> assertThat(numbers).isEqualTo(seen.getFirst()));
+    }
+
+    /** Reads the whole topic again, in this cluster or a restored one. Call it after {@link #assertAtomic}. */
+    void assertSameIn(JavaClients cluster) {
+        var byPartition = cluster.readCommitted(partitions.getFirst().topic(), partitions.size()).stream()
+                .collect(Collectors.groupingBy(
+                        ConsumerRecord::partition,
+                        Collectors.mapping(each -> Integer.parseInt(each.value()), Collectors.toList())));
+        assertThat(byPartition.values())
+                .hasSameSizeAs(partitions)
+                .containsOnly(seen.getFirst().stream().boxed().toList());
     }
 
     /** The duration of a transaction. */

@@ -8,7 +8,6 @@ import io.millrace.compat.ClusterMetadata;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -16,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import org.apache.kafka.clients.admin.Admin;
@@ -49,12 +47,8 @@ final class SecuredCluster implements AutoCloseable {
 
     private SecuredCluster(StartedCluster brokers) throws IOException {
         this.brokers = brokers;
-        var file = new Properties();
-        try (var text = Files.newBufferedReader(data(brokers).resolve("client.properties"))) {
-            file.load(text);
-        }
-        clients = new JavaClients(
-                brokers.bootstrap(), file.stringPropertyNames().stream().collect(toMap(key -> key, file::getProperty)));
+        brokers.logIn(data(brokers).resolve("client.properties"));
+        clients = brokers.clients();
         ClusterMetadata.awaitThreeVoters(clients);
         admin = clients.admin();
     }

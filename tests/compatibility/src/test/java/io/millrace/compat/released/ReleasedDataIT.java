@@ -58,9 +58,9 @@ class ReleasedDataIT {
     private static final String LEVEL_8 = "/released/level-8/";
 
     /** Feature level 9. The single broker of level 8 and the first cluster of three, after their upgrade and the deletion of a topic. */
-private static final String LEVEL_9 = "/released/level-9/";
+    private static final String LEVEL_9 = "/released/level-9/";
 
-/** The metadata has the URL of the store. This one is relative to the working directory, so it is valid on every machine. */
+    /** The metadata has the URL of the store. This one is relative to the working directory, so it is valid on every machine. */
     private static final String LEVEL_8_STORE = "file:///proc/self/cwd/data/store";
 
     /** The metrics of the first version. They must keep their names because monitoring systems read them. */
@@ -165,7 +165,10 @@ private static final String LEVEL_9 = "/released/level-9/";
     }
 
     /** The brokers have new ports, so the stored addresses of the other brokers are outdated. */
-    @ParameterizedTest @ValueSource(strings = {FIRST_VERSION, LEVEL_9}) void clusterOfThreeKeepsContents(String version) throws IOException { Path directories = unpacked(version, "three");
+    @ParameterizedTest
+    @ValueSource(strings = {FIRST_VERSION, LEVEL_9})
+    void clusterOfThreeKeepsContents(String version) throws IOException {
+        Path directories = unpacked(version, "three");
         try (var first = StartedBroker.launchOn(directories.resolve("a"), "released-a", Map.of())) {
             var join = Map.of("--join", first.bootstrap());
             try (var second = StartedBroker.launchOn(directories.resolve("b"), "released-b", join);
@@ -198,7 +201,10 @@ private static final String LEVEL_9 = "/released/level-9/";
         }
     }
 
-    @ParameterizedTest @ValueSource(strings = {LEVEL_8, LEVEL_9}) void standaloneBrokerKeepsRemoteRecords(String version) throws IOException { Path directory = unpacked(version, "one").resolve("one");
+    @ParameterizedTest
+    @ValueSource(strings = {LEVEL_8, LEVEL_9})
+    void standaloneBrokerKeepsRemoteRecords(String version) throws IOException {
+        Path directory = unpacked(version, "one").resolve("one");
         try (var broker = StartedBroker.launchOn(directory, "level-8", Map.of("remote.storage.url", LEVEL_8_STORE))) {
             broker.awaitReady();
             assertTieredTopic(broker);

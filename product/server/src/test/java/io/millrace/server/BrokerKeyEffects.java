@@ -373,6 +373,7 @@ final class BrokerKeyEffects {
         Function<BrokerConfig, ReplicationConfig> replication =
                 config -> ReplicationSettings.replication(config.values());
         add("replica.lag.time.max.ms", "5", replication.andThen(ReplicationConfig::lagTimeMaxMs), 5L);
+        add("replica.comparison.timeout.ms", "5", replication.andThen(ReplicationConfig::comparisonTimeoutMs), 5L);
         add("num.replica.fetchers", "5", replication.andThen(ReplicationConfig::fetchers), 5);
         add(
                 "replica.fetch.wait.max.ms",

@@ -32,7 +32,7 @@ record BucketFaults(CampaignCluster cluster, String topic, Random random) {
             LOCAL_RETENTION,
             "15000",
             "segment.ms",
-            "3000",
+            "8000",
             "min.insync.replicas",
             "2");
 

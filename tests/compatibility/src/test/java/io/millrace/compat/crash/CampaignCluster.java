@@ -40,11 +40,11 @@ record CampaignCluster(StartedCluster brokers, Path folder, Map<String, String> 
                 "group.initial.rebalance.delay.ms", "0",
                 "durability", durability,
                 "auto.repair.delay.ms", "3000",
-                "log.verify.interval.ms", "2000",
+                "log.verify.interval.ms", "5000",
                 "log.retention.check.interval.ms", "2000",
                 "remote.storage.url", "file://" + Files.createDirectory(folder.resolve("bucket")),
                 "remote.log.manager.task.interval.ms", "1000",
-                "remote.storage.restore.point.interval.ms", "3000",
+                "remote.storage.restore.point.interval.ms", "8000",
                 "remote.storage.delete.delay.ms", "30000"));
         // With 50 partitions each, most random files would belong to empty logs.
         settings.putAll(Map.of("offsets.topic.num.partitions", "3", "transaction.state.log.num.partitions", "3"));

@@ -62,17 +62,20 @@ final class ClientLoad implements AutoCloseable {
     }
 
     void start(Random random) {
-        start(random, PAUSE_NANOS);
+        start(random, PAUSE_NANOS, 1);
     }
 
-    /** @param pauseNanos pause between two records of a producer. It limits the disk space of long campaigns */
-    void start(Random random, long pauseNanos) {
+    /**
+     * @param pauseNanos average pause between two records of a producer. It limits the disk space of long campaigns
+     * @param burst records that are sent without a pause. Larger bursts need fewer requests, and leave CPU to starting brokers
+     */
+    void start(Random random, long pauseNanos, int burst) {
         for (int p = 0; p < PRODUCERS; p++) {
             int producer = p;
             long seed = random.nextLong();
-            startThread("producer-" + p, () -> produce(producer, new Random(seed), pauseNanos));
+            startThread("producer-" + p, () -> produce(producer, new Random(seed), pauseNanos, burst));
         }
-        startThread("committer", this::commit);
+        startThread("committer", () -> commit(burst));
     }
 
     private void startThread(String name, Runnable work) {
@@ -99,7 +102,7 @@ final class ClientLoad implements AutoCloseable {
         return List.copyOf(failures);
     }
 
-    private void produce(int producer, Random random, long pauseNanos) {
+    private void produce(int producer, Random random, long pauseNanos, int burst) {
         var config = Map.<String, Object>of(
                 "linger.ms",
                 producer,
@@ -120,7 +123,7 @@ final class ClientLoad implements AutoCloseable {
         var next = new long[partitions];
         var inFlight = new AtomicLong();
         try (var client = clients.producer(config)) {
-            while (!stopped) {
+            for (long sent = 1; !stopped; sent++) {
                 int partition = random.nextInt(partitions);
                 long number = next[partition]++;
                 var stream = producer + "/" + partition;
@@ -136,7 +139,7 @@ final class ClientLoad implements AutoCloseable {
                         failures.add(failure);
                     }
                 });
-                LockSupport.parkNanos(pauseNanos);
+                LockSupport.parkNanos(sent % burst == 0 ? burst * pauseNanos : 0);
                 while (inFlight.get() > IN_FLIGHT_MAX && !stopped) {
                     LockSupport.parkNanos(1_000_000);
                 }
@@ -144,13 +147,13 @@ final class ClientLoad implements AutoCloseable {
         }
     }
 
-    private void commit() {
+    private void commit(int burst) {
         var config = Map.<String, Object>of(
                 "group.id", group, "reconnect.backoff.max.ms", 100L, "default.api.timeout.ms", 20_000);
         try (var consumer = clients.consumer(config)) {
             for (long offset = 1; !stopped; offset++) {
                 commit(consumer, (int) (offset % partitions), offset);
-                LockSupport.parkNanos(2_000_000);
+                LockSupport.parkNanos(burst * 2_000_000L);
             }
         }
     }

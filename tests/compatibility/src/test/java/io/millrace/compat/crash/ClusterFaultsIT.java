@@ -51,7 +51,8 @@ final class ClusterFaultsIT {
     private static final int PARTITIONS = 6;
     private static final int BROKERS = Integer.getInteger("compat.campaign.brokers", 3);
     private static final int SECONDS = Integer.getInteger("compat.campaign.seconds", 90);
-    private static final long PRODUCER_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long PRODUCER_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
+    private static final int BURST = 30;
     private static final List<String> ENABLED_FAULTS = Pattern.compile(",")
             .splitAsStream(System.getProperty("compat.campaign.faults", ""))
             .filter(each -> !each.isEmpty())
@@ -98,7 +99,7 @@ final class ClusterFaultsIT {
         var verifier = new LogVerifier(clients, topic, PARTITIONS);
         try (var load = new ClientLoad(clients, topic, PARTITIONS, group);
                 var transactions = new TransactionalLoad(clients, numbers, PARTITIONS)) {
-            load.start(random, PRODUCER_PAUSE_NANOS);
+            load.start(random, PRODUCER_PAUSE_NANOS, BURST);
             Awaitility.await("all clients to make progress")
                     .atMost(Duration.ofMinutes(5))
                     .until(() ->

@@ -58,6 +58,7 @@ class CatalogueAgainstKafkaTest {
             "metrics.otlp.endpoint",
             "metrics.otlp.headers",
             "metrics.otlp.interval.ms",
+            "replica.comparison.timeout.ms",
             "remote.storage.cache.bytes",
             "remote.storage.delete.delay.ms",
             "remote.storage.restore.point.interval.ms",

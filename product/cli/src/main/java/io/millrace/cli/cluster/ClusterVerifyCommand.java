@@ -32,8 +32,8 @@ import picocli.CommandLine.Option;
         Each broker reads its segments and indexes, as its background check does. Damaged
         records are repaired from other replicas, and damaged indexes are rebuilt.
         If the command is interrupted, the brokers stop after a minute.
-                With tiered storage they also download the remote segments and the latest restore point, and upload again
-                what is missing or damaged there.\
+        With tiered storage they also download the remote segments and the latest
+        restore point, and upload again what is missing or damaged there.\
         """,
         footer = """
         Examples:

@@ -46,6 +46,8 @@ record CampaignCluster(StartedCluster brokers, Path folder, Map<String, String> 
                 "remote.log.manager.task.interval.ms", "1000",
                 "remote.storage.restore.point.interval.ms", "8000",
                 "remote.storage.delete.delay.ms", "30000"));
+        // On a busy machine, a broker that has just started needs seconds to encrypt a larger response.
+        settings.put("replica.fetch.max.bytes", "131072");
         // With 50 partitions each, most random files would belong to empty logs.
         settings.putAll(Map.of("offsets.topic.num.partitions", "3", "transaction.state.log.num.partitions", "3"));
         var brokers = StartedCluster.start(NAME, hosts.subList(0, 1), settings);

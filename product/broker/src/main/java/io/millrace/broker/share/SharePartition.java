@@ -178,7 +178,7 @@ public final class SharePartition {
             acquired = ranges.isEmpty() ? acquired : new AcquiredRecords(batches.part(ranges), ranges);
             return acquired;
         } finally {
-            scheduleExpiry(); // also for records that were locked before a read failed
+            scheduleExpiry();
             if (acquired.isEmpty()) {
                 records.slice().release();
             }

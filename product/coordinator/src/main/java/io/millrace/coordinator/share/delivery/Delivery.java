@@ -5,10 +5,10 @@ package io.millrace.coordinator.share.delivery;
  */
 sealed interface Delivery {
     /** Waits for a member. */
-    record Available(int count) implements Delivery {}
+    record Available(int count, InFlightBatch batch) implements Delivery {}
 
     /** Locked by a member until the deadline, in ms of a steady clock. */
-    record Acquired(int count, String memberId, long deadlineMs) implements Delivery {}
+    record Acquired(int count, InFlightBatch batch, String memberId, long deadlineMs) implements Delivery {}
 
     /** Given up. No member gets the record, and it has to be written to the dead-letter topic. */
     record Undeliverable(int count, boolean isRejected) implements Delivery {}

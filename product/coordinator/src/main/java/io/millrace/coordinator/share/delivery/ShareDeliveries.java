@@ -33,6 +33,8 @@ public final class ShareDeliveries {
     private long endOffset;
     /** Number of offsets in the window that are not finished. */
     private long unfinished;
+    /** Ends behind the end offset if a fetch has locked only a part of a record batch. */
+    private InFlightBatch newestBatch = InFlightBatch.NONE;
 
     /** @param batches persistent state of the records from the start offset on */
     public ShareDeliveries(long startOffset, List<StateBatch> batches, DeliveryLimits limits) {
@@ -55,14 +57,14 @@ public final class ShareDeliveries {
             case StateBatch.ARCHIVED -> ARCHIVED;
             case StateBatch.ARCHIVING ->
                 new Undeliverable(batch.deliveryCount(), batch.deliveryCount() < limits.deliveriesMax());
-            default -> new Available(batch.deliveryCount());
+            default -> new Available(batch.deliveryCount(), new InFlightBatch(batch.firstOffset(), batch.lastOffset()));
         };
     }
 
     /** Adds undelivered records to the window. */
     private void extend(long newEnd) {
         if (newEnd > endOffset) {
-            window.put(endOffset, newEnd - 1, new Available(0));
+            window.put(endOffset, newEnd - 1, new Available(0, InFlightBatch.NONE));
             unfinished += newEnd - endOffset;
             endOffset = newEnd;
         }
@@ -148,7 +150,7 @@ public final class ShareDeliveries {
 
     /**
      * Locks records for a member. May finish offsets without a deliverable record even if it locks nothing; the caller
-     * can then read on from {@link #nextOffset}.
+     * can then read on from {@link #nextOffset}. Redeliveries can be smaller, see {@link Selection}.
      *
      * @param readOffset result of {@link #nextOffset} from which the batches were read
      * @param batches in the order of the log; offsets between them have no records
@@ -162,8 +164,7 @@ public final class ShareDeliveries {
             int recordsMax,
             boolean isExact,
             long nowMs) {
-        List<AcquiredRange> acquired = new ArrayList<>();
-        long remaining = recordsMax;
+        Selection selection = new Selection(window, limits.deliveriesMax(), isExact ? recordsMax : Long.MAX_VALUE);
         long next = Math.max(readOffset, startOffset);
         for (ReadBatch batch : batches) {
             long first = Math.max(next, batch.firstOffset());
@@ -171,21 +172,32 @@ public final class ShareDeliveries {
                 break;
             }
             archive(next, first - 1);
-            long lastWanted = isExact ? first + remaining - 1 : batch.lastOffset();
-            long last = Math.min(batch.lastOffset(), Math.min(lastWanted, Math.max(first, lastLockable())));
             if (batch.isDeliverable()) {
-                remaining -= acquire(memberId, first, last, nowMs, acquired);
+                offer(selection, first, batch);
             } else {
-                last = batch.lastOffset();
-                archive(first, last);
+                archive(first, batch.lastOffset());
             }
-            if (last < batch.lastOffset() || remaining <= 0) {
+            if (endOffset <= batch.lastOffset() || selection.isFull() || selection.count() >= recordsMax) {
                 break;
             }
-            next = last + 1;
+            next = batch.lastOffset() + 1;
         }
         advanceStart();
-        return acquired;
+        return lock(selection, memberId, nowMs + limits.lockMs());
+    }
+
+    /** Offers the available records of a batch from an offset on. Adds the new ones that are selected to the window. */
+    private void offer(Selection selection, long first, ReadBatch batch) {
+        for (Range<Delivery> range : window.between(first, batch.lastOffset())) {
+            if (range.value() instanceof Available available) {
+                selection.offer(range.first(), range.last(), available, batch);
+            }
+        }
+        long last = Math.min(batch.lastOffset(), lastLockable());
+        if (endOffset <= last) {
+            InFlightBatch known = endOffset <= newestBatch.lastOffset() ? newestBatch : InFlightBatch.NONE;
+            extend(endOffset + selection.offer(endOffset, last, new Available(0, known), batch));
+        }
     }
 
     /** The last offset that can be locked without too many unfinished records. This bounds the persistent state. */
@@ -193,18 +205,19 @@ public final class ShareDeliveries {
         return endOffset + Math.max(0, limits.recordsMax() - unfinished) - 1;
     }
 
-    private long acquire(String memberId, long first, long last, long nowMs, List<AcquiredRange> acquired) {
-        extend(last + 1);
-        long count = 0;
-        for (Range<Delivery> range : window.between(first, last)) {
-            if (range.value() instanceof Available available) {
-                int deliveryCount = available.count() + 1;
-                set(range.first(), range.last(), new Acquired(deliveryCount, memberId, nowMs + limits.lockMs()));
-                acquired.add(new AcquiredRange(range.first(), range.last(), deliveryCount));
-                count += range.size();
+    private List<AcquiredRange> lock(Selection selection, String memberId, long deadlineMs) {
+        List<AcquiredRange> acquired = new ArrayList<>();
+        for (Range<Available> range : selection.ranges()) {
+            InFlightBatch batch = range.value().batch();
+            if (batch.equals(InFlightBatch.NONE)) {
+                batch = selection.newBatch();
+                newestBatch = batch;
             }
+            int deliveryCount = range.value().count() + 1;
+            set(range.first(), range.last(), new Acquired(deliveryCount, batch, memberId, deadlineMs));
+            acquired.add(new AcquiredRange(range.first(), range.last(), deliveryCount));
         }
-        return count;
+        return acquired;
     }
 
     /** Finishes offsets that have no record for a member. */
@@ -272,7 +285,8 @@ public final class ShareDeliveries {
         return switch (type) {
             case Acknowledgement.ACCEPT -> ACKNOWLEDGED;
             case Acknowledgement.RELEASE -> released(acquired);
-            case Acknowledgement.RENEW -> new Acquired(acquired.count(), memberId, nowMs + limits.lockMs());
+            case Acknowledgement.RENEW ->
+                new Acquired(acquired.count(), acquired.batch(), memberId, nowMs + limits.lockMs());
             case Acknowledgement.REJECT -> givenUp(acquired, true);
             default -> ARCHIVED;
         };
@@ -283,7 +297,9 @@ public final class ShareDeliveries {
     }
 
     private Delivery released(Acquired acquired) {
-        return acquired.count() >= limits.deliveriesMax() ? givenUp(acquired, false) : new Available(acquired.count());
+        return acquired.count() >= limits.deliveriesMax()
+                ? givenUp(acquired, false)
+                : new Available(acquired.count(), acquired.batch());
     }
 
     /** The records to write to the dead-letter topic. */
@@ -349,7 +365,7 @@ public final class ShareDeliveries {
         for (Range<Delivery> range : window.all()) {
             batches.add(
                     switch (range.value()) {
-                        case Available(int count) -> batch(range, StateBatch.AVAILABLE, count);
+                        case Available(int count, InFlightBatch _) -> batch(range, StateBatch.AVAILABLE, count);
                         case Acquired acquired -> batch(range, StateBatch.AVAILABLE, acquired.count());
                         case Undeliverable(int count, boolean _) -> batch(range, StateBatch.ARCHIVING, count);
                         case Delivery.Acknowledged _ -> batch(range, StateBatch.ACKNOWLEDGED, 0);

@@ -130,6 +130,9 @@ class ShareDeliveriesModelTest {
                 total++;
             }
         }
+        if (acquired.stream().anyMatch(range -> range.deliveryCount() >= LIMITS.deliveriesMax())) {
+            assertThat(total).as("records of a last delivery").isOne();
+        }
         if (isExact) {
             assertThat(total).isLessThanOrEqualTo(max);
         }

@@ -20,6 +20,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,7 @@ final class ResponseErrors {
             case null -> false;
             case ProduceAcknowledgement _ -> false;
             case ProduceResponseData produce -> hasError(produce);
-            case FetchResponseData fetch -> fetch.errorCode() != 0 || hasPartitionError(fetch);
+            case FetchResponseData fetch -> isFetchFailure(fetch.errorCode()) || hasPartitionError(fetch);
             case ListOffsetsResponseData offsets ->
                 offsets.topics().stream()
                         .anyMatch(
@@ -53,6 +54,8 @@ final class ResponseErrors {
                 created.topics().stream().anyMatch(topic -> topic.errorCode() != 0);
             case DeleteTopicsResponseData deleted ->
                 deleted.responses().stream().anyMatch(topic -> topic.errorCode() != 0);
+            case JoinGroupResponseData join ->
+                join.errorCode() != 0 && join.errorCode() != Errors.MEMBER_ID_REQUIRED.code();
             default -> singleError(response) != 0;
         };
     }
@@ -60,7 +63,6 @@ final class ResponseErrors {
     /** The error code of responses that have only one. */
     private static short singleError(ApiMessage response) {
         return switch (response) {
-            case JoinGroupResponseData join -> join.errorCode();
             case SyncGroupResponseData sync -> sync.errorCode();
             case HeartbeatResponseData heartbeat -> heartbeat.errorCode();
             case ConsumerGroupHeartbeatResponseData heartbeat -> heartbeat.errorCode();
@@ -84,10 +86,21 @@ final class ResponseErrors {
         return false;
     }
 
+    /**
+     * Leaves out the codes that steer a healthy fetcher. A later fetch of a follower has overtaken this one, or a session has to start
+     * again; or a broker has asked for records that are not downloaded yet.
+     */
+    private static boolean isFetchFailure(short code) {
+        return code != 0
+                && code != Errors.INVALID_FETCH_SESSION_EPOCH.code()
+                && code != Errors.FETCH_SESSION_ID_NOT_FOUND.code()
+                && code != Errors.OFFSET_NOT_AVAILABLE.code();
+    }
+
     private static boolean hasPartitionError(FetchResponseData fetch) {
         for (FetchResponseData.FetchableTopicResponse topic : fetch.responses()) {
             for (FetchResponseData.PartitionData partition : topic.partitions()) {
-                if (partition.errorCode() != 0) {
+                if (isFetchFailure(partition.errorCode())) {
                     return true;
                 }
             }

@@ -18,7 +18,7 @@ interface Problem {
   level: string; title: string; action: string;
   record?: { topic: string; partition: number; offset: number };
 }
-interface Lag { lag: number; behindMs: number; uncommitted: number }
+interface Lag { lag: number; behindMs: number; uncommitted: number; incomplete: boolean }
 interface BrokerTraffic {
   broker: number; monotonicMs: number; connections: number; receivedBytes: number; sentBytes: number; errors: number;
   produceBuckets: string; fetchBuckets: string;
@@ -39,7 +39,7 @@ interface Tiered {
 interface Setting {
   key: string; value: string | null; own: boolean; source: string; sensitive: boolean; readOnly: boolean; documentation: string | null;
 }
-interface Group extends Lag { id: string; state: string; type: string; topics: string[] }
+interface Group extends Lag { id: string; standalone: boolean; state: string; type: string; topics: string[] }
 interface GroupPartition extends Lag {
   topic: string; partition: number; committed: number; end: number; counts: { locked: number; delivered: number; waiting: number } | null;
 }

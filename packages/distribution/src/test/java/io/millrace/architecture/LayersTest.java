@@ -140,7 +140,7 @@ class LayersTest {
                 "broker\\.api\\.RequestStats",
                 "security\\.(sasl\\.Passwords|acl\\.SubjectAcls)",
                 "monitoring\\.activity\\.(ActivityRows\\$.*|ActivityQuery.*|ActivityReport|DamageRow|RepairRow|RowJson)",
-                "monitoring\\.lag\\.(LeaderLogs\\$Range|ConsumerLag\\$PartitionLag|GroupPosition|CoordinatedGroups)",
+                "monitoring\\.lag\\.(LeaderLogs\\$Range|ConsumerLag\\$PartitionLag|LagTotal|GroupPosition|CoordinatedGroups)",
                 "monitoring\\.tiering\\.(StoreFinding|StoreRow|TieredRow|TieredTotals)",
                 "monitoring\\.metrics\\.PartitionStates");
         noClasses()

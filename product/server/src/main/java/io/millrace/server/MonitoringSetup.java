@@ -29,6 +29,7 @@ import io.millrace.protocol.BrokerRequests;
 import io.millrace.registry.route.RegistryMetrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,9 @@ import java.util.stream.Stream;
 /** Sets up the activity reports, and the metrics and health pages if they are configured. */
 final class MonitoringSetup {
     private static final int DAMAGE_LINES_MAX = 100;
+    private static final Duration LAG_TIME_OF_REPORTS = Duration.ofSeconds(2);
+    /** No scrape waits for this time. */
+    private static final Duration LAG_TIME_OF_METRICS = Duration.ofSeconds(10);
 
     private final BrokerConfig config;
     private final AdminApis.Components broker;
@@ -83,7 +87,7 @@ final class MonitoringSetup {
                         new BrokerTiering(
                                 broker.metadata()::image, broker.replicas(), broker.logs(), usage.tiering()))));
         local.start();
-        this.activity = new ClusterActivity(local, requests, new ConsumerLag(leaders));
+        this.activity = new ClusterActivity(local, requests, new ConsumerLag(leaders, LAG_TIME_OF_REPORTS));
     }
 
     ClusterActivity activity() {
@@ -127,7 +131,10 @@ final class MonitoringSetup {
                 network,
                 counts,
                 new BrokerMetrics.Clients(
-                        groups, new ConsumerLag(leaders), shares.requests().partitions(), pushed),
+                        groups,
+                        new ConsumerLag(leaders, LAG_TIME_OF_METRICS),
+                        shares.requests().partitions(),
+                        pushed),
                 node::quorum);
         Supplier<List<MetricFamily>> all = () -> {
             MetricFamilies ofRegistry = new MetricFamilies();

@@ -24,7 +24,7 @@ record BrokerChecks(Diagnosis diagnosis, Admin admin, IntPredicate selected) {
     /** A shorter trend is mostly noise. */
     private static final Duration TREND_MIN = Duration.ofMinutes(10);
 
-    private static final Duration LAG_MAX = Duration.ofMinutes(10);
+    static final Duration LAG_MAX = Duration.ofMinutes(10);
     private static final String MAKE_ROOM =
             "Add space, or shorten the retention of large topics: 'millrace topic top --by size'.";
 
@@ -149,7 +149,8 @@ record BrokerChecks(Diagnosis diagnosis, Admin admin, IntPredicate selected) {
 
     String consumers() {
         String behind = "more than " + Amounts.duration(LAG_MAX.toMillis()) + " behind";
-        List<LagRow> rows = read(admin, Subject.LAG, "", LagRow.class).rows();
+        ActivityReport<LagRow> report = read(admin, Subject.LAG, "", LagRow.class);
+        List<LagRow> rows = report.rows();
         diagnosis.addForAny(
                 Level.WARNING,
                 "Groups that are " + behind,
@@ -163,6 +164,10 @@ record BrokerChecks(Diagnosis diagnosis, Admin admin, IntPredicate selected) {
                 "Groups whose lag is not known in assigned partitions without an offset",
                 rows.stream().filter(LagRow::isLeftOut).map(LagRow::group).distinct(),
                 "A consumer may fail before its first commit, or wait for new records. 'millrace group lag GROUP' names the partitions.");
-        return "No group is known to be " + behind + '.';
+        boolean isComplete = report.missingBrokers().isEmpty()
+                && !report.truncated()
+                && rows.stream().allMatch(row -> row.lagMs() >= 0);
+        return "No group is known to be " + behind
+                + (isComplete ? "." : ". The lag of some is unknown: see 'millrace group lag'.");
     }
 }

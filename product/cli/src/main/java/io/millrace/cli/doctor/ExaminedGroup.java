@@ -20,8 +20,12 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
-/** The state and the members of a consumer, share or streams group. */
-record ExaminedGroup(String id, GroupType type, GroupState state, List<Member> members) {
+/**
+ * The state and the members of a consumer, share or streams group.
+ *
+ * @param isStandalone whether its consumers assign partitions themselves and commit without joining, as those of Flink do
+ */
+record ExaminedGroup(String id, GroupType type, GroupState state, List<Member> members, boolean isStandalone) {
     record Member(String clientId, String host, Set<TopicPartition> partitions) {}
 
     static ExaminedGroup read(Admin admin, String id) {
@@ -36,20 +40,20 @@ record ExaminedGroup(String id, GroupType type, GroupState state, List<Member> m
             var group = await(admin.describeStreamsGroups(ids).describedGroups().get(id));
             var members = group.members().stream()
                     .map(each -> new Member(each.clientId(), each.clientHost(), inputs(group, each)));
-            return new ExaminedGroup(id, type, group.groupState(), members.toList());
+            return new ExaminedGroup(id, type, group.groupState(), members.toList(), false);
         }
         if (type == GroupType.SHARE) {
             var group = await(admin.describeShareGroups(ids).describedGroups().get(id));
             var members = group.members().stream()
                     .map(each -> new Member(
                             each.clientId(), each.host(), each.assignment().topicPartitions()));
-            return new ExaminedGroup(id, type, group.groupState(), members.toList());
+            return new ExaminedGroup(id, type, group.groupState(), members.toList(), false);
         }
         var group = await(admin.describeConsumerGroups(ids).describedGroups().get(id));
         var members = group.members().stream()
                 .map(each -> new Member(
                         each.clientId(), each.host(), each.assignment().topicPartitions()));
-        return new ExaminedGroup(id, type, group.groupState(), members.toList());
+        return new ExaminedGroup(id, type, group.groupState(), members.toList(), group.isSimpleConsumerGroup());
     }
 
     /** Returns the input partitions of a member's active tasks. */

@@ -4,8 +4,10 @@ import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.cli.doctor.Diagnosis.Level;
 import io.millrace.cli.doctor.ExaminedGroup.Member;
+import io.millrace.cli.report.ReportedLag;
 import io.millrace.monitoring.activity.ActivityQuery.Subject;
 import io.millrace.monitoring.activity.ActivityRows.ClientRow;
+import io.millrace.monitoring.activity.ActivityRows.LagRow;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -40,6 +42,9 @@ record GroupChecks(Diagnosis diagnosis, Admin admin, ExaminedGroup group, Consum
     }
 
     private String members() {
+        if (group.isStandalone()) {
+            return "The offsets are committed without joining the group, as by Flink or by consumers that assign partitions themselves.";
+        }
         if (group.members().isEmpty()) {
             diagnosis.warning(
                     "The group has no members.",
@@ -62,20 +67,21 @@ record GroupChecks(Diagnosis diagnosis, Admin admin, ExaminedGroup group, Consum
     }
 
     private String commits(Map<TopicPartition, Member> owners, Duration observation) {
+        ReportedLag reported = ReportedLag.read(admin, group.id());
         Map<TopicPartition, Long> before = group.offsets(admin);
         Set<TopicPartition> all = new HashSet<>(before.keySet());
         all.addAll(owners.keySet());
         Set<TopicPartition> partitions = withLeader(all);
         Map<TopicPartition, Long> starts = offsets(partitions, OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
         Map<TopicPartition, Long> ends = offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
-        ToLongFunction<TopicPartition> next =
-                partition -> Math.max(before.getOrDefault(partition, 0L), starts.getOrDefault(partition, 0L));
+        ToLongFunction<TopicPartition> next = partition ->
+                reported.firstUnread(partition, before.getOrDefault(partition, 0L), starts.getOrDefault(partition, 0L));
         diagnosis.addForAny(
                 Level.WARNING,
                 "Records were deleted before the group read them",
                 partitions.stream()
                         .filter(partition ->
-                                before.getOrDefault(partition, Long.MAX_VALUE) < next.applyAsLong(partition)),
+                                before.getOrDefault(partition, Long.MAX_VALUE) < starts.getOrDefault(partition, 0L)),
                 "Consumers with auto.offset.reset=none fail until 'millrace group reset'. Raise retention.ms to avoid this.");
         List<TopicPartition> behind = partitions.stream()
                 .filter(partition -> next.applyAsLong(partition) < ends.getOrDefault(partition, 0L))
@@ -91,6 +97,9 @@ record GroupChecks(Diagnosis diagnosis, Admin admin, ExaminedGroup group, Consum
         List<TopicPartition> stuck = behind.stream()
                 .filter(partition -> Objects.equals(before.get(partition), after.get(partition)))
                 .toList();
+        if (group.isStandalone() && !stuck.isEmpty()) {
+            return withoutMembers(stuck, reported);
+        }
         diagnosis.addForAny(
                 Level.ERROR,
                 "Partitions with unread records and no consumer",
@@ -104,7 +113,8 @@ record GroupChecks(Diagnosis diagnosis, Admin admin, ExaminedGroup group, Consum
                         Objects.requireNonNull(owners.get(partition)),
                         next.applyAsLong(partition),
                         stable.getOrDefault(partition, 0L),
-                        ends.getOrDefault(partition, 0L)));
+                        ends.getOrDefault(partition, 0L),
+                        reported));
         diagnosis.addForAny(
                 Level.WARNING,
                 "Further partitions without a new commit",
@@ -113,8 +123,23 @@ record GroupChecks(Diagnosis diagnosis, Admin admin, ExaminedGroup group, Consum
         return "The group advances in all partitions with lag. 'millrace group lag --watch' shows whether it catches up.";
     }
 
-    /** One offset behind the committed one can be a transaction marker, which consumers never get. */
-    private void explain(TopicPartition partition, Member owner, long next, long stable, long end) {
+    /** Flink commits at its checkpoints, which can be minutes apart. */
+    private String withoutMembers(List<TopicPartition> unchanged, ReportedLag reported) {
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Partitions with unread records and no new commit",
+                unchanged.stream().filter(partition -> {
+                    LagRow row = reported.rows().get(partition);
+                    return row == null || row.lagMs() < 0 || row.lagMs() > BrokerChecks.LAG_MAX.toMillis();
+                }),
+                "Their consumers have stopped, or commit rarely (--observe waits longer).");
+        return "Some partitions had no new commit, but their unread records are less than "
+                + BrokerChecks.LAG_MAX.toMinutes() + " min old.";
+    }
+
+    /** Without a report, one offset behind the committed one can be a transaction marker, which consumers never get. */
+    private void explain(
+            TopicPartition partition, Member owner, long next, long stable, long end, ReportedLag reported) {
         String standstill = owner.clientId() + " at " + owner.host().replace("/", "") + " has " + partition
                 + ", but stays at offset " + next + " of " + end + '.';
         if (stable < end && next + 1 >= stable) {
@@ -122,7 +147,8 @@ record GroupChecks(Diagnosis diagnosis, Admin admin, ExaminedGroup group, Consum
                     "An open transaction holds back read_committed consumers of " + partition + " at offset " + stable
                             + '.',
                     "Find it with 'millrace transaction list', and end it with 'millrace transaction abort'.");
-        } else if (next + 1 == end) {
+        } else if (next + 1 == end
+                && reported.at(partition, next).filter(row -> row.lagMs() > 0).isEmpty()) {
             diagnosis.warning(
                     standstill,
                     "This is harmless if the last offset is a transaction marker. " + inspect(partition, next));

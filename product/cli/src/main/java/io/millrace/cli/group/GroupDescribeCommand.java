@@ -4,6 +4,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
+import io.millrace.cli.report.ReportedLag;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -97,6 +98,7 @@ final class GroupDescribeCommand extends AdminCommand {
     }
 
     private Map<TopicPartition, Progress> progress(Admin admin, ConsumerGroupDescription description) {
+        ReportedLag reported = ReportedLag.read(admin, group);
         Map<TopicPartition, OffsetAndMetadata> committed =
                 await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
         Map<TopicPartition, MemberDescription> owners = new HashMap<>();
@@ -106,25 +108,28 @@ final class GroupDescribeCommand extends AdminCommand {
         Set<TopicPartition> partitions = new TreeSet<>(ORDER);
         partitions.addAll(committed.keySet());
         partitions.addAll(owners.keySet());
+        ListOffsetsResult starts = admin.listOffsets(
+                partitions.stream().collect(Collectors.toMap(Function.identity(), _ -> OffsetSpec.earliest())));
         ListOffsetsResult ends = admin.listOffsets(
                 partitions.stream().collect(Collectors.toMap(Function.identity(), _ -> OffsetSpec.latest())));
         Map<TopicPartition, Progress> progress = new LinkedHashMap<>();
         for (TopicPartition partition : partitions) {
             OffsetAndMetadata offset = committed.get(partition);
+            Long start = offset(starts, partition);
+            Long end = offset(ends, partition);
+            Long lag = offset == null || start == null || end == null
+                    ? null
+                    : reported.records(partition, offset.offset(), start, end);
             progress.put(
-                    partition,
-                    new Progress(
-                            offset == null ? null : offset.offset(),
-                            endOffset(ends, partition),
-                            owners.get(partition)));
+                    partition, new Progress(offset == null ? null : offset.offset(), end, lag, owners.get(partition)));
         }
         return progress;
     }
 
     /** Null if the topic was deleted after the group committed offsets. */
-    private static @Nullable Long endOffset(ListOffsetsResult ends, TopicPartition partition) {
+    private static @Nullable Long offset(ListOffsetsResult offsets, TopicPartition partition) {
         try {
-            return await(ends.partitionResult(partition)).offset();
+            return await(offsets.partitionResult(partition)).offset();
         } catch (UnknownTopicOrPartitionException e) {
             return null;
         }
@@ -183,10 +188,6 @@ final class GroupDescribeCommand extends AdminCommand {
     private record Progress(
             @Nullable Long committed,
             @Nullable Long end,
-            @Nullable MemberDescription owner) {
-        @Nullable
-        Long lag() {
-            return committed == null || end == null ? null : Math.max(0, end - committed);
-        }
-    }
+            @Nullable Long lag,
+            @Nullable MemberDescription owner) {}
 }

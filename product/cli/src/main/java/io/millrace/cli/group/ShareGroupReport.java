@@ -3,6 +3,8 @@ package io.millrace.cli.group;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
+import io.millrace.cli.report.ReportedLag;
+import io.millrace.monitoring.activity.ActivityRows.LagRow;
 import io.millrace.protocol.ShareCountsField;
 import java.util.Comparator;
 import java.util.List;
@@ -24,14 +26,16 @@ import org.jspecify.annotations.Nullable;
 record ShareGroupReport(
         ShareGroupDescription group,
         Map<TopicPartition, SharePartitionOffsetInfo> offsets,
-        Map<TopicPartition, ShareCountsField> counts) {
+        Map<TopicPartition, ShareCountsField> counts,
+        ReportedLag reported) {
     static ShareGroupReport of(Admin admin, ShareCountsClient leaders, ShareGroupDescription group) {
         String groupId = group.groupId();
         Map<TopicPartition, SharePartitionOffsetInfo> offsets =
                 new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
         offsets.putAll(AdminCommand.await(admin.listShareGroupOffsets(Map.of(groupId, new ListShareGroupOffsetsSpec()))
                 .partitionsToOffsetInfo(groupId)));
-        return new ShareGroupReport(group, offsets, leaders.counts(admin, groupId, offsets.keySet()));
+        return new ShareGroupReport(
+                group, offsets, leaders.counts(admin, groupId, offsets.keySet()), ReportedLag.read(admin, groupId));
     }
 
     private long members(TopicPartition partition) {
@@ -45,8 +49,13 @@ record ShareGroupReport(
         return info == null ? null : info.startOffset();
     }
 
-    private static @Nullable Long unfinished(@Nullable SharePartitionOffsetInfo info) {
-        return info == null ? null : info.lag().orElse(null);
+    private @Nullable Long unfinished(TopicPartition partition, @Nullable SharePartitionOffsetInfo info) {
+        return info == null
+                ? null
+                : reported.at(partition, info.startOffset())
+                        .map(LagRow::lag)
+                        .or(info::lag)
+                        .orElse(null);
     }
 
     private @Nullable Long count(TopicPartition partition, ToLongFunction<ShareCountsField> value) {
@@ -65,7 +74,7 @@ record ShareGroupReport(
                 partition.topic(),
                 partition.partition(),
                 start(info),
-                unfinished(info),
+                unfinished(partition, info),
                 members(partition),
                 count(partition, ShareCountsField::locked),
                 count(partition, ShareCountsField::delivered),
@@ -83,7 +92,7 @@ record ShareGroupReport(
                         "start",
                         start(entry.getValue()),
                         "unfinished",
-                        unfinished(entry.getValue()),
+                        unfinished(entry.getKey(), entry.getValue()),
                         "members",
                         members(entry.getKey()),
                         "locked",

@@ -3,6 +3,7 @@ package io.millrace.cli.group;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
+import io.millrace.cli.report.ReportedLag;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -37,19 +38,23 @@ record StreamsGroupReport(
         StreamsGroupDescription group, Map<TopicPartition, Long> lags, Set<TopicPartition> uncommitted) {
     static StreamsGroupReport of(Admin admin, StreamsGroupDescription group) {
         String groupId = group.groupId();
+        ReportedLag reported = ReportedLag.read(admin, groupId);
         Map<TopicPartition, @Nullable OffsetAndMetadata> committed =
                 new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
         committed.putAll(
                 AdminCommand.await(admin.listStreamsGroupOffsets(Map.of(groupId, new ListStreamsGroupOffsetsSpec()))
                         .partitionsToOffsetAndMetadata(groupId)));
         committed.values().removeIf(offset -> offset == null);
+        ListOffsetsResult starts = offsets(admin, committed.keySet(), OffsetSpec.earliest());
         ListOffsetsResult ends = offsets(admin, committed.keySet(), OffsetSpec.latest());
         Map<TopicPartition, Long> lags =
                 new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
         committed.forEach((partition, offset) -> {
             if (offset != null) {
+                long start =
+                        AdminCommand.await(starts.partitionResult(partition)).offset();
                 long end = AdminCommand.await(ends.partitionResult(partition)).offset();
-                lags.put(partition, Math.max(0, end - offset.offset()));
+                lags.put(partition, reported.records(partition, offset.offset(), start, end));
             }
         });
         return new StreamsGroupReport(group, lags, uncommitted(admin, group, committed.keySet()));

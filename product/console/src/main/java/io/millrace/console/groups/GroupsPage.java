@@ -11,10 +11,12 @@ import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.console.view.JsonObject;
 import io.millrace.monitoring.lag.ConsumerLag.PartitionLag;
 import io.millrace.monitoring.lag.GroupPosition;
+import io.millrace.monitoring.lag.LagTotal;
 import io.millrace.protocol.ShareCountsField;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -29,13 +31,15 @@ import org.apache.kafka.common.resource.ResourceType;
 public record GroupsPage(ConsoleView view, LagHistory history) {
     private static final int ROWS_MAX = 200;
     private static final short DELETE_VERSION = 2;
+    private static final LagTotal WITHOUT_POSITIONS = new LagTotal(0, -1, 0, 1);
 
     public JsonObject list(ConsoleRequest request) {
         Groups found = view.groups(request::finds);
         List<Group> groups = found.listed();
         Map<String, List<PartitionLag>> lags = view.lags(found.positions());
-        Comparator<Group> byLag =
-                Comparator.comparingLong(group -> -GroupOffsets.records(lags.getOrDefault(group.id(), List.of())));
+        Map<String, Long> records = new HashMap<>();
+        lags.forEach((id, partitions) -> records.put(id, LagTotal.of(partitions).records()));
+        Comparator<Group> byLag = Comparator.comparingLong(group -> -records.getOrDefault(group.id(), 0L));
         return new JsonObject()
                 .put("total", groups.size())
                 .put("missingBrokers", found.missingBrokers())
@@ -44,15 +48,16 @@ public record GroupsPage(ConsoleView view, LagHistory history) {
                         groups.stream()
                                 .sorted(byLag.thenComparing(Group::id))
                                 .limit(ROWS_MAX)
-                                .map(group -> json(group, lags.getOrDefault(group.id(), List.of())))
+                                .map(group -> json(group, found, lags.getOrDefault(group.id(), List.of())))
                                 .toList());
     }
 
-    private static JsonObject json(Group group, List<PartitionLag> lags) {
-        return new JsonObject()
+    private static JsonObject json(Group group, Groups found, List<PartitionLag> lags) {
+        JsonObject row = new JsonObject()
                 .put("id", group.id())
                 .put("state", group.state())
                 .put("type", group.type())
+                .put("standalone", group.isStandalone())
                 .put("coordinator", group.coordinator())
                 .put(
                         "topics",
@@ -60,10 +65,9 @@ public record GroupsPage(ConsoleView view, LagHistory history) {
                                 .map(lag -> lag.partition().topic())
                                 .distinct()
                                 .sorted()
-                                .toList())
-                .put("lag", GroupOffsets.records(lags))
-                .put("behindMs", GroupOffsets.behindMs(lags))
-                .put("uncommitted", GroupOffsets.leftOut(lags));
+                                .toList());
+        return GroupOffsets.withLag(
+                row, found.positions().containsKey(group.id()) ? LagTotal.of(lags) : WITHOUT_POSITIONS);
     }
 
     public JsonObject describe(ConsoleRequest request) throws ConsoleException, IOException {
@@ -84,7 +88,7 @@ public record GroupsPage(ConsoleView view, LagHistory history) {
         List<GroupMember> members = view.members(group);
         Map<TopicPartition, ShareCountsField> counts =
                 group.isShare() ? new ShareOffsets(view, id).counts(lags) : Map.of();
-        return json(group, lags)
+        return json(group, found, lags)
                 .put("missingBrokers", positions.containsKey(id) ? List.of() : List.of(group.coordinator()))
                 .put("members", members)
                 .put("nowMs", System.currentTimeMillis())
@@ -96,14 +100,17 @@ public record GroupsPage(ConsoleView view, LagHistory history) {
                 .put(
                         "partitions",
                         lags.stream()
-                                .map(lag -> new JsonObject()
-                                        .put("topic", lag.partition().topic())
-                                        .put("partition", lag.partition().partition())
-                                        .put("committed", lag.committed())
-                                        .put("end", lag.range().end())
-                                        .put("lag", lag.records())
-                                        .put("behindMs", lag.behindMs())
-                                        .put("uncommitted", lag.isLeftOut() ? 1 : 0)
+                                .map(lag -> GroupOffsets.withLag(
+                                                new JsonObject()
+                                                        .put(
+                                                                "topic",
+                                                                lag.partition().topic())
+                                                        .put(
+                                                                "partition",
+                                                                lag.partition().partition())
+                                                        .put("committed", lag.committed())
+                                                        .put("end", lag.range().end()),
+                                                LagTotal.of(List.of(lag)))
                                         .put("counts", counts.get(lag.partition())))
                                 .toList());
     }

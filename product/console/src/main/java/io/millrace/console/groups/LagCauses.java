@@ -7,6 +7,7 @@ import io.millrace.console.view.JsonObject;
 import io.millrace.console.view.ProblemNote;
 import io.millrace.metadata.TopicImage;
 import io.millrace.monitoring.lag.ConsumerLag.PartitionLag;
+import io.millrace.monitoring.lag.LagTotal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,9 @@ record LagCauses(ConsoleView view, LagHistory history, Group group, List<GroupMe
     private static final Logger LOG = LoggerFactory.getLogger(LagCauses.class);
     private static final int CAUSES_MAX = 3;
     private static final long STUCK_MS = 60_000;
+    /** Flink commits at its checkpoints, which can be minutes apart. */
+    private static final long STANDALONE_STUCK_MS = 600_000;
+
     private static final Set<String> REBALANCING =
             Set.of("PreparingRebalance", "CompletingRebalance", "Assigning", "Reconciling");
 
@@ -48,7 +52,8 @@ record LagCauses(ConsoleView view, LagHistory history, Group group, List<GroupMe
                                 warning(
                                         "Records of " + lag.partition() + " were deleted before the group read them",
                                         "Its consumers continue as auto.offset.reset says. Reset the offsets to choose the position.")));
-        if (members.isEmpty() && GroupOffsets.records(lags) > 0) {
+        LagTotal total = LagTotal.of(lags);
+        if (members.isEmpty() && !group.isStandalone() && total.records() > 0) {
             causes.add(
                     warning(
                             "The group has unread records and no members",
@@ -58,13 +63,14 @@ record LagCauses(ConsoleView view, LagHistory history, Group group, List<GroupMe
                     "The group is rebalancing",
                     "If this lasts or repeats, look for a member that restarts or exceeds max.poll.interval.ms."));
         } else {
+            long stuckMs = group.isStandalone() ? STANDALONE_STUCK_MS : STUCK_MS;
             long nowMs = System.currentTimeMillis();
             lags.stream()
-                    .filter(lag -> lag.records() > 0 && history.unchangedMs(group.id(), lag, nowMs) >= STUCK_MS)
+                    .filter(lag -> lag.records() > 0 && history.unchangedMs(group.id(), lag, nowMs) >= stuckMs)
                     .limit(CAUSES_MAX)
                     .forEach(lag -> causes.add(stuck(lag, history.unchangedMs(group.id(), lag, nowMs))));
         }
-        uncommitted(GroupOffsets.leftOut(lags)).ifPresent(causes::add);
+        uncommitted(total.leftOut()).ifPresent(causes::add);
         return causes;
     }
 
@@ -82,18 +88,20 @@ record LagCauses(ConsoleView view, LagHistory history, Group group, List<GroupMe
         Optional<GroupMember> owner = members.stream()
                 .filter(member -> member.partitions().contains(lag.partition()))
                 .findFirst();
-        if (owner.isEmpty()) {
+        if (owner.isEmpty() && !group.isStandalone()) {
             return warning(
                     "No member reads " + lag.partition(), "Check that the consumers still subscribe to the topic.");
         }
+        String cause = owner.map(member -> "Client " + member.client()
+                        + " is connected but does not commit. It may fail on the next record.")
+                .orElse("Its consumer has stopped, fails on the next record, or commits rarely.");
         String title = lag.partition() + " has been at offset " + lag.committed() + " for at least "
                 + TimeUnit.MILLISECONDS.toMinutes(unchangedMs) + " min";
         return warning(
                         title,
                         waitsForTransaction(lag)
                                 ? "An open transaction blocks consumers with read_committed. Find it with 'millrace transaction list'."
-                                : "Client " + owner.get().client()
-                                        + " is connected but does not commit. It may fail on the next record.")
+                                : cause)
                 .put(
                         "record",
                         new JsonObject()

@@ -1,6 +1,7 @@
 package io.millrace.console.groups;
 
 import io.millrace.monitoring.lag.ConsumerLag.PartitionLag;
+import io.millrace.monitoring.lag.LagTotal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,12 +19,14 @@ public final class LagHistory {
     private static final int LAGS_PER_SAMPLE_MAX = 500;
     private static final int POSITIONS_MAX = 20_000;
 
-    private record TopicLag(String group, String topic, long records, long behindMs) {}
+    private record TopicLag(String group, String topic, long records, long behindMs, boolean isKnown) {}
 
-    /** @param lags the largest ones, in descending order */
+    /** @param lags the unknown ones, and then the largest ones in descending order */
     private record Sample(long timeMs, List<TopicLag> lags) {
         boolean omitsOnlyZeros() {
-            return lags.size() == LAGS_PER_SAMPLE_MAX && lags.getLast().records() == 0;
+            return lags.size() == LAGS_PER_SAMPLE_MAX
+                    && lags.getLast().isKnown()
+                    && lags.getLast().records() == 0;
         }
     }
 
@@ -39,9 +42,11 @@ public final class LagHistory {
         groups.forEach((group, lags) -> {
             List<PartitionLag> behind =
                     lags.stream().filter(lag -> lag.records() > 0).toList();
-            GroupOffsets.byTopic(lags)
-                    .forEach((topic, part) -> all.add(new TopicLag(
-                            group.intern(), topic.intern(), GroupOffsets.records(part), GroupOffsets.behindMs(part))));
+            LagTotal.byTopic(lags).forEach((topic, part) -> {
+                LagTotal total = LagTotal.of(part);
+                all.add(new TopicLag(
+                        group.intern(), topic.intern(), total.records(), total.behindMs(), total.unknown() == 0));
+            });
             behind.stream()
                     .limit(POSITIONS_MAX - (long) seen.size())
                     .map(lag -> new Position(group, lag.partition(), lag.committed()))
@@ -51,24 +56,29 @@ public final class LagHistory {
         samples.add(new Sample(
                 nowMs,
                 all.stream()
-                        .sorted(Comparator.comparingLong(TopicLag::records).reversed())
+                        .sorted(Comparator.comparing(TopicLag::isKnown).thenComparingLong(lag -> -lag.records()))
                         .limit(LAGS_PER_SAMPLE_MAX)
                         .toList()));
         samples.removeIf(sample -> nowMs - sample.timeMs() > KEPT_MS);
     }
 
-    /** Returns time, lag in records and lag in ms for each sample. Samples in which its lag is unknown are left out. */
+    /** Returns time, lag in records and lag in ms (or -1) for each sample. Samples in which its lag is unknown are left out. */
     synchronized List<List<Long>> of(String group, Predicate<String> topics) {
         List<List<Long>> points = new ArrayList<>();
         for (Sample sample : samples) {
             List<TopicLag> lags = sample.lags().stream()
                     .filter(lag -> lag.group().equals(group) && topics.test(lag.topic()))
                     .toList();
-            if (!lags.isEmpty() || sample.omitsOnlyZeros()) {
+            if (lags.isEmpty() ? sample.omitsOnlyZeros() : lags.stream().allMatch(TopicLag::isKnown)) {
                 points.add(List.of(
                         sample.timeMs(),
                         lags.stream().mapToLong(TopicLag::records).sum(),
-                        lags.stream().mapToLong(TopicLag::behindMs).max().orElse(0)));
+                        lags.stream().anyMatch(lag -> lag.behindMs() < 0)
+                                ? -1
+                                : lags.stream()
+                                        .mapToLong(TopicLag::behindMs)
+                                        .max()
+                                        .orElse(0)));
             }
         }
         return points;

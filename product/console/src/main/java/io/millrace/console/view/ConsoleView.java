@@ -38,6 +38,11 @@ public interface ConsoleView {
 
     /** @param coordinator id of the broker that coordinates the group */
     record Group(String id, String state, String type, String protocol, int coordinator) {
+        /** Whether its consumers assign partitions themselves and commit without joining, as those of Flink do. */
+        public boolean isStandalone() {
+            return type.equalsIgnoreCase("classic") && protocol.isEmpty();
+        }
+
         public boolean isShare() {
             return type.equalsIgnoreCase("share");
         }

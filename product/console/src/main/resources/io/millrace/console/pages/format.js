@@ -11,6 +11,7 @@ export const recordCount = ({ records, cleanupPolicy }) => `${records && cleanup
 
 /** Lag in records, and the partitions that it leaves out. @param {Lag} of */
 export function lag(of) {
+  if (of.incomplete) return of.lag ? `at least ${number(of.lag)}` : 'unknown';
   if (!of.uncommitted) return number(of.lag);
   return `${of.lag ? `${number(of.lag)} + ` : ''}${plural(of.uncommitted, 'partition')} without offset`;
 }

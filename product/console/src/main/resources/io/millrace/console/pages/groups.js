@@ -8,7 +8,8 @@ import { settings } from './settings.js';
 import { parseTime, TIME_FIELD, zone } from './time.js';
 
 /** @param {Group} group */
-const state = group => tag(group.state === 'Empty' ? 'no members' : words(group.state), group.state === 'Stable' ? '' : 'warning');
+const state = group => group.standalone ? tag('manual assignment')
+  : tag(group.state === 'Empty' ? 'no members' : words(group.state), group.state === 'Stable' ? '' : 'warning');
 
 /** @param {Page} page @returns {Content} */
 export function groups(page) {
@@ -33,7 +34,7 @@ export function group(page) {
   const configuration = h('div');
   return [heading(page.name, actions), live(page, async () => {
     const group = await get('group', { group: page.name });
-    const points = [...group.history, [group.nowMs, group.lag, group.behindMs]];
+    const points = [...group.history, ...group.incomplete ? [] : [[group.nowMs, group.lag, group.behindMs]]];
     show(actions, group.topics.length > 0 && button('Reset offsets', () => reset(group), 'primary'), button('Delete', () => remove(group), 'danger'));
     if (isShare(group) && !configuration.hasChildNodes()) show(configuration, card('Configuration', live(page, () => shareSettings(group.id))));
     return [
@@ -47,7 +48,7 @@ export function group(page) {
       }),
       h('div', { class: 'halves' },
         card('Lag in records', chart(points.map(([ms, records]) => [ms, records]), ['Records'], number)),
-        card('Lag in time', chart(points.map(([ms, , behindMs]) => [ms, behindMs]), ['Time'], duration))),
+        card('Lag in time', chart(points.map(([ms, , behindMs]) => [ms, behindMs]).filter(([, behindMs]) => behindMs >= 0), ['Time'], duration))),
       h('div', { class: 'short' }, card('Members', members(group))),
       card('Partitions', partitions(group)),
     ];
@@ -91,20 +92,21 @@ const members = group => table(group.members, {
   'Client id': member => h('span', { class: 'name', title: member.id }, member.client),
   Address: member => member.host.replace('/', ''),
   Assignment: member => h('div', { class: 'wrap' }, some(member.partitions, 24)),
-}, 'No consumer is connected.');
+}, group.standalone ? 'Its offsets are committed without joining the group, as by Flink or by consumers that assign partitions themselves.'
+  : 'No consumer has joined the group.');
 
 /** @param {Reads['group']} group */
 const partitions = group => table(group.partitions, {
   Topic: row => link('topic', row.topic),
   '#Partition': row => row.partition,
-  '#Lag in records': row => row.uncommitted ? 'unknown' : number(row.lag),
+  '#Lag in records': row => row.uncommitted || row.incomplete ? 'unknown' : number(row.lag),
   '#Lag in time': behind,
   ...isShare(group) && SHARE_COUNTS,
   [isShare(group) ? '#Start offset' : '#Next offset']: row => row.lag
     ? recordLink(number(row.committed), row.topic, row.partition, row.committed) : number(row.committed < 0 ? null : row.committed),
-  '#End offset': row => number(row.end),
+  '#End offset': row => number(row.incomplete ? null : row.end),
   'Read by': row => some(group.members.filter(member => member.partitions.includes(`${row.topic}-${row.partition}`)).map(member => member.client)),
-}, 'The group has not committed offsets.');
+}, group.incomplete ? 'The offsets are unknown.' : 'The group has not committed offsets.');
 
 /** @param {Reads['group']} group */
 function reset(group) {

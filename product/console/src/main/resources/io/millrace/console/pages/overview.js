@@ -31,7 +31,7 @@ export function overview(page) {
 
 async function laggingGroups() {
   const { groups, missingBrokers } = await get('groups');
-  return [table(groups.filter(group => group.lag || group.uncommitted).slice(0, ROWS), {
+  return [table(groups.filter(group => group.lag || group.uncommitted || group.incomplete).slice(0, ROWS), {
     Group: group => link('group', group.id),
     '#Records': lag,
     '#Time': behind,

@@ -27,7 +27,7 @@ export function topics(page) {
         '#Replicas': topic => topic.replicas,
         Cleanup: topic => topic.cleanupPolicy?.replace(',', ', ') ?? '–',
         'Read by': topic => some(topic.groups.map(reader => link('group', reader.group))),
-        '#Largest lag': topic => topic.groups.length ? lag(topic.groups.toSorted((a, b) => b.lag - a.lag || b.uncommitted - a.uncommitted)[0]) : '–',
+        '#Largest lag': topic => topic.groups.length ? largestLag(topic.groups) : '–',
       }, search.value ? 'No topic has this in its name.' : 'There are no topics yet. Create one, or let a producer create it.'),
     ];
   });
@@ -40,4 +40,10 @@ function create() {
   const count = { type: 'number', min: 1, placeholder: 'Default of the cluster' };
   ask('Create topic', [input('Name', 'name', { required: true }), input('Partitions', 'partitions', count), input('Replicas', 'replicas', count)],
     'Create', values => post('create-topic', values));
+}
+
+/** @param {Lag[]} groups */
+function largestLag(groups) {
+  const [largest] = groups.toSorted((a, b) => b.lag - a.lag || b.uncommitted - a.uncommitted);
+  return lag({ ...largest, incomplete: groups.some(group => group.incomplete) });
 }

@@ -36,6 +36,8 @@ class LagHistoryTest {
         history.add(0, Map.of("g", List.of(lag("a", 4))));
         history.add(1, Map.of());
         history.add(2, Map.of("g", List.of()));
+        var unknown = new PartitionLag(new TopicPartition("a", 1), 4, new LeaderLogs.Range(-1, -1), 0, -1);
+        history.add(3, Map.of("g", List.of(lag("a", 4), unknown)));
         assertThat(history.of("g", _ -> true)).containsExactly(List.of(0L, 6L, 7L));
     }
 

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * The answer to a query.
  *
- * @param missingBrokers brokers that are down or did not answer, so that their part is missing
+ * @param missingBrokers brokers that are down or did not answer in full, so that rows are missing
  * @param truncated whether rows were left out because there are too many
  */
 public record ActivityReport<R extends Record>(List<R> rows, List<Integer> missingBrokers, boolean truncated) {

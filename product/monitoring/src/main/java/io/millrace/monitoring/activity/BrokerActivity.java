@@ -193,8 +193,12 @@ public final class BrokerActivity implements AutoCloseable {
         return history;
     }
 
-    /** Returns the rows for a query, the most important ones first. */
-    Stream<? extends Record> rows(ActivityQuery query) throws IOException {
+    /**
+     * Returns the rows for a query, the most important ones first.
+     *
+     * @param onIncomplete runs before this method returns if some rows cannot be read
+     */
+    Stream<? extends Record> rows(ActivityQuery query, Runnable onIncomplete) throws IOException {
         Predicate<String> selected =
                 name -> query.argument().isEmpty() || query.argument().equals(name);
         return switch (query.subject()) {
@@ -211,7 +215,7 @@ public final class BrokerActivity implements AutoCloseable {
             case CLIENTS -> clients();
             case DISKS -> logs.directories().stream().map(this::disk);
             case CHANGES -> history.since(query.sinceMs()).stream();
-            case LAG -> LagRows.positions(groups, selected, image());
+            case LAG -> LagRows.positions(groups, selected, image(), onIncomplete);
             case BROKERS -> Stream.of(process.state().get());
             case REPAIR -> RepairRow.of(image(), process.automation().apply(image())).stream();
             case BALANCE -> BalanceRows.load(process.load().apply(image()));

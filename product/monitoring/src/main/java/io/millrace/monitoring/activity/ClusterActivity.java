@@ -112,8 +112,7 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
     public ActivityReport<?> answer(ClientAccess access, ActivityQuery query) throws IOException {
         if (query.local()) {
             ActivityAccess.require(access, query);
-            return ActivityReport.of(
-                    local.rows(query).filter(row -> ActivityAccess.isVisible(access, row)), List.of(), false);
+            return localReport(access, query, Record.class);
         }
         return switch (query.subject()) {
             case TOPICS -> topics(access, query.argument());
@@ -190,6 +189,13 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
                 : collect(access, Subject.STORE, argument, StoreRow.class, List::stream);
     }
 
+    private <R extends Record> ActivityReport<R> localReport(ClientAccess access, ActivityQuery query, Class<R> type)
+            throws IOException {
+        List<Integer> missing = new ArrayList<>();
+        Stream<R> rows = local.rows(query, () -> missing.add(local.brokerId())).map(type::cast);
+        return ActivityReport.of(rows.filter(row -> ActivityAccess.isVisible(access, row)), missing, false);
+    }
+
     private boolean isBeforeTieredStorage() {
         return local.image().featureLevel() < FeatureLevel.TIERED_STORAGE;
     }
@@ -217,13 +223,13 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
         for (int broker : brokers.keySet()) {
             try {
                 var response = responses.remove(broker);
-                ActivityReport<R> part = response == null
-                        ? ActivityReport.of(local.rows(query).map(type::cast), List.of(), false)
-                        : parse(type, Await.response(response));
+                ActivityReport<R> part =
+                        response == null ? localReport(access, query, type) : parse(type, Await.response(response));
                 part.rows().stream()
                         .filter(row -> ActivityAccess.isVisible(access, row))
                         .forEach(rows::add);
                 truncated |= part.truncated();
+                missing.addAll(part.missingBrokers());
             } catch (IOException e) {
                 LOG.debug("Broker {} does not answer {}", broker, query, e);
                 missing.add(broker);

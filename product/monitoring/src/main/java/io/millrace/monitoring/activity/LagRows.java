@@ -26,16 +26,18 @@ final class LagRows {
     private LagRows() {}
 
     /** Lists positions. Only the rows of share groups have a lag: their number of unfinished records. */
-    static Stream<LagRow> positions(CoordinatedGroups groups, Predicate<String> selected, ClusterImage image)
+    static Stream<LagRow> positions(
+            CoordinatedGroups groups, Predicate<String> selected, ClusterImage image, Runnable onIncomplete)
             throws IOException {
-        List<ListedGroup> listed = groups.list().stream()
-                .filter(group -> selected.test(group.groupId()))
-                .toList();
-        Map<String, Map<TopicPartition, GroupPosition>> positions =
-                groups.positions().of(listed);
+        CoordinatedGroups.Listing listing = groups.list(selected);
+        if (!listing.isComplete()) {
+            onIncomplete.run();
+        }
         List<LagRow> rows = new ArrayList<>();
-        for (ListedGroup group : listed) {
-            Map<TopicPartition, GroupPosition> known = positions.getOrDefault(group.groupId(), Map.of());
+        for (ListedGroup group : listing.groups()) {
+            Map<TopicPartition, GroupPosition> known =
+                    new HashMap<>(listing.positions().getOrDefault(group.groupId(), Map.of()));
+            known.values().removeIf(at -> !at.isReadable());
             known.forEach((partition, at) -> rows.add(row(group, partition, at, !at.hasOffset())));
             if (GroupPositionReader.isShare(group)) {
                 groups.sharePartitions(group.groupId()).stream()
@@ -79,8 +81,10 @@ final class LagRows {
         }
         consumerLag
                 .of(known, System.currentTimeMillis())
-                .forEach((group, lags) -> lags.forEach(
-                        lag -> rows.computeIfPresent(List.of(group, lag.partition()), (_, row) -> withLag(row, lag))));
+                .forEach((group, lags) -> lags.stream()
+                        .filter(PartitionLag::isKnown)
+                        .forEach(lag ->
+                                rows.computeIfPresent(List.of(group, lag.partition()), (_, row) -> withLag(row, lag))));
         return rows.values().stream()
                 .sorted(Comparator.comparingLong(LagRow::lag).reversed());
     }

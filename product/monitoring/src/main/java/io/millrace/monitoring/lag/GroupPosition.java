@@ -12,8 +12,15 @@ public record GroupPosition(long offset, long unfinished) {
     /** The group reads the partition, but has no offset in it. Its lag depends on what the members do without one. */
     public static final GroupPosition UNCOMMITTED = committed(ConsumerLag.UNKNOWN);
 
+    /** The share coordinator of the partition does not answer. */
+    public static final GroupPosition UNREADABLE = new GroupPosition(ConsumerLag.UNKNOWN, Long.MIN_VALUE);
+
     public static GroupPosition committed(long offset) {
         return new GroupPosition(offset, ConsumerLag.UNKNOWN);
+    }
+
+    public boolean isReadable() {
+        return !equals(UNREADABLE);
     }
 
     public boolean hasOffset() {

@@ -44,8 +44,8 @@ public record GroupPositionReader(BrokerRequests requests, int coordinator) {
     private static final long SHARE_SECONDS_MAX = 3;
 
     /**
-     * Returns the position of each group in the partitions that it has an offset in, or that a member has. A group or
-     * partition whose position cannot be read is missing.
+     * Returns the position of each group in the partitions that it has an offset in, or that a member has. A group whose
+     * positions cannot be read is missing.
      */
     public Map<String, Map<TopicPartition, GroupPosition>> of(List<ListedGroup> groups) throws IOException {
         Map<String, Map<TopicPartition, GroupPosition>> positions = new HashMap<>();
@@ -139,17 +139,20 @@ public record GroupPositionReader(BrokerRequests requests, int coordinator) {
                         .copy()
                         .orTimeout(SHARE_SECONDS_MAX, TimeUnit.SECONDS))
                 .groups()
+                .stream()
+                .filter(group -> group.errorCode() == Errors.NONE.code())
                 .forEach(group -> positions.put(group.groupId(), positions(group)));
     }
 
     private static Map<TopicPartition, GroupPosition> positions(DescribeShareGroupOffsetsResponseGroup group) {
         Map<TopicPartition, GroupPosition> positions = new HashMap<>();
         group.topics()
-                .forEach(topic -> topic.partitions().stream()
-                        .filter(partition -> partition.errorCode() == Errors.NONE.code())
+                .forEach(topic -> topic.partitions()
                         .forEach(partition -> positions.put(
                                 new TopicPartition(topic.topicName(), partition.partitionIndex()),
-                                new GroupPosition(partition.startOffset(), partition.lag()))));
+                                partition.errorCode() == Errors.NONE.code()
+                                        ? new GroupPosition(partition.startOffset(), partition.lag())
+                                        : GroupPosition.UNREADABLE)));
         return positions;
     }
 

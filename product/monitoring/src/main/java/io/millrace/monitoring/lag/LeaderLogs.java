@@ -2,14 +2,15 @@ package io.millrace.monitoring.lag;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.TopicImage;
+import io.millrace.monitoring.lag.BatchProbe.Missing;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.remote.read.ReadRequest;
-import io.millrace.remote.read.RemoteUnavailableException;
+import io.millrace.remote.read.ReadResult;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogPosition;
-import io.millrace.storage.LogSlice;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PartitionLog.TimestampedOffset;
 import java.io.IOException;
@@ -17,12 +18,16 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,51 +105,76 @@ public final class LeaderLogs {
                 .orElse(end);
     }
 
-    /**
-     * Time at which the record at an offset was written, to the precision of its batch. Empty if there is none.
-     *
-     * @param downloadWaitMs time to wait if the record has to come from tiered storage
-     * @throws DownloadPendingException after that time
-     */
-    OptionalLong writtenAt(TopicPartition id, long offset, int downloadWaitMs) throws IOException {
-        int leader = leader(id);
-        ByteBuffer header = leader == replicas.brokerId()
-                ? localHeader(id, offset, downloadWaitMs)
-                : remote.read(leader, id, offset, RecordBatchFormat.HEADER_SIZE, downloadWaitMs);
-        if (header.remaining() < RecordBatchFormat.HEADER_SIZE) {
-            return OptionalLong.empty();
-        }
-        int at = header.position();
-        boolean hasCreateTime =
-                !RecordBatchFormat.isLogAppendTime(header, at) && !RecordBatchFormat.hasDeleteHorizon(header, at);
-        return OptionalLong.of(
-                hasCreateTime
-                        ? RecordBatchFormat.baseTimestamp(header, at)
-                        : RecordBatchFormat.maxTimestamp(header, at));
+    /** Returns the topic id of each of these partitions that exists. */
+    Map<TopicPartition, Uuid> topicIds(Collection<TopicPartition> partitions) {
+        Map<TopicPartition, Uuid> ids = new HashMap<>();
+        partitions.forEach(id -> topicOf(id).ifPresent(topic -> ids.put(id, topic.id())));
+        return ids;
     }
 
-    /** Reads the header of the batch that contains an offset. Empty at the end of the partition. */
-    private ByteBuffer localHeader(TopicPartition id, long offset, int downloadWaitMs) throws IOException {
-        Partition partition = local(id);
-        PartitionLog log = Await.response(partition.log());
-        LogPosition end = partition.highWatermark();
-        if (offset >= end.offset()) {
-            return ByteBuffer.allocate(0);
-        }
-        try {
-            LogSlice slice =
-                    replicas.reads().await(log, ReadRequest.oneBatch(offset, end, downloadWaitMs > 0), downloadWaitMs);
-            try {
-                ByteBuffer copy = ByteBuffer.allocate(Math.min(slice.sizeInBytes(), RecordBatchFormat.HEADER_SIZE));
-                slice.copyTo(copy, 0);
-                return copy.flip();
-            } finally {
-                slice.release();
+    /**
+     * Reads the headers of the batches at some offsets, with one request to each leader. The caller asks again for those that are missing in
+     * the result.
+     *
+     * @param downloadWaitMs time to wait if a batch has to come from tiered storage. With 0, no download is started
+     */
+    Map<TopicPartition, BatchProbe> probe(Map<TopicPartition, Long> offsets, IsolationLevel level, int downloadWaitMs) {
+        Map<TopicPartition, BatchProbe> found = new HashMap<>();
+        Map<Integer, Map<TopicPartition, Long>> others = new HashMap<>();
+        offsets.forEach((id, offset) -> {
+            int leader = leader(id);
+            if (leader == replicas.brokerId()) {
+                found.put(id, probeLocal(id, offset, level, downloadWaitMs));
+            } else {
+                others.computeIfAbsent(leader, _ -> new LinkedHashMap<>()).put(id, offset);
             }
-        } catch (RemoteUnavailableException e) {
-            throw new DownloadPendingException(id, offset);
-        } catch (ApiException e) {
-            throw new IOException("Cannot read " + id + " at offset " + offset + ": " + e.getMessage(), e);
+        });
+        others.forEach((leader, theirs) -> {
+            try {
+                found.putAll(remote.probe(leader, theirs, level, downloadWaitMs));
+            } catch (IOException e) {
+                LOG.debug("Cannot read the partitions that broker {} leads", leader, e);
+                theirs.keySet().forEach(id -> found.put(id, Missing.FAILED));
+            }
+        });
+        return found;
+    }
+
+    private BatchProbe probeLocal(TopicPartition id, long offset, IsolationLevel level, int downloadWaitMs) {
+        try {
+            Partition partition = local(id);
+            PartitionLog log = Await.response(partition.log());
+            boolean committed = level == IsolationLevel.READ_COMMITTED;
+            LogPosition end = committed ? partition.lastStable(partition.highWatermark()) : partition.highWatermark();
+            if (offset >= end.offset()) {
+                return Missing.NO_BATCH;
+            }
+            ReadRequest request =
+                    ReadRequest.oneBatch(offset, end, downloadWaitMs > 0).withAborted(committed);
+            if (downloadWaitMs > 0) {
+                replicas.reads().await(log, request, downloadWaitMs).release();
+            }
+            return replicas.reads().read(log, request) instanceof ReadResult.Records records
+                    ? firstBatch(records)
+                    : Missing.REMOTE;
+        } catch (IOException | KafkaException e) {
+            LOG.debug("Cannot read {} at offset {}", id, offset, e);
+            return Missing.FAILED;
+        }
+    }
+
+    private static BatchProbe firstBatch(ReadResult.Records records) throws IOException {
+        try {
+            ByteBuffer header = ByteBuffer.allocate(RecordBatchFormat.HEADER_SIZE);
+            records.slice().copyTo(header, 0);
+            return BatchProbe.of(
+                    header.flip(),
+                    records.aborted().stream()
+                            .map(aborted -> new AbortedTransaction()
+                                    .setProducerId(aborted.producerId())
+                                    .setFirstOffset(aborted.firstOffset())));
+        } finally {
+            records.slice().release();
         }
     }
 
@@ -157,11 +187,15 @@ public final class LeaderLogs {
         return partition;
     }
 
-    private int leader(TopicPartition id) {
+    private Optional<TopicImage> topicOf(TopicPartition id) {
         return image.get()
                 .topic(id.topic())
                 .filter(topic -> id.partition() >= 0
-                        && id.partition() < topic.partitions().size())
+                        && id.partition() < topic.partitions().size());
+    }
+
+    private int leader(TopicPartition id) {
+        return topicOf(id)
                 .map(topic -> topic.partitions().get(id.partition()).leader())
                 .orElse(PartitionImage.NO_LEADER);
     }

@@ -1,8 +1,10 @@
 package io.millrace.monitoring.lag;
 
 import io.millrace.metadata.PartitionImage;
+import io.millrace.monitoring.lag.BatchProbe.Missing;
 import io.millrace.monitoring.lag.LeaderLogs.Range;
 import io.millrace.protocol.BrokerRequests;
+import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.StrictFetchLimitField;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,6 +12,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -36,9 +40,12 @@ public record RemoteLeaders(BrokerRequests requests) {
     Map<TopicPartition, Range> ranges(int leader, Collection<TopicPartition> partitions) throws IOException {
         Map<TopicPartition, Long> starts = offsets(leader, partitions, EARLIEST);
         Map<TopicPartition, Range> ranges = new HashMap<>();
-        offsets(leader, partitions, LATEST)
-                .forEach((partition, end) ->
-                        ranges.put(partition, new Range(starts.getOrDefault(partition, 0L), Math.max(0, end))));
+        offsets(leader, partitions, LATEST).forEach((partition, end) -> {
+            Long start = starts.get(partition);
+            if (start != null) {
+                ranges.put(partition, new Range(start, Math.max(0, end)));
+            }
+        });
         return ranges;
     }
 
@@ -88,34 +95,84 @@ public record RemoteLeaders(BrokerRequests requests) {
      */
     public ByteBuffer read(int leader, TopicPartition id, long offset, int maxBytes, int downloadWaitMs)
             throws IOException {
-        if (leader == PartitionImage.NO_LEADER) {
-            throw new IOException("Partition " + id + " does not exist or has no leader");
-        }
-        FetchRequestData request = new FetchRequestData()
-                .setReplicaId(CONSUMER)
-                .setMaxWaitMs(downloadWaitMs)
-                .setMinBytes(0)
-                .setMaxBytes(maxBytes)
-                .setSessionEpoch(-1)
-                .setTopics(List.of(new FetchTopic()
-                        .setTopic(id.topic())
-                        .setPartitions(List.of(StrictFetchLimitField.addTo(new FetchPartition())
-                                .setPartition(id.partition())
-                                .setFetchOffset(offset)
-                                .setPartitionMaxBytes(maxBytes)))));
         FetchResponseData response =
-                Await.response(requests.send(leader, ApiKeys.FETCH, FETCH_VERSION, request, new FetchResponseData()));
+                fetch(leader, Map.of(id, offset), maxBytes, IsolationLevel.READ_UNCOMMITTED, downloadWaitMs);
         FetchResponseData.PartitionData data =
                 response.responses().getFirst().partitions().getFirst();
         Errors error = Errors.forCode(data.errorCode());
         if (error == Errors.OFFSET_NOT_AVAILABLE) {
-            throw new DownloadPendingException(id, offset);
+            throw new IOException("Offset " + offset + " of " + id
+                    + " is still being downloaded from tiered storage. Continue in a moment");
         } else if (error != Errors.NONE) {
             String reason = error == Errors.KAFKA_STORAGE_ERROR
                     ? "the disk or the object store has failed. The log of broker " + leader + " has the cause."
                     : error.message();
             throw new IOException("Cannot read " + id + " at offset " + offset + ": " + reason);
         }
+        return bytes(data);
+    }
+
+    /** See {@link LeaderLogs#probe}. Older brokers return a header only for the first partition that has one. */
+    Map<TopicPartition, BatchProbe> probe(
+            int leader, Map<TopicPartition, Long> offsets, IsolationLevel level, int downloadWaitMs)
+            throws IOException {
+        Map<TopicPartition, BatchProbe> probes = new HashMap<>();
+        boolean hasBatch = false;
+        for (var topic : fetch(leader, offsets, RecordBatchFormat.HEADER_SIZE, level, downloadWaitMs)
+                .responses()) {
+            for (var data : topic.partitions()) {
+                BatchProbe probe = switch (Errors.forCode(data.errorCode())) {
+                    case NONE ->
+                        BatchProbe.of(
+                                bytes(data),
+                                Stream.ofNullable(data.abortedTransactions()).flatMap(List::stream));
+                    case OFFSET_NOT_AVAILABLE -> Missing.REMOTE;
+                    default -> Missing.FAILED;
+                };
+                if (!hasBatch || probe != Missing.NO_BATCH) {
+                    probes.put(new TopicPartition(topic.topic(), data.partitionIndex()), probe);
+                }
+                hasBatch |= probe instanceof BatchProbe.Batch;
+            }
+        }
+        return probes;
+    }
+
+    private FetchResponseData fetch(
+            int leader,
+            Map<TopicPartition, Long> offsets,
+            int partitionBytesMax,
+            IsolationLevel level,
+            int downloadWaitMs)
+            throws IOException {
+        if (leader == PartitionImage.NO_LEADER) {
+            throw new IOException(
+                    "Partition " + offsets.keySet().iterator().next() + " does not exist or has no leader");
+        }
+        Map<String, FetchTopic> topics = new HashMap<>();
+        offsets.forEach((id, offset) -> topics.computeIfAbsent(id.topic(), name -> new FetchTopic().setTopic(name))
+                .partitions()
+                .add(StrictFetchLimitField.addTo(new FetchPartition())
+                        .setPartition(id.partition())
+                        .setFetchOffset(offset)
+                        .setPartitionMaxBytes(partitionBytesMax)));
+        FetchRequestData request = new FetchRequestData()
+                .setReplicaId(CONSUMER)
+                .setIsolationLevel(level.id())
+                .setMaxWaitMs(downloadWaitMs)
+                .setMinBytes(0)
+                .setMaxBytes(partitionBytesMax * offsets.size())
+                .setSessionEpoch(-1)
+                .setTopics(List.copyOf(topics.values()));
+        FetchResponseData response =
+                Await.response(requests.send(leader, ApiKeys.FETCH, FETCH_VERSION, request, new FetchResponseData()));
+        if (response.responses().isEmpty()) {
+            throw new IOException("Broker " + leader + " has throttled or rejected the fetch. Try again");
+        }
+        return response;
+    }
+
+    private static ByteBuffer bytes(FetchResponseData.PartitionData data) {
         return data.records() instanceof MemoryRecords records ? records.buffer() : ByteBuffer.allocate(0);
     }
 }

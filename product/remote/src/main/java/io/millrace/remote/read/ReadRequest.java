@@ -23,6 +23,10 @@ public record ReadRequest(
         return new ReadRequest(offset, 1, limit, true, false, true, mayDownload);
     }
 
+    public ReadRequest withAborted(boolean needed) {
+        return new ReadRequest(offset, maxBytes, limit, atLeastOneBatch, needed, isSample, mayDownload);
+    }
+
     ReadRequest from(long nextOffset) {
         return new ReadRequest(nextOffset, maxBytes, limit, atLeastOneBatch, needsAborted, isSample, mayDownload);
     }

@@ -209,7 +209,7 @@ class ConsoleIT {
             browser.awaitText("The offsets are reset");
             assertThat(consumer.committed(Set.of(partition))).containsEntry(partition, new OffsetAndMetadata(0, ""));
             browser.press("Close");
-            browser.awaitText("The group has unread records and no members");
+            browser.awaitText("committed without joining the group");
             browser.press("Changes");
             browser.awaitText("offsets reset: " + partition + " to 0");
             browser.open(address + "#/group/readers");

@@ -1,6 +1,7 @@
 package io.millrace.broker.api.records;
 
 import io.millrace.broker.api.RequestContext;
+import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.replication.TopicReplicas;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogPosition;
@@ -162,7 +163,8 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
         LogPosition limit =
                 fetchContext.watch(requested, partition, fetcher.isolation(), isThrottled ? 0 : requested.maxBytes());
         int maxBytesLeft = (int) Math.min(requested.maxBytes(), maxBytes - bytesRead);
-        var limits = new PartitionReader.Limits(limit, maxBytesLeft, bytesRead == 0);
+        boolean fitsWhenCut = requested.hasStrictLimit() && maxBytesLeft == requested.maxBytes();
+        var limits = new PartitionReader.Limits(limit, maxBytesLeft, bytesRead == 0 || fitsWhenCut);
         PartitionReader.PartitionRead read = reader.read(partition, requested, fetcher, limits, isFirstRead, downloads);
         PartitionData result = read.data();
         if (read.isDelayed()) {
@@ -228,7 +230,7 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
         }
         for (FetchResult result : results) {
             int bytes = result.data().records().sizeInBytes();
-            Partition partition = bytes == 0 ? null : reader.partition(result.requested());
+            Partition partition = bytes <= RecordBatchFormat.HEADER_SIZE ? null : reader.partition(result.requested());
             if (partition != null) {
                 long from = result.requested().fetchOffset();
                 long to = result.data().records() instanceof LogSlice slice ? slice.upperOffset() : from;

@@ -50,7 +50,7 @@ public final class HttpRegistryTransport implements RegistryTransport, AutoClose
     private final List<RegistryEndpoint> endpoints;
     private final Duration timeout;
     private final HttpClient http;
-    /** The index of the endpoint that responded last. */
+    /** The index of the endpoint that the next request tries first. */
     private volatile int preferred;
 
     /**
@@ -102,22 +102,30 @@ public final class HttpRegistryTransport implements RegistryTransport, AutoClose
         }
     }
 
-    /** Tries the other addresses if one does not respond. A deletion is repeated only if it was not sent. */
+    /** Tries the other addresses if one does not respond or is unavailable. A deletion is repeated only if it was not sent. */
     @Override
     public RegistryResponse send(RegistryRequest request) throws IOException {
         List<String> failures = new ArrayList<>();
         int first = preferred;
+        RegistryResponse unavailable = null;
         for (int i = 0; ; i++) {
+            boolean isLast = i == endpoints.size() - 1;
             int index = (first + i) % endpoints.size();
             RegistryEndpoint endpoint = endpoints.get(index);
             try {
                 RegistryResponse response = exchange(endpoint, request);
-                preferred = index;
-                return response;
+                preferred = response.isUnavailable() ? (index + 1) % endpoints.size() : index;
+                if (!response.isUnavailable() || isLast || !request.isRepeatable()) {
+                    return response;
+                }
+                unavailable = response;
             } catch (ExecutionException | TimeoutException e) {
+                if (isLast && unavailable != null) {
+                    return unavailable;
+                }
                 failures.add(endpoint.url() + ": " + reason(e));
-                boolean mayRepeat = !request.method().equals("DELETE") || e.getCause() instanceof ConnectException;
-                if (i == endpoints.size() - 1 || !mayRepeat) {
+                boolean mayRepeat = request.isRepeatable() || e.getCause() instanceof ConnectException;
+                if (isLast || !mayRepeat) {
                     throw new IOException("Cannot reach the schema registry at " + String.join("; ", failures), e);
                 }
             }

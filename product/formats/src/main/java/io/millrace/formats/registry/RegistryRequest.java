@@ -10,4 +10,9 @@ public record RegistryRequest(String method, String target, String body) {
     public static RegistryRequest get(String target) {
         return new RegistryRequest("GET", target, "");
     }
+
+    /** A deletion that has failed may have been executed, and a second one could delete another version. */
+    public boolean isRepeatable() {
+        return !method.equals("DELETE");
+    }
 }

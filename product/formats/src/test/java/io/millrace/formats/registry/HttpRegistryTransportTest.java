@@ -61,7 +61,7 @@ class HttpRegistryTransportTest {
                 : (target + ' ' + exchange.getRequestHeaders().getFirst("Authorization"))
                         .getBytes(StandardCharsets.UTF_8);
         exchange.getResponseHeaders().set("Location", "/elsewhere");
-        exchange.sendResponseHeaders(target.equals("/moved") ? 307 : 200, 0);
+        exchange.sendResponseHeaders(target.equals("/moved") ? 307 : target.startsWith("/down") ? 503 : 200, 0);
         exchange.getResponseBody().write(body);
         exchange.getResponseBody().flush();
         if (!target.equals("/endless")) {
@@ -118,6 +118,21 @@ class HttpRegistryTransportTest {
                     .hasMessageContaining("http://127.0.0.1:" + notListening.getLocalPort() + ": cannot connect")
                     .hasMessageNotContaining("s3cret");
         }
+    }
+
+    @Test
+    void leavesAnUnavailableAddressButRepeatsNoDeletion() throws IOException {
+        String url = "http://" + serve();
+        String both = url + "/down," + url;
+
+        assertThat(get(both, Map.of(), "/a")).isEqualTo("/a null");
+        assertThat(get(both + "/down2", Map.of(), "/b")).isEqualTo("/down2/b null");
+        try (var transport = new HttpRegistryTransport(both, Map.of(), PATIENT)) {
+            assertThat(transport.send(new RegistryRequest("DELETE", "/c", "")).status())
+                    .isEqualTo(503);
+            assertThat(transport.send(RegistryRequest.get("/d")).status()).isEqualTo(200);
+        }
+        assertThat(paths).containsExactly("/down/a", "/a", "/down/b", "/down2/b", "/down/c", "/d");
     }
 
     @ParameterizedTest

@@ -58,6 +58,27 @@ final class JsonBoundRules {
         return rules.reasons;
     }
 
+    /** Tests if the lower and upper bounds of the schemas leave no value of a kind. */
+    static boolean excludeAll(List<JsonNode> schemas, JsonKind kind) {
+        List<String> minimums = switch (kind) {
+            case INTEGER, FRACTION -> List.of("minimum", "exclusiveMinimum");
+            case STRING -> List.of("minLength");
+            case ARRAY -> List.of("minItems");
+            case OBJECT -> List.of("minProperties");
+            case NULL, BOOLEAN -> List.of();
+        };
+        Optional<Bound> lower = tightest(schemas, minimums, kind != JsonKind.FRACTION);
+        List<String> maximums = minimums.stream()
+                .map(keyword -> keyword.replace("min", "max").replace("Min", "Max"))
+                .toList();
+        Optional<Bound> upper = tightest(schemas, maximums, kind != JsonKind.FRACTION);
+        if (lower.isEmpty() || upper.isEmpty()) {
+            return false;
+        }
+        int order = lower.get().value.compareTo(upper.get().value.negate());
+        return order > 0 || (order == 0 && (lower.get().exclusive || upper.get().exclusive));
+    }
+
     private void compareSize(JsonKind kind, String suffix) {
         if (written.kinds().contains(kind)) {
             if (read.path("min" + suffix).intValue() > 0) {

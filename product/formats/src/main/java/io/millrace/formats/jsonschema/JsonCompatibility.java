@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Checks that the reader's schema accepts every value that the writer's accepts. What cannot be shown counts as a problem. Two exceptions
- * follow the rules that Confluent documents: the reader's {@code oneOf} counts as {@code anyOf}, and a required field may be missing if the
- * reader has a default for it.
+ * follow the rules that Confluent documents: the reader's {@code oneOf} counts as {@code anyOf} unless it replaces one, and a required
+ * field may be missing if the reader has a default for it.
  */
 final class JsonCompatibility {
     private static final int PROBLEMS_MAX = 20;
@@ -29,9 +29,12 @@ final class JsonCompatibility {
 
     private final JsonValidator reader;
     private final JsonValidator writer;
+    private final LinkedSchema readerSchema;
+    private final LinkedSchema writerSchema;
     private final StepBudget budget = new StepBudget(STEPS_MAX, DEPTH_MAX);
     private final JsonEquivalence equivalence;
     private final JsonStructureRules structure;
+    private final JsonOverlap overlaps;
 
     /** Comparisons that are running or have passed. A recursive schema meets them again. A failure takes back those that began after it. */
     private final LinkedHashSet<Question> assumed = new LinkedHashSet<>();
@@ -43,14 +46,18 @@ final class JsonCompatibility {
     private JsonCompatibility(JsonValidator reader, JsonValidator writer) {
         this.reader = reader;
         this.writer = writer;
-        this.equivalence = new JsonEquivalence(reader.schema(), writer.schema(), budget);
-        this.structure = new JsonStructureRules(reader.schema(), writer.schema(), budget, this::compare);
+        this.readerSchema = UnevaluatedKeywords.simplified(reader.schema(), budget);
+        this.writerSchema = UnevaluatedKeywords.simplified(writer.schema(), budget);
+        this.equivalence = new JsonEquivalence(readerSchema, writerSchema, budget);
+        this.overlaps = new JsonOverlap(readerSchema, budget);
+        this.structure = new JsonStructureRules(readerSchema, writerSchema, budget, this::compare);
     }
 
     static List<String> problems(JsonValidator reader, JsonValidator writer) {
-        WrittenValues written = WrittenValues.ANY.and(List.of(writer.schema().root()), writer.schema());
         try {
-            return new JsonCompatibility(reader, writer).compare(reader.schema().root(), written, ValuePath.ROOT);
+            var check = new JsonCompatibility(reader, writer);
+            WrittenValues written = WrittenValues.ANY.and(List.of(check.writerSchema.root()), check.writerSchema);
+            return check.compare(check.readerSchema.root(), written, ValuePath.ROOT);
         } catch (StepBudget.Exhausted e) {
             return List.of(
                     "The reader's and the writer's schema are too complex to compare: it takes " + e.getMessage());
@@ -100,7 +107,7 @@ final class JsonCompatibility {
             return problems;
         }
         for (JsonNode branch : combination.get()) {
-            problems = compare(read, written.choose(combination.get(), branch, writer.schema()), path);
+            problems = compare(read, written.choose(combination.get(), branch, writerSchema), path);
             if (!problems.isEmpty()) {
                 break;
             }
@@ -153,7 +160,7 @@ final class JsonCompatibility {
         Stream.concat(JsonBoundRules.reasons(read, written).stream(), unjudged(read, written).stream())
                 .forEach(reason -> problems.add(path.subject() + ": " + reason));
         problems.addAll(structure.compare(read, written, path));
-        for (JsonNode conjunct : reader.schema().conjuncts(read)) {
+        for (JsonNode conjunct : readerSchema.conjuncts(read)) {
             problems.addAll(compare(conjunct, written, path));
         }
         for (String keyword : List.of("oneOf", "anyOf")) {
@@ -161,7 +168,21 @@ final class JsonCompatibility {
                 problems.addAll(compareBranches(keyword, read.path(keyword), written.only(kind), path));
             }
         }
+        if (problems.isEmpty()
+                && read.has("oneOf")
+                && written.all("oneOf").isEmpty()
+                && written.all("anyOf").stream().anyMatch(branches -> branches.size() > 1)) {
+            overlap(read.path("oneOf"), written).ifPresent(reason -> problems.add(path.subject() + ": " + reason));
+        }
         return problems;
+    }
+
+    /** The reader rejects a value that matches two branches of its {@code oneOf}. */
+    private Optional<String> overlap(JsonNode branches, WrittenValues written) {
+        return overlaps.find(branches, written.kinds())
+                .map(
+                        pair -> "the writer's anyOf may allow a value that matches the branches " + pair
+                                + " of the reader's oneOf, which rejects it. Keep anyOf, or give each branch a required field with its own const");
     }
 
     /** One branch has to accept all the values. If none does, the problems are those of the closest branch of the same type. */
@@ -173,7 +194,7 @@ final class JsonCompatibility {
         }
         List<String> closest = List.of();
         for (JsonNode branch : branches) {
-            List<JsonNode> parts = reader.schema().flatten(List.of(branch));
+            List<JsonNode> parts = readerSchema.flatten(List.of(branch));
             budget.charge(parts.size());
             if (parts.stream()
                     .allMatch(part -> JsonKind.ofType(part.path("type")).containsAll(written.kinds()))) {
@@ -193,7 +214,7 @@ final class JsonCompatibility {
     private List<String> unjudged(JsonNode read, WrittenValues written) {
         List<List<String>> groups = new ArrayList<>(List.of(List.of("not"), List.of("if", "then", "else")));
         if (written.kinds().contains(JsonKind.STRING)) {
-            groups.addAll(List.of(List.of("pattern"), List.of("format")));
+            groups.add(List.of("pattern"));
         }
         if (written.kinds().contains(JsonKind.ARRAY)) {
             groups.add(List.of("contains", "minContains", "maxContains"));
@@ -217,7 +238,7 @@ final class JsonCompatibility {
                             && read.has(keyword)
                             && !read.path(keyword).booleanValue()) {
                         reasons.add("the reader has \"" + keyword
-                                + "\" beside a combination or reference, where a change cannot be judged");
+                                + "\" beside branches or conditions, where a change cannot be judged");
                     }
                 });
         return reasons;

@@ -224,7 +224,7 @@ final class JsonLinker {
         }
     }
 
-    /** Without other subschemas for the same value, the keyword equals a simpler one, whose changes can be judged. */
+    /** Without other subschemas for the same value, the keyword equals a simpler one, which validates faster. */
     private static void simplifyUnevaluated(ObjectNode schema, String unevaluated, String simpler) {
         if (schema.has(unevaluated)
                 && !schema.has("$ref")

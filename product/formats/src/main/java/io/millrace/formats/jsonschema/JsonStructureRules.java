@@ -60,7 +60,7 @@ final class JsonStructureRules {
             boolean declared = read.path("properties").has(name);
             boolean open = values.parts().isEmpty()
                     && written.all("properties").stream().noneMatch(fields -> fields.has(name));
-            for (JsonNode subschema : fieldSchemas(read, name, reader)) {
+            for (JsonNode subschema : reader.fieldSchemas(read, name, budget)) {
                 List<String> found = comparison.compare(subschema, values, path.then(name));
                 if (found.isEmpty() || !(open || (!declared && subschema.isBoolean()))) {
                     problems.addAll(found);
@@ -72,31 +72,13 @@ final class JsonStructureRules {
     }
 
     private WrittenValues writtenField(WrittenValues written, String name) {
-        return values(written.parts().stream()
-                .flatMap(part -> fieldSchemas(part, name, writer).stream())
-                .toList());
+        return written.field(name, writer, budget);
     }
 
     private WrittenValues values(List<JsonNode> subschemas) {
         WrittenValues values = WrittenValues.ANY.and(subschemas, writer);
         budget.charge(values.parts().size());
         return values;
-    }
-
-    private List<JsonNode> fieldSchemas(JsonNode object, String name, LinkedSchema schema) {
-        budget.charge(2);
-        List<JsonNode> found = new ArrayList<>();
-        if (object.path("properties").has(name)) {
-            found.add(object.path("properties").path(name));
-        }
-        object.path("patternProperties").forEachEntry((pattern, subschema) -> {
-            if (schema.pattern(pattern).isFoundIn(name, budget)) {
-                found.add(subschema);
-            }
-        });
-        return found.isEmpty() && object.has("additionalProperties")
-                ? List.of(object.path("additionalProperties"))
-                : found;
     }
 
     /** Compares the fields that neither schema names. Different patterns are assumed to overlap. */

@@ -60,6 +60,23 @@ record LinkedSchema(List<JsonNode> targets, Map<String, BoundedPattern> patterns
         return parts;
     }
 
+    /** The subschemas that the keywords of an object give one of its fields. */
+    List<JsonNode> fieldSchemas(JsonNode object, String name, StepBudget budget) {
+        budget.charge(2);
+        List<JsonNode> found = new ArrayList<>();
+        if (object.path("properties").has(name)) {
+            found.add(object.path("properties").path(name));
+        }
+        object.path("patternProperties").forEachEntry((pattern, subschema) -> {
+            if (pattern(pattern).isFoundIn(name, budget)) {
+                found.add(subschema);
+            }
+        });
+        return found.isEmpty() && object.has("additionalProperties")
+                ? List.of(object.path("additionalProperties"))
+                : found;
+    }
+
     /** The subschemas that apply to the same value as the schema, except for the target of its reference. */
     static List<JsonNode> inPlace(JsonNode schema) {
         return Stream.concat(

@@ -36,6 +36,17 @@ record WrittenValues(List<JsonNode> parts, Set<JsonKind> kinds, List<JsonNode> d
         return part.equals(BooleanNode.FALSE) || part.size() > (part.has("$ref") ? 1 : 0);
     }
 
+    /** The values that these objects may have in a field. */
+    WrittenValues field(String name, LinkedSchema writer, StepBudget budget) {
+        WrittenValues values = ANY.and(
+                parts.stream()
+                        .flatMap(part -> writer.fieldSchemas(part, name, budget).stream())
+                        .toList(),
+                writer);
+        budget.charge(values.parts.size());
+        return values;
+    }
+
     WrittenValues only(JsonKind kind) {
         return new WrittenValues(parts, EnumSet.of(kind), decided);
     }

@@ -63,12 +63,22 @@ class JsonCompatibilityTest {
             OPEN{'n':{'$ref':'#'},'v':{'type':'integer'}}} | OPEN{'n':{'$ref':'#'},'v':{'type':'number'}}}  | Field 'v'
             {'pattern':'a','title':'new','connect.index':1} | {'pattern':'a','maxLength':1} |
             {'pattern':'a'}                 | {'pattern':'b'}                 | "pattern" differs between the reader and the writer, and such a change cannot be judged
-            {'format':'date'}               | {}                              | the reader has "format", but the writer does not
+            {'format':'date'}               | {}                              |
             {'not':{'$ref':'#/x'},'x':{'const':1}} | {'not':{'const':1.0},'minimum':0} |
             {'not':{'$ref':'#/x'},'x':{'const':1}} | {'not':{'$ref':'#/x'},'x':{'const':2}} | cannot be judged
             {'if':{'minimum':1},'then':{'maximum':5}} | {'if':{'minimum':1},'then':{'maximum':6}} | cannot be judged
             {@2020,'properties':{'a':{}},'unevaluatedProperties':false} | {@2020,'unevaluatedProperties':false} |
-            {@2020,'allOf':[{}],'unevaluatedProperties':false} | {@2020,'allOf':[{'properties':{'a':{}}}],'unevaluatedProperties':false} | cannot be judged
+            {@2020,'allOf':[{}],'unevaluatedProperties':false} | {@2020,'allOf':[{'properties':{'a':{}}}],'unevaluatedProperties':false} | content model is closed
+            {@2020,'allOf':[OPEN{'a':{}}}],'properties':{'b':{'type':'null'}},SEALED | {@2020,'allOf':[OPEN{'a':{}}}],SEALED |
+            {@2020,'allOf':[OPEN{'a':{'type':'null'}}}],SEALED | {@2020,'allOf':[OPEN{}}],SEALED |
+            {@2020,'anyOf':[{}],'properties':{'b':{'type':'null'}},SEALED | {@2020,'anyOf':[{}],SEALED |
+            {@2020,'anyOf':[OPEN{'a':{'type':'null'}}},{}],SEALED | {@2020,'anyOf':[OPEN{'a':{}}},{}],SEALED | cannot be judged
+            {@2020,'allOf':[{'prefixItems':[{}]}],'unevaluatedItems':false} | {@2020,'allOf':[{}],'unevaluatedItems':false} |
+            {@2020,'allOf':[{}],'unevaluatedItems':false} | {@2020,'allOf':[{'prefixItems':[{}]}],'unevaluatedItems':false} | Field '[0]'
+            {'type':'number','oneOf':[{'maximum':0},{'exclusiveMinimum':0}]} | {'type':'number','anyOf':[{'maximum':0},{'minimum':1}]} |
+            {'type':'number','oneOf':[{'maximum':0},{'minimum':0}]} | {'type':'number','anyOf':[{'maximum':0},{'minimum':0}]} | branches 1 and 2
+            {'oneOf':[{'type':'integer'},{'type':'number'}]} | {'anyOf':[{'type':'integer'},{'type':'number'}]} | branches 1 and 2 of the reader's oneOf
+            {'oneOf':[{'type':'integer'},{'type':'string'}]} | {'anyOf':[{'type':'integer'},{'type':'string'}]} |
             """)
     void comparesSchemas(String reader, String writer, String problem) throws Exception {
         List<String> problems = parse(expand(reader)).problemsReading(parse(expand(writer)));
@@ -78,6 +88,18 @@ class JsonCompatibilityTest {
         } else {
             assertThat(problems).first().asString().contains(problem);
         }
+    }
+
+    @Test
+    void replacesAnyOfByOneOfOnlyIfARequiredFieldTellsTheBranchesApart() throws Exception {
+        String events = expand("{'%s':[OPEN{'kind':{'const':'a'}}},OPEN{'kind':{'const':'b'}},'required':['%s']}]}");
+
+        assertThat(parse(events.formatted("oneOf", "kind")).problemsReading(parse(events.formatted("anyOf", "kind"))))
+                .isEmpty();
+        assertThat(parse(events.formatted("oneOf", "id")).problemsReading(parse(events.formatted("anyOf", "id"))))
+                .singleElement()
+                .asString()
+                .contains("branches 1 and 2");
     }
 
     @Test
@@ -131,7 +153,8 @@ class JsonCompatibilityTest {
     }
 
     private static String expand(String schema) {
-        return schema.replace("OPEN", "{'type':'object','properties':")
+        return schema.replace("SEALED", "'unevaluatedProperties':false}")
+                .replace("OPEN", "{'type':'object','properties':")
                 .replace("CLOSED", "{'type':'object','additionalProperties':false,'properties':");
     }
 }

@@ -13,6 +13,8 @@ import io.millrace.formats.schema.ParsedSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RandomJsonSchemasTest {
@@ -79,16 +81,59 @@ class RandomJsonSchemasTest {
                     .isEmpty();
             if (!reader.equals(writer) && read.problemsReading(written).isEmpty()) {
                 changedAndCompatible++;
-                for (String value : values) {
-                    if (violation(written, value).isEmpty()) {
-                        assertThat(violation(read, value))
-                                .as("seed %d: %s reads %s of %s", SEED, reader, value, writer)
-                                .isEmpty();
-                    }
-                }
+                assertReads(read, written, values);
             }
         }
         assertThat(changedAndCompatible).isGreaterThan(ROUNDS / 10);
+    }
+
+    @Test
+    void compatibleOneOfAcceptsAllRecordsOfTheAnyOfThatItReplaces() throws Exception {
+        assertCompatibleReadersAcceptAllRecords(() -> {
+            String branches = "[" + subschema(random.nextLong(), 1) + "," + subschema(random.nextLong(), 1) + "]";
+            return List.of(
+                    "'oneOf':" + branches.replace("oneOf", "anyOf"), "'anyOf':" + branches.replace("oneOf", "anyOf"));
+        });
+    }
+
+    @Test
+    void compatibleReaderWithUnevaluatedKeywordsAcceptsAllRecords() throws Exception {
+        assertCompatibleReadersAcceptAllRecords(() -> {
+            long shape = random.nextLong();
+            return Stream.generate(() -> "'unevaluatedProperties':false,'unevaluatedItems':false,'allOf':["
+                            + subschema(shape, 1).replace("oneOf", "anyOf") + ","
+                            + subschema(~shape, 2).replace("oneOf", "anyOf") + "]")
+                    .limit(2)
+                    .toList();
+        });
+    }
+
+    /** @param pairs generates the keywords of a reader and a writer */
+    private void assertCompatibleReadersAcceptAllRecords(Supplier<List<String>> pairs) throws Exception {
+        List<String> values = values();
+        int changedAndCompatible = 0;
+        for (int i = 0; i < 2 * ROUNDS; i++) {
+            List<String> pair = pairs.get();
+            String start = "{@2020,'$defs':{'list':{'properties':{'a':{'$ref':'#/$defs/list'}}}},";
+            ParsedSchema read = parse(start + pair.getFirst() + "}");
+            ParsedSchema written = parse(start + pair.getLast() + "}");
+            if (!pair.getFirst().equals(pair.getLast())
+                    && read.problemsReading(written).isEmpty()) {
+                changedAndCompatible++;
+                assertReads(read, written, values);
+            }
+        }
+        assertThat(changedAndCompatible).isGreaterThan(ROUNDS / 10);
+    }
+
+    private static void assertReads(ParsedSchema read, ParsedSchema written, List<String> values) {
+        for (String value : values) {
+            if (violation(written, value).isEmpty()) {
+                assertThat(violation(read, value))
+                        .as("seed %d: %s reads %s of %s", SEED, read.canonical(), value, written.canonical())
+                        .isEmpty();
+            }
+        }
     }
 
     /** Schemas of the same shape are similar. */

@@ -141,6 +141,7 @@ class SchemaCommandsTest {
         String invalid = file("invalid.avsc", ORDER.formatted(",{\"name\":\"x\",\"type\":\"strng\"}"));
 
         assertThat(remote.run("schema check checked", first)).contains("does not exist yet");
+        assertThat(remote.run("schema check checked --version latest", first)).contains("does not exist yet");
         assertThat(remote.run(ExitCode.USAGE, "schema check checked", invalid)).contains("invalid.avsc", "strng");
         remote.run("schema register checked", first);
         remote.run("schema check checked", second);

@@ -140,14 +140,16 @@ final class SchemaCheckCommand extends RegistryCommand {
     private int checkSubject(RegistryClient registry, String subject, SchemaFile file) throws IOException {
         SchemaSource source = options.source(file, subject, registry);
         try {
-            if (version != null) {
+            boolean isNew = (version == null || version == RegistryClient.LATEST)
+                    && StoredSchemas.liveVersions(registry, subject).isEmpty();
+            if (version != null && !isNew) {
                 return report(
                         file,
                         (version == RegistryClient.LATEST ? "the latest version" : "version " + version) + " of "
                                 + subject,
                         registry.incompatibilities(subject, version, source, normalize));
             }
-            if (StoredSchemas.liveVersions(registry, subject).isEmpty()) {
+            if (isNew) {
                 var _ = file.parse(source, registry); // other registries do not parse the schema for an unknown subject
                 return report(
                         file.name() + " is valid. Subject " + subject + " does not exist yet.", file, true, List.of());

@@ -52,6 +52,14 @@ public final class AvroSchema implements ParsedSchema {
         return AvroText.normalized(canonical);
     }
 
+    /** The library's comparison ends at the first difference, but ignores documentation and aliases. */
+    @Override
+    public boolean isEquivalentTo(ParsedSchema other) {
+        return other instanceof AvroSchema avro
+                && schema.equals(avro.schema)
+                && AvroText.normalized(schema.toString()).equals(AvroText.normalized(avro.schema.toString()));
+    }
+
     @Override
     public String pretty() {
         return AvroText.pretty(canonical);

@@ -120,7 +120,8 @@ final class BuiltInFiles {
 
     private static FileDescriptor parse(String path, String source) {
         try {
-            var file = SourceParser.parse(source).toBuilder().setName(path).build();
+            var file =
+                    SourceParser.parse(source, false).toBuilder().setName(path).build();
             return FileDescriptor.buildFrom(
                     file,
                     file.getDependencyList().stream().map(BuiltInFiles::find).toArray(FileDescriptor[]::new));

@@ -120,7 +120,14 @@ final class Compatibility {
         return read.getJavaType() != JavaType.MESSAGE
                 || read.isMapField()
                 || written.isMapField()
-                || Names.type(read).equals(Names.type(written));
+                || Names.type(read).equals(Names.type(written))
+                || nameInPackage(read.getMessageType()).equals(nameInPackage(written.getMessageType()));
+    }
+
+    /** An imported message may move to another package, because records do not contain its name. */
+    private static String nameInPackage(Descriptor message) {
+        String packageName = message.getFile().getPackage();
+        return message.getFullName().substring(packageName.isEmpty() ? 0 : packageName.length() + 1);
     }
 
     /** A reader keeps only the last field of a oneof, so the writer must not be able to set two of them. */

@@ -44,8 +44,16 @@ final class FileLinker {
         return link(ROOT_NAME, text);
     }
 
+    /** Links source text so that only its {@code message} blocks decide the message indexes. */
+    FileDescriptor linkWithMapsLast(String source) throws InvalidSchemaException {
+        return link(ROOT_NAME, SourceParser.parse(source, true));
+    }
+
     private FileDescriptor link(String name, String text) throws InvalidSchemaException {
-        FileDescriptorProto file = isSource(text) ? SourceParser.parse(text) : readDescriptor(text);
+        return link(name, isSource(text) ? SourceParser.parse(text, false) : readDescriptor(text));
+    }
+
+    private FileDescriptor link(String name, FileDescriptorProto file) throws InvalidSchemaException {
         FileRules.checkBeforeLinking(file);
         FileDescriptor[] imports = imports(file);
         try {

@@ -24,14 +24,21 @@ import org.jspecify.annotations.Nullable;
 
 /** One Protobuf file with its imports. */
 public final class ProtobufSchema implements ParsedSchema {
+    private final Origin origin;
     private final FileDescriptor file;
+    private final MapEntries entries;
     private final Declarations declarations;
     private final String canonical;
 
-    private ProtobufSchema(FileDescriptor file) throws InvalidSchemaException {
+    /** @param compiled the file with the message indexes that protoc gives it */
+    private record Origin(FileLinker linker, FileDescriptor compiled, boolean isSource) {}
+
+    private ProtobufSchema(Origin origin, FileDescriptor file, MapEntries entries) throws InvalidSchemaException {
+        this.origin = origin;
+        this.entries = entries;
         this.file = file;
         this.declarations = new Declarations(file);
-        this.canonical = SourcePrinter.print(file, declarations, Style.CANONICAL);
+        this.canonical = SourcePrinter.print(file, declarations, Style.CANONICAL, entries);
         if (canonical.getBytes(StandardCharsets.UTF_8).length > SchemaLimits.TEXT_BYTES_MAX) {
             throw new InvalidSchemaException("With full type names, the schema has more than "
                     + SchemaLimits.TEXT_BYTES_MAX + " bytes. Move some messages to a reference");
@@ -45,16 +52,33 @@ public final class ProtobufSchema implements ParsedSchema {
         if (strict) {
             FileRules.checkNew(file);
         }
-        var schema = new ProtobufSchema(file);
-        if (FileLinker.isSource(text.text())) {
-            return schema;
+        var origin = new Origin(linker, file, FileLinker.isSource(text.text()));
+        if (origin.isSource()) {
+            return ofSource(origin, text.text(), strict);
         }
+        var schema = new ProtobufSchema(origin, file, MapEntries.BLOCKS);
         // The registry stores text, so it must accept no descriptor whose text it could not read later.
         try {
-            return new ProtobufSchema(linker.link(schema.canonical));
+            FileDescriptor stored = linker.link(schema.canonical);
+            return new ProtobufSchema(new Origin(linker, stored, false), stored, MapEntries.BLOCKS);
         } catch (InvalidSchemaException e) {
             throw new InvalidSchemaException("The descriptor has no supported source text. " + e.getMessage(), e);
         }
+    }
+
+    private static ProtobufSchema ofSource(Origin origin, String source, boolean isNew) throws InvalidSchemaException {
+        FileDescriptor compiled = origin.compiled();
+        if (!MapEntries.shiftIndexes(compiled)) {
+            return new ProtobufSchema(origin, compiled, MapEntries.BLOCKS);
+        }
+        if (!isNew) {
+            // A text that Millrace stored in this layout has records with the indexes of protoc.
+            var former = new ProtobufSchema(origin, compiled, MapEntries.IN_PLACE);
+            if (former.canonical.equals(source)) {
+                return former;
+            }
+        }
+        return new ProtobufSchema(origin, origin.linker().linkWithMapsLast(source), MapEntries.BLOCKS);
     }
 
     @Override
@@ -69,17 +93,41 @@ public final class ProtobufSchema implements ParsedSchema {
 
     @Override
     public String normalized() {
-        return print(Style.NORMALIZED);
+        return print(file, Style.NORMALIZED, entries);
     }
 
     @Override
     public String pretty() {
-        return print(Style.PRETTY);
+        return print(file, Style.PRETTY, entries);
     }
 
-    private String print(Style style) {
+    @Override
+    public Optional<String> formerText(boolean normalized) {
+        return Optional.of(origin.compiled())
+                .filter(MapEntries::shiftIndexes)
+                .map(compiled -> print(compiled, normalized ? Style.NORMALIZED : Style.CANONICAL, MapEntries.IN_PLACE));
+    }
+
+    /** The Java client, which sends text, then skips the blocks of map entries. Clients that send descriptors count as before. */
+    @Override
+    public ParsedSchema forNormalizingClient() throws InvalidSchemaException {
+        if (!origin.isSource() || !MapEntries.shiftIndexes(file)) {
+            return this;
+        }
+        return new ProtobufSchema(
+                origin, origin.linker().link(print(file, Style.CANONICAL, MapEntries.LAST)), MapEntries.BLOCKS);
+    }
+
+    @Override
+    public boolean isEquivalentTo(ParsedSchema other) {
+        return other instanceof ProtobufSchema protobuf
+                && print(file, Style.NORMALIZED, MapEntries.LAST)
+                        .equals(protobuf.print(protobuf.file, Style.NORMALIZED, MapEntries.LAST));
+    }
+
+    private String print(FileDescriptor printed, Style style, MapEntries layout) {
         try {
-            return SourcePrinter.print(file, declarations, style);
+            return SourcePrinter.print(printed, declarations, style, layout);
         } catch (InvalidSchemaException e) {
             throw new IllegalStateException("A schema with a canonical text cannot be printed", e);
         }

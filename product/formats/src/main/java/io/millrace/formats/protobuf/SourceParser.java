@@ -64,17 +64,21 @@ final class SourceParser {
 
     private final SourceText source;
     private final boolean isProto3;
+    private final boolean mapsLast;
 
-    private SourceParser(SourceText source, boolean isProto3) {
+    private SourceParser(SourceText source, boolean isProto3, boolean mapsLast) {
         this.source = source;
         this.isProto3 = isProto3;
+        this.mapsLast = mapsLast;
     }
 
-    static FileDescriptorProto parse(String text) throws InvalidSchemaException {
+    /** @param mapsLast puts the entries of {@code map} fields after the other nested messages; see {@link MapEntries} */
+    static FileDescriptorProto parse(String text, boolean mapsLast) throws InvalidSchemaException {
         var source = new SourceText(text);
         try {
             ProtoFileElement file = ProtoParser.Companion.parse(Location.get("schema"), source.prepared());
-            return new SourceParser(source, file.getSyntax() == Syntax.PROTO_3 && !source.isEdition()).file(file);
+            return new SourceParser(source, file.getSyntax() == Syntax.PROTO_3 && !source.isEdition(), mapsLast)
+                    .file(file);
         } catch (IllegalStateException | IllegalArgumentException | IndexOutOfBoundsException e) {
             // Wire's columns are those of the prepared text.
             String reason = String.valueOf(e.getMessage())
@@ -177,7 +181,13 @@ final class SourceParser {
                 }
                 message.addField(field);
             }
-            messages.values().forEach(message::addNestedType);
+            boolean movesMaps = mapsLast
+                    && fields.values().stream()
+                            .noneMatch(field -> field.getType() == FieldDescriptorProto.Type.TYPE_GROUP);
+            // An entry has the location of its field.
+            messages.entrySet().stream()
+                    .sorted(Comparator.comparing(nested -> movesMaps && fields.containsKey(nested.getKey())))
+                    .forEach(nested -> message.addNestedType(nested.getValue()));
             return message;
         }
     }

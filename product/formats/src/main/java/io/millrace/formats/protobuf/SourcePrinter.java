@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Prints a file as source text. Every style keeps the index of each declared message, because records refer to messages by index. */
+/** Prints a file as source text. Every style keeps the order of the declared messages, because records refer to messages by index. */
 final class SourcePrinter {
     enum Style {
         /** Has full type names, which every parser resolves in the same way. */
@@ -44,19 +44,27 @@ final class SourcePrinter {
     private final Declarations declarations;
     private final Options options;
     private final Style style;
+    private final MapEntries entries;
+    /** The messages whose map entries precede other nested messages. */
+    private final Set<Descriptor> shifted;
+
     private final StringBuilder text = new StringBuilder();
     private int depth;
     private boolean needsBlankLine;
 
-    private SourcePrinter(FileDescriptor file, Declarations declarations, Style style) {
+    private SourcePrinter(FileDescriptor file, Declarations declarations, Style style, MapEntries entries) {
         this.file = file;
         this.declarations = declarations;
         this.options = new Options(declarations.extensions());
         this.style = style;
+        this.entries = entries;
+        this.shifted =
+                Names.messages(file).stream().filter(MapEntries::shiftIndexes).collect(Collectors.toSet());
     }
 
-    static String print(FileDescriptor file, Declarations declarations, Style style) throws InvalidSchemaException {
-        var printer = new SourcePrinter(file, declarations, style);
+    static String print(FileDescriptor file, Declarations declarations, Style style, MapEntries entries)
+            throws InvalidSchemaException {
+        var printer = new SourcePrinter(file, declarations, style, entries);
         printer.file();
         return printer.text.toString();
     }
@@ -128,10 +136,13 @@ final class SourcePrinter {
     /** A map or group declares a nested message, which takes an index. So the other nested messages stand between such fields. */
     private void members(Descriptor message) throws InvalidSchemaException {
         Set<Descriptor> implied = message.getFields().stream()
-                .filter(SourcePrinter::impliesMessage)
+                .filter(this::impliesMessage)
                 .map(FieldDescriptor::getMessageType)
                 .collect(Collectors.toSet());
         Deque<Descriptor> nested = new ArrayDeque<>(message.getNestedTypes());
+        if (entries == MapEntries.LAST && shifted.contains(message)) {
+            nested.removeAll(implied);
+        }
         Set<OneofDescriptor> printed = new HashSet<>();
         for (FieldDescriptor field : ordered(message.getFields(), BY_NUMBER)) {
             OneofDescriptor oneof = field.getRealContainingOneof();
@@ -139,11 +150,7 @@ final class SourcePrinter {
                 continue;
             }
             List<FieldDescriptor> fields = oneof == null ? List.of(field) : ordered(oneof.getFields(), BY_NUMBER);
-            for (long count = fields.stream()
-                            .filter(SourcePrinter::impliesMessage)
-                            .count();
-                    count > 0;
-                    count--) {
+            for (long count = fields.stream().filter(this::impliesMessage).count(); count > 0; count--) {
                 messagesUntil(implied, nested);
             }
             if (oneof == null) {
@@ -168,15 +175,13 @@ final class SourcePrinter {
         }
     }
 
-    private static boolean impliesMessage(FieldDescriptor field) {
+    private boolean impliesMessage(FieldDescriptor field) {
         return isMap(field) || isGroup(field);
     }
 
-    private static boolean isMap(FieldDescriptor field) {
-        return field.isMapField()
-                && field.getMessageType()
-                        .getFullName()
-                        .equals(field.getContainingType().getFullName() + "." + Names.mapEntry(field.getName()));
+    private boolean isMap(FieldDescriptor field) {
+        return MapEntries.isMap(field)
+                && !(entries == MapEntries.BLOCKS && shifted.contains(field.getContainingType()));
     }
 
     private static boolean isGroup(FieldDescriptor field) {

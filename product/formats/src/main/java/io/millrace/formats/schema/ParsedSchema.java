@@ -22,6 +22,24 @@ public interface ParsedSchema {
     /** The text for {@code normalize=true}. It is the same for schemas that differ only in order or spelling without a meaning. */
     String normalized();
 
+    /** The canonical or normalized text that Millrace stored for this schema up to feature level 8, if that was another one. */
+    default Optional<String> formerText(boolean normalized) {
+        return Optional.empty();
+    }
+
+    /** This schema with the message indexes of a serializer that sends it with {@code normalize=true}. */
+    default ParsedSchema forNormalizingClient() throws InvalidSchemaException {
+        return this;
+    }
+
+    /**
+     * Compares as {@link #normalized} does, and also ignores differences that generated code introduces: Avro types in place of references,
+     * and the positions of Protobuf's map entries.
+     */
+    default boolean isEquivalentTo(ParsedSchema other) {
+        return type() == other.type() && normalized().equals(other.normalized());
+    }
+
     /** The text for {@code format=serialized}: a Protobuf descriptor in base64. Other formats have only their canonical text. */
     default String serialized() {
         return canonical();

@@ -72,14 +72,24 @@ class ProtobufCompatibilityTest {
 
     @Test
     void comparesTheMessagesOfReferences() throws Exception {
-        assertThat(importing("string").problemsReading(importing("int32")))
-                .containsExactly("Field 'N.a' (number 1) has the type string in the reader, but int32 in the writer");
+        assertThat(importing("p", "string").problemsReading(importing("p", "int32")))
+                .containsExactly("Field 'p.N.a' (number 1) has the type string in the reader, but int32 in the writer");
     }
 
-    private static ParsedSchema importing(String type) throws InvalidSchemaException {
+    @Test
+    void comparesAnImportedMessageOfAnotherPackageByItsFields() throws Exception {
+        assertThat(importing("b", "int64").problemsReading(importing("a", "int32")))
+                .isEmpty();
+        assertThat(importing("b", "string").problemsReading(importing("a", "int32")))
+                .containsExactly("Field 'b.N.a' (number 1) has the type string in the reader, but int32 in the writer");
+    }
+
+    private static ParsedSchema importing(String packageName, String type) throws InvalidSchemaException {
         return parse(
-                PROTO3 + "import \"n.proto\"; message M { N n = 1; }",
-                new SchemaText.Import("n.proto", PROTO3 + "message N { " + type + " a = 1; N next = 2; }"));
+                PROTO3 + "import \"n.proto\"; message M { " + packageName + ".N n = 1; }",
+                new SchemaText.Import(
+                        "n.proto",
+                        PROTO3 + "package " + packageName + "; message N { " + type + " a = 1; N next = 2; }"));
     }
 
     private static List<String> problems(String writer, String reader) throws InvalidSchemaException {

@@ -36,8 +36,10 @@ class ProtobufSchemaTest {
         ParsedSchema source = sample(name + ".proto");
         ParsedSchema compiled = sample(name + ".base64");
 
-        assertThat(source.canonical()).isEqualTo(compiled.canonical());
-        assertThat(source.normalized()).isEqualTo(compiled.normalized());
+        ParsedSchema withoutEntries = withCommon(compiled.canonical()).forNormalizingClient();
+        assertThat(source.isEquivalentTo(compiled)).isTrue();
+        assertThat(source.canonical()).isEqualTo(withoutEntries.canonical());
+        assertThat(source.normalized()).isEqualTo(withoutEntries.normalized());
         for (String text : List.of(source.canonical(), source.pretty(), source.serialized())) {
             assertThat(withCommon(text).canonical()).isEqualTo(source.canonical());
         }
@@ -46,7 +48,8 @@ class ProtobufSchemaTest {
 
     @Test
     void serializesTheMessagesAsProtocDoes() throws Exception {
-        FileDescriptorProto ours = descriptor(sample("order.proto").serialized());
+        FileDescriptorProto ours =
+                descriptor(withCommon(sample("order.base64").canonical()).serialized());
         FileDescriptorProto.Builder expected =
                 descriptor(resource("order.base64")).toBuilder().setName("default");
         expected.getMessageTypeBuilderList().forEach(ProtobufSchemaTest::addJsonNames);
@@ -116,13 +119,13 @@ class ProtobufSchemaTest {
 
         assertThat(one.canonical()).isNotEqualTo(other.canonical());
         assertThat(one.normalized()).isEqualTo(other.normalized());
-        assertThat(parse(one.normalized()).messageIndexes("In")).containsExactly(0, 1);
+        assertThat(parse(one.normalized()).messageIndexes("In")).containsExactly(0, 0);
         assertThat(parse(one.normalized()).messageIndexes("A")).containsExactly(1);
     }
 
     @Test
     void findsMessagesByNameAndByIndexes() throws Exception {
-        ParsedSchema schema = sample("order.proto");
+        ParsedSchema schema = sample("order.base64");
 
         assertThat(schema.messageIndexes(null)).containsExactly(0);
         assertThat(schema.messageIndexes("shop.Refund")).containsExactly(1);
@@ -134,6 +137,14 @@ class ProtobufSchemaTest {
         assertThat(schema.recordName(List.of(-1))).isEmpty();
         assertThatThrownBy(() -> schema.messageIndexes("Nope"))
                 .hasMessageEndingWith("Choose one of: shop.Order, shop.Refund, shop.Order.Line");
+    }
+
+    @Test
+    void keepsTheIndexesOfProtocInAMessageWithAGroup() throws Exception {
+        ParsedSchema schema = parse("message M { map<int32, bool> a = 1; optional group G = 2 {} message In {} }");
+
+        assertThat(schema.messageIndexes("In")).containsExactly(0, 2);
+        assertThat(parse(schema.serialized()).messageIndexes("In")).containsExactly(0, 2);
     }
 
     @Test

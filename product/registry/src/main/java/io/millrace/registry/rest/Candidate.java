@@ -7,20 +7,26 @@ import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.formats.schema.SchemaText;
+import io.millrace.formats.schema.SchemaType;
 import io.millrace.registry.state.ErrorCode;
 import io.millrace.registry.state.RegistryException;
 import io.millrace.registry.state.RegistryState;
 import io.millrace.registry.state.SchemaContent;
+import io.millrace.registry.state.StoredSchema;
+import io.millrace.registry.state.Subject;
 import io.millrace.registry.state.SubjectVersion;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
 /** A submitted schema in relation to one subject in one snapshot. Parses it at most once. Owned by one thread. */
 final class Candidate {
+    private final Parsers parsers;
     private final Call call;
     private final RegistryState state;
     private final String subject;
@@ -31,7 +37,8 @@ final class Candidate {
     /** A fault that only a new schema must not have. */
     private @Nullable InvalidSchemaException fault;
 
-    Candidate(Call call, RegistryState state, String subject, JsonFields fields) {
+    Candidate(Parsers parsers, Call call, RegistryState state, String subject, JsonFields fields) {
+        this.parsers = parsers;
         this.call = call;
         this.state = state;
         this.subject = subject;
@@ -40,23 +47,72 @@ final class Candidate {
                 || state.settings().config(subject).normalizes();
     }
 
-    SubmittedSchema submitted() {
-        return submitted;
-    }
-
-    /** The newest version of the subject with this schema. */
+    /** The newest version of the subject whose id a registration of this schema gets. */
     Optional<SubjectVersion> find(boolean deleted) {
-        return find(submitted.fingerprint(submitted.text()), deleted)
-                .or(() -> find(submitted.fingerprint(parsed().canonical()), deleted))
-                .or(() -> normalize ? findNormalized(deleted) : Optional.empty());
+        // With normalize=true, a text with explicit map entries has other message indexes than the same stored text.
+        boolean needsParsing =
+                call.target().flag("normalize") && submitted.text().contains("option map_entry");
+        return (needsParsing ? Optional.<SubjectVersion>empty() : findText(submitted.text(), deleted))
+                .or(() -> findText(parsed().canonical(), deleted))
+                .or(() -> parsed().formerText(false).flatMap(text -> findText(text, deleted)))
+                .or(() -> normalize ? findNormalized(deleted) : Optional.empty())
+                .or(() -> findWithReferences(deleted));
     }
 
-    Optional<SubjectVersion> findNormalized(boolean deleted) {
-        return find(submitted.normalizedFingerprint(parsed()), deleted, SchemaContent::normalizedFingerprint);
+    /** Also finds a Protobuf schema in another spelling, because generated code does not keep that of its source file. */
+    Optional<SubjectVersion> lookUp(boolean deleted) {
+        if (submitted.type() != SchemaType.PROTOBUF) {
+            return find(deleted);
+        }
+        Set<SchemaReference> references = Set.copyOf(submitted.references());
+        return find(deleted)
+                .or(() -> normalize ? Optional.empty() : findNormalized(deleted))
+                .or(() -> findEquivalent(deleted, stored -> references.equals(Set.copyOf(stored.references()))));
     }
 
-    private Optional<SubjectVersion> find(UUID fingerprint, boolean deleted) {
-        return find(fingerprint, deleted, SchemaContent::fingerprint);
+    /** The schema of a generated Avro class contains the types that the registered one has from references. */
+    private Optional<SubjectVersion> findWithReferences(boolean deleted) {
+        return submitted.type() == SchemaType.AVRO && submitted.references().isEmpty()
+                ? findEquivalent(deleted, stored -> !stored.references().isEmpty())
+                : Optional.empty();
+    }
+
+    /** Parses the eligible versions, because no stored fingerprint covers these differences. */
+    private Optional<SubjectVersion> findEquivalent(boolean deleted, Predicate<SchemaContent> eligible) {
+        var deadline = new ComparisonDeadline();
+        Subject versions = state.subject(subject);
+        for (SubjectVersion version : versions.newestFirst(deleted)
+                .sorted(Comparator.comparing(SubjectVersion::deleted))
+                .toList()) {
+            StoredSchema stored = state.schemaOf(version);
+            SchemaContent content = stored.content();
+            if (content.type() == submitted.type() && eligible.test(content) && submitted.accepts(content)) {
+                deadline.check(versions, "send the schema in its registered form");
+                if (isEquivalentTo(stored)) {
+                    return Optional.of(version);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean isEquivalentTo(StoredSchema stored) {
+        try {
+            return parsed().isEquivalentTo(parsers.parse(state, stored));
+        } catch (InvalidSchemaException unparsableImport) {
+            return false; // the submitted schema can be parsed, so it is another one
+        }
+    }
+
+    private Optional<SubjectVersion> findNormalized(boolean deleted) {
+        Function<String, Optional<SubjectVersion>> search =
+                text -> find(submitted.normalizedFingerprint(text), deleted, SchemaContent::normalizedFingerprint);
+        return search.apply(parsed().normalized())
+                .or(() -> parsed().formerText(true).flatMap(search));
+    }
+
+    private Optional<SubjectVersion> findText(String text, boolean deleted) {
+        return find(submitted.fingerprint(text), deleted, SchemaContent::fingerprint);
     }
 
     private Optional<SubjectVersion> find(UUID fingerprint, boolean deleted, Function<SchemaContent, UUID> kind) {
@@ -69,22 +125,36 @@ final class Candidate {
                         .thenComparingInt(SubjectVersion::version));
     }
 
-    ParsedSchema parsed() {
+    private ParsedSchema parsed() {
         ParsedSchema result = parsed == null ? parse() : parsed;
         parsed = result;
         return result;
     }
 
     private ParsedSchema parse() {
-        submitted.references().forEach(reference -> call.require(AclOperation.READ, reference.subject()));
         try {
-            SchemaText text = Parsers.text(state, submitted);
+            SchemaText text = text();
             try {
-                return SchemaParser.parseNew(text);
+                ParsedSchema schema = SchemaParser.parseNew(text);
+                return call.target().flag("normalize") ? schema.forNormalizingClient() : schema;
             } catch (InvalidSchemaException e) {
                 fault = e;
                 return SchemaParser.parse(text);
             }
+        } catch (InvalidSchemaException e) {
+            throw invalid(e);
+        }
+    }
+
+    private SchemaText text() throws InvalidSchemaException {
+        submitted.references().forEach(reference -> call.require(AclOperation.READ, reference.subject()));
+        return Parsers.text(state, submitted);
+    }
+
+    /** The content of an imported version. */
+    SchemaContent verbatim() {
+        try {
+            return submitted.verbatim(SchemaParser.parse(text()));
         } catch (InvalidSchemaException e) {
             throw invalid(e);
         }
@@ -96,7 +166,7 @@ final class Candidate {
     }
 
     /** Rejects what cannot be a new version, and prepares the comparison with the earlier ones. */
-    CompatibilityCheck check(Parsers parsers) {
+    CompatibilityCheck check() {
         ParsedSchema schema = parsed();
         if (fault != null) {
             throw invalid(fault);

@@ -3,34 +3,24 @@ package io.millrace.registry.rest;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.registry.state.CompatibilityLevel;
-import io.millrace.registry.state.ErrorCode;
-import io.millrace.registry.state.RegistryException;
 import io.millrace.registry.state.RegistryState;
 import io.millrace.registry.state.StoredSchema;
 import io.millrace.registry.state.Subject;
 import io.millrace.registry.state.SubjectVersion;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Compares a new schema with versions of its subject. */
 record CompatibilityCheck(Parsers parsers, RegistryState state, CompatibilityLevel level, ParsedSchema schema) {
     private static final int PROBLEMS_MAX = 50;
-    private static final long TIME_MAX_SECONDS = 20;
 
     /** The problems with the newest version that has some, of those that the level covers. */
     List<String> problems(Subject subject) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIME_MAX_SECONDS);
+        var deadline = new ComparisonDeadline();
         for (SubjectVersion version : subject.newestFirst(false)
                 .limit(level.isTransitive() ? Long.MAX_VALUE : 1)
                 .toList()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new RegistryException(
-                        ErrorCode.TIMEOUT,
-                        "Comparing the schema with the " + subject.liveCount() + " versions of subject '"
-                                + subject.name() + "' took more than " + TIME_MAX_SECONDS
-                                + " seconds. Delete old versions, or choose a level that is not transitive.");
-            }
+            deadline.check(subject, "choose a level that is not transitive");
             List<String> problems = problems(version);
             if (!problems.isEmpty()) {
                 return problems;

@@ -2,7 +2,6 @@ package io.millrace.registry.rest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.formats.registry.RegistryResponse;
-import io.millrace.formats.schema.SchemaType;
 import io.millrace.registry.state.Changes;
 import io.millrace.registry.state.ErrorCode;
 import io.millrace.registry.state.ImportedVersion;
@@ -78,7 +77,7 @@ record RegistrationRoutes(Parsers parsers, SchemaResponses json) {
     }
 
     private Plan plan(Call call, RegistryState state, String subject, JsonFields fields) {
-        Candidate candidate = new Candidate(call, state, subject, fields);
+        Candidate candidate = new Candidate(parsers, call, state, subject, fields);
         // Clients send 0 or -1 for a field that is not set.
         int id = fields.number("id", 0);
         int version = Math.max(0, fields.number("version", 0));
@@ -92,7 +91,7 @@ record RegistrationRoutes(Parsers parsers, SchemaResponses json) {
         if (id > 0) {
             throw notInImportMode(subject);
         }
-        CompatibilityCheck check = candidate.check(parsers);
+        CompatibilityCheck check = candidate.check();
         List<String> problems = check.problems(state.subject(subject));
         if (!problems.isEmpty()) {
             throw new RegistryException(
@@ -105,9 +104,8 @@ record RegistrationRoutes(Parsers parsers, SchemaResponses json) {
 
     private Registered registerWithId(Call call, String subject, JsonFields fields) {
         call.require(AclOperation.ALTER_CONFIGS, Settings.GLOBAL);
-        Candidate candidate = new Candidate(call, call.state(), subject, fields);
-        SchemaContent content =
-                parsers.limited(call, () -> candidate.submitted().verbatim(candidate.parsed()));
+        Candidate candidate = new Candidate(parsers, call, call.state(), subject, fields);
+        SchemaContent content = parsers.limited(call, candidate::verbatim);
         ImportedVersion imported = new ImportedVersion(
                 new SubjectVersion(subject, Math.max(0, fields.number("version", 0)), fields.positive("id"), false, 0),
                 ImportRoute.guid(fields),
@@ -147,17 +145,11 @@ record RegistrationRoutes(Parsers parsers, SchemaResponses json) {
     RegistryResponse lookUp(Call call) {
         String subject = call.subject(AclOperation.READ);
         boolean deleted = call.target().flag("deleted");
-        Candidate candidate = new Candidate(call, call.state(), subject, call.body(ErrorCode.INVALID_SCHEMA));
+        Candidate candidate = new Candidate(parsers, call, call.state(), subject, call.body(ErrorCode.INVALID_SCHEMA));
         if (!call.state().subject(subject).exists(deleted)) {
             throw RegistryException.subjectNotFound(subject);
         }
-        // A descriptor spells types and options in another way than the source file from which it was compiled.
-        boolean anySpelling = candidate.submitted().type() == SchemaType.PROTOBUF;
-        SubjectVersion version = parsers.limited(
-                        call,
-                        () -> candidate
-                                .find(deleted)
-                                .or(() -> anySpelling ? candidate.findNormalized(deleted) : Optional.empty()))
+        SubjectVersion version = parsers.limited(call, () -> candidate.lookUp(deleted))
                 .orElseThrow(() -> new RegistryException(
                         ErrorCode.SCHEMA_NOT_FOUND, "Schema not found in subject '" + subject + "'."));
         return Responses.json(json.version(call, version));
@@ -166,19 +158,24 @@ record RegistrationRoutes(Parsers parsers, SchemaResponses json) {
     /** Tests a schema as its registration would. */
     RegistryResponse testAgainstSubject(Call call) {
         String subject = call.subject(AclOperation.READ);
-        Candidate candidate = new Candidate(call, call.state(), subject, call.body(ErrorCode.INVALID_SCHEMA));
+        Candidate candidate = new Candidate(parsers, call, call.state(), subject, call.body(ErrorCode.INVALID_SCHEMA));
         return test(
                 call,
                 () -> candidate.find(false).isPresent()
                         ? List.of()
-                        : candidate.check(parsers).problems(call.state().subject(subject)));
+                        : candidate.check().problems(call.state().subject(subject)));
     }
 
     RegistryResponse testAgainstVersion(Call call) {
         String subject = call.subject(AclOperation.READ);
+        // Build plug-ins ask this before the first registration.
+        if (call.version() == SubjectVersion.LATEST
+                && !call.state().subject(subject).exists(false)) {
+            return testAgainstSubject(call);
+        }
         SubjectVersion version = call.state().subject(subject).version(call.version(), false);
-        Candidate candidate = new Candidate(call, call.state(), subject, call.body(ErrorCode.INVALID_SCHEMA));
-        return test(call, () -> candidate.check(parsers).problems(version));
+        Candidate candidate = new Candidate(parsers, call, call.state(), subject, call.body(ErrorCode.INVALID_SCHEMA));
+        return test(call, () -> candidate.check().problems(version));
     }
 
     private RegistryResponse test(Call call, Supplier<List<String>> check) {

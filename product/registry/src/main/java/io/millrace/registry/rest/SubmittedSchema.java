@@ -91,7 +91,11 @@ record SubmittedSchema(
     }
 
     UUID normalizedFingerprint(ParsedSchema parsed) {
-        return Fingerprints.of(type, parsed.normalized(), sortedReferences());
+        return normalizedFingerprint(parsed.normalized());
+    }
+
+    UUID normalizedFingerprint(String normalized) {
+        return Fingerprints.of(type, normalized, sortedReferences());
     }
 
     private List<SchemaReference> sortedReferences() {

@@ -58,7 +58,10 @@ class EvolutionTest {
     void namesTheFieldTheReasonAndTheVersion() {
         String next = avro("R", "a:int", "price:int");
         rest.post("/compatibility/subjects/s/versions?verbose=True", next).is("{'is_compatible':true,'messages':[]}");
-        rest.post("/compatibility/subjects/s/versions/latest", next).fails(40401);
+        rest.post("/compatibility/subjects/s/versions/latest", next).is("{'is_compatible':true}");
+        rest.post("/compatibility/subjects/s/versions/latest", avro("R", "a:nope"))
+                .fails(42201);
+        rest.post("/compatibility/subjects/s/versions/1", next).fails(40401);
         rest.register("s", avro("R", "a:int")).json();
 
         rest.register("s", next).fails(409, "subject 's'", "BACKWARD", "version 1", "price", "default");

@@ -1,0 +1,192 @@
+package io.millrace.registry.rest;
+
+import static io.millrace.registry.rest.RandomProtoFile.blockIndexes;
+import static io.millrace.registry.rest.RandomProtoFile.descriptorIndexes;
+import static io.millrace.registry.rest.Rest.quoted;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.formats.parser.SchemaParser;
+import io.millrace.formats.schema.ParsedSchema;
+import io.millrace.formats.schema.SchemaText;
+import io.millrace.formats.schema.SchemaType;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests that the forms in which clients send one schema find it, and that producers and consumers agree on message indexes. */
+class ClientFormsTest {
+    private static final long SEED = Long.getLong("seed", 1);
+    private static final int ROUNDS = Integer.getInteger("rounds", 12);
+    private static final String PROTOBUF = "'schemaType':'PROTOBUF'";
+    private static final String NORMALIZE = "?normalize=true";
+
+    private final Random random = new Random(SEED);
+    private final MemoryRegistry registry = new MemoryRegistry();
+    private final Rest rest = new Rest(registry::send);
+
+    /** @param indexes those that the producer puts into records */
+    private record Form(String text, String query, Map<String, List<Integer>> indexes) {}
+
+    @AfterEach
+    void close() {
+        registry.close();
+    }
+
+    private List<Form> forms(RandomProtoFile file) {
+        var withEntries = blockIndexes(file.generated());
+        var withoutEntries = blockIndexes(file.source());
+        List<Form> forms = new ArrayList<>(List.of(
+                new Form(file.source(), "", withoutEntries),
+                new Form(file.source(), NORMALIZE, withoutEntries),
+                new Form(file.generated(), "", withEntries),
+                new Form(file.generated(), NORMALIZE, withoutEntries),
+                new Form(file.descriptor(), "", withEntries),
+                new Form(file.descriptor(), NORMALIZE, withEntries)));
+        Collections.shuffle(forms, random);
+        return forms;
+    }
+
+    private int post(String path, Form form) {
+        Rest.Reply reply = rest.post("/subjects/" + path + form.query(), form.text(), PROTOBUF);
+        assertThat(reply.status()).as("seed %d: %s: %s", SEED, form, reply).isEqualTo(200);
+        return reply.id();
+    }
+
+    private String served(String idAndQuery) {
+        return rest.get("/schemas/ids/" + idAndQuery).json().get("schema").textValue();
+    }
+
+    private static ParsedSchema parse(String text) throws Exception {
+        return SchemaParser.parse(new SchemaText(SchemaType.PROTOBUF, text));
+    }
+
+    /** Checks the descriptor that the registry serves, and Millrace's own reading of the text. */
+    private void assertIndexes(int id, Map<String, List<Integer>> expected) throws Exception {
+        String text = served("" + id);
+        assertThat(descriptorIndexes(served(id + "?format=serialized")))
+                .as("seed %d: %s", SEED, text)
+                .isEqualTo(expected);
+        ParsedSchema schema = parse(text);
+        for (var message : expected.entrySet()) {
+            assertThat(schema.messageIndexes(message.getKey())).isEqualTo(message.getValue());
+            assertThat(schema.recordName(message.getValue()).orElseThrow()).endsWith(message.getKey());
+        }
+    }
+
+    @Test
+    void everyConsumerCountsMessagesAsTheProducerThatRegisteredTheSchema() throws Exception {
+        for (int i = 0; i < ROUNDS; i++) {
+            String subject = "s" + i;
+            rest.put("/config/" + subject, "{'compatibility':'FULL','normalize':" + random.nextBoolean() + "}")
+                    .json();
+            for (Form form : forms(new RandomProtoFile(random, subject))) {
+                int id = post(subject + "/versions", form);
+
+                assertThat(blockIndexes(served("" + id)))
+                        .as("seed %d: %s", SEED, form)
+                        .isEqualTo(form.indexes());
+                assertIndexes(id, form.indexes());
+                assertThat(post(subject, form)).isEqualTo(id);
+                rest.register(subject, served(id + "?format=serialized"), PROTOBUF)
+                        .has("{'id':" + id + "}");
+            }
+        }
+    }
+
+    @Test
+    void everyFormOfAProtobufSchemaFindsIt() {
+        for (int i = 0; i < ROUNDS; i++) {
+            String subject = "s" + i;
+            var file = new RandomProtoFile(random, subject);
+            List<Form> forms = forms(file);
+            int id = post(subject + "/versions", forms.getFirst());
+
+            forms.forEach(form -> assertThat(post(subject, form)).isEqualTo(id));
+            rest.post("/subjects/" + subject, file.source() + " message More {}", PROTOBUF)
+                    .fails(40403);
+        }
+    }
+
+    @Test
+    void schemaOfAnEarlierReleaseKeepsItsIdAndIndexes() throws Exception {
+        for (int id = 1; id <= ROUNDS; id++) {
+            var file = new RandomProtoFile(random, "p" + id);
+            ParsedSchema schema = parse(file.descriptor());
+            boolean normalized = random.nextBoolean();
+            store(id, schema.formerText(normalized).orElse(schema.canonical()));
+
+            assertIndexes(id, blockIndexes(file.generated()));
+            for (Form form : forms(file)) {
+                boolean registers = !normalized || form.query().equals(NORMALIZE);
+                assertThat(post("s" + id + (registers ? "/versions" : ""), form))
+                        .as("seed %d: %s", SEED, form)
+                        .isEqualTo(id);
+            }
+        }
+    }
+
+    @Test
+    void tellsTheTextOfAnEarlierReleaseFromThatOfAnotherRegistry() throws Exception {
+        String released = """
+                syntax = "proto3";
+
+                message Order {
+                  map<string, string> labels = 1;
+
+                  message Paid {
+                  }
+
+                  message Refunded {
+                  }
+                }
+                """;
+        store(1, released);
+        store(2, released.replace("}\n\n", "}\n"));
+        var blocks = blockIndexes(released);
+
+        assertIndexes(1, Map.of("Order", List.of(0), "Paid", List.of(0, 1), "Refunded", List.of(0, 2)));
+        assertIndexes(2, blocks);
+        assertIndexes(rest.register("new", released, PROTOBUF).id(), blocks);
+    }
+
+    private void store(int id, String text) {
+        rest.importPage(quoted("{'versions':[")
+                        + Rest.body(text, PROTOBUF, "'subject':'s" + id + "'", "'id':" + id, "'version':1") + "]}")
+                .json();
+    }
+
+    /** Each record uses the one before it twice, so that the inlined form has both a definition and a name. */
+    @Test
+    void inlinedAvroSchemaFindsTheOneWithReferences() {
+        List<String> uses = List.of("@", "['null',@]", "{'type':'array','items':@}", "{'type':'map','values':@}");
+        for (int i = 0; i < ROUNDS; i++) {
+            String name = "base.T" + i;
+            String inlined = quoted("{'name':'" + name
+                    + (random.nextBoolean() ? "','type':'fixed','size':2}" : "','type':'enum','symbols':['A']}"));
+            rest.register(name, inlined).json();
+            for (int level = random.nextInt(3); level < 3; level++) {
+                String outer = "n" + random.nextInt(2) + ".R" + i + "_" + level;
+                String record =
+                        quoted("{'type':'record','name':'" + outer + "','doc':'old','fields':[{'name':'a','type':"
+                                + uses.get(random.nextInt(uses.size())) + "},{'name':'b','type':'" + name + "'}]}");
+                int id = rest.register(outer, record.replace("@", '"' + name + '"'), Rest.reference(name, name, 1))
+                        .id();
+                inlined = record.replace("@", inlined);
+                name = outer;
+
+                for (String path : List.of("", NORMALIZE, "/versions")) {
+                    assertThat(rest.post("/subjects/" + name + path, inlined).id())
+                            .as("seed %d: %s", SEED, inlined)
+                            .isEqualTo(id);
+                }
+                rest.post("/subjects/" + name, inlined.replace("old", "new")).fails(40403);
+                rest.post("/subjects/" + name, inlined.replace("base.", "other."))
+                        .fails(40403);
+            }
+        }
+    }
+}

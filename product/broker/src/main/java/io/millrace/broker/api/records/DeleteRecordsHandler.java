@@ -33,6 +33,9 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     private static final long TO_HIGH_WATERMARK = -1;
     private static final long UNKNOWN = -1;
 
+    /** As in Kafka, the request's timeout is for followers. Without any, this limits the wait for a stalled disk. */
+    private static final int DISK_TIMEOUT_MS = 60_000;
+
     private final Replicas replicas;
 
     public DeleteRecordsHandler(Replicas replicas) {
@@ -61,7 +64,7 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
                         .setPartitionIndex(requested.partitionIndex())
                         .setLowWatermark(UNKNOWN);
                 results.partitions().add(result);
-                deletions.add(withTimeout(context, request.timeoutMs(), delete(topic.name(), requested))
+                deletions.add(delete(context, request.timeoutMs(), topic.name(), requested)
                         .handle((logStartOffset, failure) -> setOutcome(result, logStartOffset, failure)));
             }
         }
@@ -92,7 +95,8 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
         return deletion.whenComplete((_, _) -> timer.cancel(false));
     }
 
-    private CompletableFuture<Long> delete(String topic, DeleteRecordsPartition requested) {
+    private CompletableFuture<Long> delete(
+            RequestContext context, int timeoutMs, String topic, DeleteRecordsPartition requested) {
         var topicReplicas = replicas.topic(topic);
         if (topicReplicas == null) {
             return failed(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -124,7 +128,8 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
                 partition.deleteBefore(offset, deletion);
             }
         });
-        return deletion;
+        boolean hasFollowers = partition.leaderAndEpoch().image().replicas().size() > 1;
+        return withTimeout(context, hasFollowers ? timeoutMs : Math.max(timeoutMs, DISK_TIMEOUT_MS), deletion);
     }
 
     private static CompletableFuture<Long> failed(Errors error) {

@@ -44,6 +44,15 @@ class DeleteRecordsHandlerTest {
     }
 
     @Test
+    void needsNoTimeoutWithoutFollowers() throws Exception {
+        for (int offset = 1; offset <= 5; offset++) {
+            broker.produce("t", 0, "v");
+
+            assertThat(delete("t", 0, offset, 0).lowWatermark()).isEqualTo(offset);
+        }
+    }
+
+    @Test
     void rejectsOffsetsOutOfRange() throws Exception {
         broker.produce("t", 0, "v");
 
@@ -71,12 +80,17 @@ class DeleteRecordsHandlerTest {
     }
 
     private DeleteRecordsPartitionResult delete(String topic, int partition, long offset) throws Exception {
+        return delete(topic, partition, offset, 60_000);
+    }
+
+    private DeleteRecordsPartitionResult delete(String topic, int partition, long offset, int timeoutMs)
+            throws Exception {
         DeleteRecordsTopic topicRequest = new DeleteRecordsTopic().setName(topic);
         topicRequest
                 .partitions()
                 .add(new DeleteRecordsPartition().setPartitionIndex(partition).setOffset(offset));
         DeleteRecordsRequestData request =
-                new DeleteRecordsRequestData().setTopics(List.of(topicRequest)).setTimeoutMs(60_000);
+                new DeleteRecordsRequestData().setTopics(List.of(topicRequest)).setTimeoutMs(timeoutMs);
         return broker.send(new DeleteRecordsHandler(broker.replicas), 2, request, DeleteRecordsResponseData.class)
                 .topics()
                 .find(topic)

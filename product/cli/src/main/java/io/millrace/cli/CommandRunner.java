@@ -1,8 +1,11 @@
 package io.millrace.cli;
 
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.CommandErrors;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.FailureOutput;
+import io.millrace.cli.command.TlsDetection;
 import io.millrace.cli.completion.Completions;
 import java.io.PrintWriter;
 import java.util.HashSet;
@@ -112,7 +115,13 @@ final class CommandRunner {
     }
 
     private static int handleFailure(Exception e, CommandLine command, ParseResult arguments) {
-        int exitCode = FailureOutput.print(CommandErrors.explain(e), command);
+        CliException failure = CommandErrors.explain(e);
+        for (Object mixin : command.getMixins().values()) {
+            if (mixin instanceof ClientOptions client) {
+                failure = TlsDetection.explain(failure, client);
+            }
+        }
+        int exitCode = FailureOutput.print(failure, command);
         if (command.getCommandSpec().findOption("--verbose") != null && arguments.hasMatchedOption("--verbose")) {
             e.printStackTrace(command.getErr());
         }

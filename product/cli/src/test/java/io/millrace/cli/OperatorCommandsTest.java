@@ -221,6 +221,8 @@ class OperatorCommandsTest {
                 .containsPattern("ok +clocks")
                 .doesNotContain("SKIPPED"));
         commands.run(ExitCode.NOT_FOUND, "doctor --broker 77");
+        assertThat(commands.run(ExitCode.FAILED, "doctor --production"))
+                .contains("PLAINTEXT of broker 0", "fewer than three replicas");
     }
 
     @Test

@@ -100,7 +100,7 @@ public final class AdminApis {
             return partition != null && partition.leader() == components.brokerId() && partition.isOffline();
         };
         return List.of(
-                new MetadataHandler(metadata, offline, autoTopics, settings.autoCreateTopics()),
+                new MetadataHandler(metadata, offline, autoTopics, components.effective()::autoCreatesTopics),
                 new FindCoordinatorHandler(
                         metadata,
                         offline,

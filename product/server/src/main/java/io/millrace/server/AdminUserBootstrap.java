@@ -9,8 +9,6 @@ import io.millrace.security.OwnerOnlyFile;
 import io.millrace.security.sasl.Passwords;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -22,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates the first user, {@code admin}, if all listeners require a password and the cluster has no user yet. In a new
- * cluster it is a super user. The operator can provide the password. Otherwise a random one is written, with all other
+ * cluster it is a super user. The operator can provide the password. Otherwise it is random. It is written, with all other
  * settings that clients need, to {@code client.properties} in the data directory. Only the file's owner can read it.
  */
 final class AdminUserBootstrap {
@@ -30,7 +28,6 @@ final class AdminUserBootstrap {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminUserBootstrap.class);
     private static final String FILE = "client.properties";
-    private static final int RANDOM_PASSWORD_BYTES = 24;
 
     private final Supplier<ClusterImage> image;
     private final Commands commands;
@@ -52,15 +49,22 @@ final class AdminUserBootstrap {
         this.file = dataDirectory.resolve(FILE);
     }
 
+    Path file() {
+        return file;
+    }
+
     /**
      * Creates the user if there is none.
      *
      * @param configured the password that the operator has provided
      * @param single whether this is the only broker of its cluster. Several brokers could create different passwords at
      *     the same time, so they need a configured one
+     * @param isRestart whether the broker has run before, so that its clients now need new settings. A first start keeps a
+     *     configured password off the disk
      * @return the file with the client properties, if it was written now. A file of an earlier start may be outdated
      */
-    Optional<Path> createIfMissing(Optional<Password> configured, boolean single, ClientProperties properties)
+    Optional<Path> createIfMissing(
+            Optional<Password> configured, boolean single, boolean isRestart, ClientProperties properties)
             throws IOException {
         if (!image.get().users().isEmpty()) {
             return Optional.empty();
@@ -74,7 +78,7 @@ final class AdminUserBootstrap {
         }
         if (!single && configured.isEmpty()) {
             LOG.warn(
-                    "No client can authenticate: the cluster has no user. Restart a broker with"
+                    "No client can authenticate: the cluster has no user yet. Start one broker with"
                             + " MILLRACE_ADMIN_PASSWORD set to create the user {}",
                     NAME);
             return Optional.empty();
@@ -82,8 +86,9 @@ final class AdminUserBootstrap {
         if (single && image.get().featureLevel() < FeatureLevel.USERS) {
             commands.apply(new RaiseFeatureLevel(FeatureLevel.USERS));
         }
-        String password = configured.isPresent() ? configured.get().value() : randomPassword();
-        if (configured.isEmpty()) {
+        String password = configured.isPresent() ? configured.get().value() : Passwords.random();
+        boolean writesFile = configured.isEmpty() || isRestart;
+        if (writesFile) {
             // Before the user exists: a crash in between would otherwise lose the password.
             OwnerOnlyFile.write(file, properties.of(NAME, password));
         }
@@ -91,12 +96,6 @@ final class AdminUserBootstrap {
         for (ScramMechanism mechanism : List.of(ScramMechanism.SCRAM_SHA_512, ScramMechanism.SCRAM_SHA_256)) {
             commands.apply(new SetScramCredential(NAME, mechanism, Passwords.verifier(mechanism, password)));
         }
-        return configured.isEmpty() ? Optional.of(file) : Optional.empty();
-    }
-
-    private static String randomPassword() {
-        byte[] bytes = new byte[RANDOM_PASSWORD_BYTES];
-        new SecureRandom().nextBytes(bytes);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        return writesFile ? Optional.of(file) : Optional.empty();
     }
 }

@@ -24,6 +24,7 @@ import io.millrace.security.sasl.ConfiguredUsers;
 import io.millrace.security.tls.BrokerTls;
 import io.millrace.security.tls.ListenerTls;
 import io.millrace.server.settings.AclSettings;
+import io.millrace.server.settings.ClientFileUpdates;
 import io.millrace.server.settings.KeyStoreUpdates;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -189,7 +190,8 @@ final class BrokerListeners implements AutoCloseable {
 
     /** See {@link SaslSetup#clientProperties}. */
     String clientProperties(Endpoint endpoint, String user, String password) throws IOException {
-        return SaslSetup.clientProperties(config, endpoint, tls, user, password);
+        return SaslSetup.clientProperties(config, endpoint, tls, user, password)
+                .text(ClientFileUpdates.bootstrap(endpoint, image.get()));
     }
 
     /** Ends the background work of logins. The network server closes the sockets. */

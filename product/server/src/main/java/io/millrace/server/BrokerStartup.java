@@ -56,6 +56,7 @@ import io.millrace.server.StartupStages.Network;
 import io.millrace.server.StartupStages.Storage;
 import io.millrace.server.settings.AclSettings;
 import io.millrace.server.settings.AuthorizerUpdates;
+import io.millrace.server.settings.ClientFileUpdates;
 import io.millrace.server.settings.ConnectionQuotaUpdates;
 import io.millrace.server.settings.DynamicBrokerConfig;
 import io.millrace.server.settings.HandlerSettings;
@@ -335,6 +336,7 @@ final class BrokerStartup {
             network.listeners().open(network.server());
         }
         List<Endpoint> endpoints = network.listeners().advertised();
+        boolean isRestart = metadata.log().image().brokers().containsKey(metadata.brokerId());
         metadata.node().register(endpoints, storage.logDirs());
         storage.logDirs().reconcile(metadata.node().isMember());
         AdminUserBootstrap.Commands commands = command -> StartupWait.apply(metadata.log(), command);
@@ -353,12 +355,15 @@ final class BrokerStartup {
                 .isEmpty()) {
             return Optional.empty();
         }
-        return new AdminUserBootstrap(
-                        metadata.log()::image, commands, config.directories().getFirst())
-                .createIfMissing(
-                        config.adminPassword(),
-                        !metadata.node().isMember(),
-                        (user, password) -> network.listeners().clientProperties(endpoints.getFirst(), user, password));
+        var admin = new AdminUserBootstrap(
+                metadata.log()::image, commands, config.directories().getFirst());
+        Optional<Path> written = admin.createIfMissing(
+                config.adminPassword(),
+                !metadata.node().isMember(),
+                isRestart,
+                (user, password) -> network.listeners().clientProperties(endpoints.getFirst(), user, password));
+        metadata.log().subscribe(new ClientFileUpdates(admin.file(), endpoints.getFirst(), blocking));
+        return written;
     }
 
     /**
@@ -428,7 +433,7 @@ final class BrokerStartup {
         List<ApiHandler<?>> guarded = AccessGuard.before(
                 FeatureGate.before(handlers, metadata.log()::image),
                 metadata.log()::image,
-                settings.autoCreateTopics());
+                metadata.config()::autoCreatesTopics);
         guarded = DeletedTopicHandler.before(
                 guarded,
                 metadata.log(),

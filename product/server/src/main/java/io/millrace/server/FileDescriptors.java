@@ -31,6 +31,9 @@ record FileDescriptors(OpenFileLimits logFiles, int connections) {
     private static final int LOG_FILES_MIN = 4;
     private static final int CONNECTIONS_MIN = 8;
 
+    /** Read once, because reading it needs a free descriptor. */
+    static final long PROCESS_LIMIT = limit();
+
     /**
      * @param limit how many descriptors the process may have
      * @param used how many it has already
@@ -48,7 +51,7 @@ record FileDescriptors(OpenFileLimits logFiles, int connections) {
 
     /** Divides the descriptors of this process. Its event loops must be open already. */
     static FileDescriptors ofProcess(int directories) {
-        return divide(limit(), used(), directories);
+        return divide(PROCESS_LIMIT, used(), directories);
     }
 
     private static long limit() {

@@ -5,6 +5,8 @@ import io.millrace.broker.cluster.LogDirStatus;
 import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.broker.topics.DeletedTopicRetention;
 import io.millrace.metadata.config.KeysWithoutEffect;
+import io.millrace.metadata.config.ListenerKeys;
+import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.monitoring.activity.ActivityRows;
 import io.millrace.monitoring.activity.ActivityRows.BrokerRow;
 import io.millrace.monitoring.activity.BrokerActivity;
@@ -34,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Sets up the activity reports, and the metrics and health pages if they are configured. */
@@ -109,7 +112,19 @@ final class MonitoringSetup {
                 network.certificateExpiryMs().values().stream()
                         .min(Long::compare)
                         .orElse(ActivityRows.NONE),
-                broker.logs().corruptBatches());
+                broker.logs().corruptBatches(),
+                Runtime.getRuntime().maxMemory(),
+                FileDescriptors.PROCESS_LIMIT,
+                config.listeners().stream()
+                        .filter(listener -> !isSecure(listener))
+                        .map(ListenerConfig::name)
+                        .collect(Collectors.joining(",")));
+    }
+
+    private boolean isSecure(ListenerConfig listener) {
+        String clientAuth =
+                ListenerKeys.values(config.properties(), listener.name()).string(BrokerTlsKeys.CLIENT_AUTH);
+        return listener.isTls() && (listener.isSasl() || clientAuth.equals("required"));
     }
 
     /** Returns the address of the metrics endpoint, if there is one. */

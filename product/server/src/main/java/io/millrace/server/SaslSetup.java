@@ -8,6 +8,7 @@ import io.millrace.metadata.config.keys.BrokerSaslKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.network.SaslListener;
+import io.millrace.security.ClientFile;
 import io.millrace.security.ClusterKey;
 import io.millrace.security.sasl.BearerTokens;
 import io.millrace.security.sasl.SaslExchange;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +28,6 @@ import org.slf4j.LoggerFactory;
 /** Sets up SASL authentication. This class is loaded only if a listener uses it. */
 final class SaslSetup {
     private static final Logger LOG = LoggerFactory.getLogger(SaslSetup.class);
-    private static final String LOGIN_MODULES = "org.apache.kafka.common.security.";
 
     /**
      * Used without TLS, when brokers share no secret. It determines the salts that unknown users seem to have, which
@@ -108,23 +107,15 @@ final class SaslSetup {
     /**
      * The properties with which a Java client authenticates at the first listener. Other clients need the same values.
      */
-    static String clientProperties(
+    static ClientFile clientProperties(
             BrokerConfig config, Endpoint endpoint, @Nullable TlsSetup tls, String user, String password)
             throws IOException {
         String mechanism = passwordMechanism(config, endpoint.listener()).orElseThrow();
-        String module = mechanism.equals(SaslExchange.PLAIN) ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
-        String properties =
-                "# Authenticates clients: millrace topic list --client-config FILE. Keep this file secret.\n"
-                        + "bootstrap.servers=" + Utils.formatAddress(endpoint.host(), endpoint.port()) + '\n'
-                        + "security.protocol=" + endpoint.protocol().name + '\n'
-                        + "sasl.mechanism=" + mechanism + '\n'
-                        + "sasl.jaas.config=" + LOGIN_MODULES + module + " required username=\"" + user
-                        + "\" password=\""
-                        + password + "\";\n";
-        if (tls == null) {
-            return properties;
+        var file = new ClientFile(endpoint.protocol(), mechanism, user, password);
+        ListenerConfig first = config.listeners().getFirst();
+        if (tls != null && first.isTls()) {
+            file.trust(tls.issuer(first));
         }
-        String issuer = tls.issuer(config.listeners().getFirst()).replace("\n", "\\n");
-        return properties + "ssl.truststore.type=PEM\nssl.truststore.certificates=" + issuer + '\n';
+        return file;
     }
 }

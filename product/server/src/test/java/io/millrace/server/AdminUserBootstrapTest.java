@@ -47,7 +47,7 @@ class AdminUserBootstrapTest {
 
     private Optional<Path> start(Optional<Password> configured, boolean single) throws IOException {
         return new AdminUserBootstrap(() -> image, this::apply, dataDirectory)
-                .createIfMissing(configured, single, (name, password) -> name + password);
+                .createIfMissing(configured, single, false, (name, password) -> name + password);
     }
 
     @Test
@@ -73,5 +73,11 @@ class AdminUserBootstrapTest {
         start(Optional.empty(), true);
         assertThat(image.configs(new ConfigResource(ConfigResource.Type.BROKER, "")))
                 .containsEntry("super.users", "User:admin");
+    }
+
+    @Test
+    void keepsAConfiguredPasswordOffTheDiskAtTheFirstStart() throws IOException {
+        assertThat(start(Optional.of(new Password("secret")), true)).isEmpty();
+        assertThat(dataDirectory).isEmptyDirectory();
     }
 }

@@ -12,6 +12,7 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.config.CordonedLogDirs;
+import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.ListenerKeys;
 import io.millrace.metadata.config.keys.BrokerBearerTokenKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
@@ -202,7 +203,11 @@ final class BrokerKeyEffects {
         add("max.request.partition.size.limit", "5", handlers.andThen(HandlerSettings::partitionsPerDescription), 5);
         add("max.incremental.fetch.session.cache.slots", "5", handlers.andThen(HandlerSettings::fetchSessionsMax), 5);
         add("fetch.max.bytes", "5000", handlers.andThen(HandlerSettings::fetchBytesMax), 5000);
-        add("auto.create.topics.enable", "false", handlers.andThen(HandlerSettings::autoCreateTopics), false);
+        add(
+                "auto.create.topics.enable",
+                "false",
+                config -> new EffectiveConfig(0, config.properties()).autoCreatesTopics(ClusterImage.EMPTY),
+                false);
         addValue("deleted.topic.retention.ms", "5", DeletedTopicRetention::configuredMs, 5L);
         add("delete.topic.enable", "false", handlers.andThen(HandlerSettings::deleteTopics), false);
         Function<BrokerConfig, TopicDefaults> topics = handlers.andThen(HandlerSettings::topicDefaults);

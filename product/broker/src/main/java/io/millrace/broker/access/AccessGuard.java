@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -41,13 +42,13 @@ public final class AccessGuard<Q extends ApiMessage> extends ForwardingHandler<Q
 
     private final AccessRule<ApiMessage, ApiMessage> rule;
     private final Supplier<ClusterImage> image;
-    private final boolean autoCreateTopics;
+    private final Predicate<ClusterImage> autoCreateTopics;
 
     private AccessGuard(
             ApiHandler<Q> handler,
             AccessRule<ApiMessage, ApiMessage> rule,
             Supplier<ClusterImage> image,
-            boolean autoCreateTopics) {
+            Predicate<ClusterImage> autoCreateTopics) {
         super(handler);
         this.rule = rule;
         this.image = image;
@@ -56,14 +57,16 @@ public final class AccessGuard<Q extends ApiMessage> extends ForwardingHandler<Q
 
     /** @param autoCreateTopics {@code auto.create.topics.enable} */
     public static List<ApiHandler<?>> before(
-            Collection<ApiHandler<?>> handlers, Supplier<ClusterImage> image, boolean autoCreateTopics) {
+            Collection<ApiHandler<?>> handlers,
+            Supplier<ClusterImage> image,
+            Predicate<ClusterImage> autoCreateTopics) {
         return handlers.stream()
                 .<ApiHandler<?>>map(handler -> before(handler, image, autoCreateTopics))
                 .toList();
     }
 
     private static <Q extends ApiMessage> AccessGuard<Q> before(
-            ApiHandler<Q> handler, Supplier<ClusterImage> image, boolean autoCreateTopics) {
+            ApiHandler<Q> handler, Supplier<ClusterImage> image, Predicate<ClusterImage> autoCreateTopics) {
         return new AccessGuard<>(handler, AccessRules.rule(handler.key()), image, autoCreateTopics);
     }
 

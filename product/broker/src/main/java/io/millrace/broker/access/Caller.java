@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param image resolves topic ids, since ACLs have names
  * @param autoCreateTopics {@code auto.create.topics.enable}
  */
-record Caller(ClientAccess access, short version, ClusterImage image, boolean autoCreateTopics) {
+record Caller(ClientAccess access, short version, ClusterImage image, Predicate<ClusterImage> autoCreateTopics) {
     boolean allowsTopic(AclOperation operation, String name) {
         return access.allows(operation, ResourceType.TOPIC, name);
     }

@@ -57,6 +57,10 @@ final class MetadataRules {
                 addOperations(caller, response);
             });
         }
+        if (request.allowAutoTopicCreation() && !caller.autoCreateTopics().test(caller.image())) {
+            // The key may be enabled before the handler reads it, and the permission to create is not checked below.
+            request.setAllowAutoTopicCreation(false);
+        }
         List<MetadataRequestTopic> allowed = new ArrayList<>();
         Map<Object, MetadataResponseTopic> refused = new LinkedHashMap<>();
         for (MetadataRequestTopic topic : requested) {
@@ -94,9 +98,7 @@ final class MetadataRules {
     }
 
     private static boolean wouldCreate(Caller caller, MetadataRequestData request, String name) {
-        return caller.autoCreateTopics()
-                && request.allowAutoTopicCreation()
-                && caller.image().topic(name).isEmpty();
+        return request.allowAutoTopicCreation() && caller.image().topic(name).isEmpty();
     }
 
     private static boolean mayCreate(Caller caller, String name) {

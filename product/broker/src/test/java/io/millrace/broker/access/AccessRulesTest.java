@@ -51,7 +51,7 @@ class AccessRulesTest {
                 new ClientAccess(authorizer, new KafkaPrincipal("User", "ann"), HOST),
                 (short) 9,
                 ClusterImage.EMPTY,
-                true);
+                _ -> true);
     }
 
     private static AclBinding read(ResourceType type, String name) {
@@ -132,5 +132,17 @@ class AccessRulesTest {
             assertThat(topic.topicAuthorizedOperations())
                     .isEqualTo(1 << AclOperation.READ.code() | 1 << AclOperation.DESCRIBE.code());
         });
+    }
+
+    @Test
+    void preventsUncheckedCreationIfAutoCreationIsEnabledDuringTheRequest() {
+        var request = new MetadataRequestData()
+                .setTopics(List.of(new MetadataRequestTopic().setName("orders")))
+                .setAllowAutoTopicCreation(true);
+
+        var _ = AccessRules.rule(ApiKeys.METADATA)
+                .restrict(new Caller(ann().access(), (short) 9, ClusterImage.EMPTY, _ -> false), request);
+
+        assertThat(request.allowAutoTopicCreation()).isFalse();
     }
 }

@@ -38,6 +38,7 @@ final class AclAddCommand extends AdminCommand {
         List<AclBinding> acls = acls();
         Set<String> before = SuperUsers.of(admin);
         await(admin.createAcls(acls).all());
+        warnOfUnusedPrincipal(options.requirePrincipal());
         if (json) {
             AclText.sorted(acls).forEach(acl -> printJson(AclText.json(acl)));
             return;

@@ -31,6 +31,7 @@ final class AclCheckCommand extends AdminCommand {
     @Override
     protected void run(Admin admin) {
         KafkaPrincipal principal = Principals.parse(options.requirePrincipal());
+        warnOfUnusedPrincipal(principal.toString());
         var resources = options.requireResources();
         var operations = options.requireOperations();
         Authorizer authorizer =

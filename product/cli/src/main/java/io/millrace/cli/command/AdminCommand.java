@@ -2,6 +2,7 @@ package io.millrace.cli.command;
 
 import io.millrace.metadata.config.KeysWithoutEffect;
 import io.millrace.migration.admin.AdminResponses;
+import io.millrace.security.acl.Principals;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaFuture;
@@ -29,6 +30,12 @@ public abstract class AdminCommand extends ResultCommand {
     protected final void warnOfKeysWithoutEffect(Set<String> configKeys) {
         KeysWithoutEffect.warning(KeysWithoutEffect.among(ConfigResource.Type.TOPIC, configKeys))
                 .ifPresent(warning -> err().println("millrace: " + warning));
+    }
+
+    /** Warns of a principal that brokers accept, as in Kafka, although it probably matches no client. */
+    protected final void warnOfUnusedPrincipal(String principal) {
+        Principals.warning(principal)
+                .ifPresent(warning -> err().println("millrace: " + warning + " Name each user instead."));
     }
 
     /** See {@link AdminResponses#await}. */

@@ -1,6 +1,8 @@
 package io.millrace.cli.config;
 
 import io.millrace.metadata.config.StaticConfig;
+import io.millrace.metadata.config.keys.BrokerAclKeys;
+import io.millrace.security.acl.Principals;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -31,6 +33,8 @@ final class ConfigSetCommand extends ConfigChange {
         if (target.resource().type() == ConfigResource.Type.TOPIC) {
             warnOfKeysWithoutEffect(values.keySet());
         }
+        Principals.parseList(values.getOrDefault(BrokerAclKeys.SUPER_USERS, ""))
+                .forEach(principal -> warnOfUnusedPrincipal(principal.toString()));
         values.forEach((key, value) -> {
             String shown = StaticConfig.isSecret(key) ? "(hidden)" : value;
             printResult("Set " + key + " to " + shown + " for " + target.describe() + '.', "key", key, "value", shown);

@@ -30,6 +30,7 @@ import picocli.CommandLine.Option;
         """, footer = """
         Examples:
           millrace doctor
+          millrace doctor --production
           millrace doctor --group billing
           millrace doctor --data data
 
@@ -67,10 +68,16 @@ public final class DoctorCommand extends ResultCommand {
     @Nullable
     Path data;
 
+    @Option(
+            names = "--production",
+            description = "Also check the production checklist: redundancy, security and settings.")
+    boolean production;
+
     @Override
     public Integer call() {
-        if (Stream.of(broker, group, data).filter(Objects::nonNull).count() > 1) {
-            throw new CliException(ExitCode.USAGE, "Use only one of --broker, --group and --data.");
+        long modes = Stream.of(broker, group, data).filter(Objects::nonNull).count() + (production ? 1 : 0);
+        if (modes > 1) {
+            throw new CliException(ExitCode.USAGE, "Use only one of --broker, --group, --data and --production.");
         }
         if (observeSeconds != null && observeSeconds < 1) {
             throw new CliException(ExitCode.USAGE, "--observe must be at least 1, but it is " + observeSeconds + '.');
@@ -89,6 +96,9 @@ public final class DoctorCommand extends ResultCommand {
                             ? "\nNo problems found."
                             : "\nErrors: " + errors + ". Warnings: " + warnings + '.')
                     + (skipped == 0 ? "\n" : " Skipped checks: " + skipped + ".\n"));
+            if (modes == 0 && errors == 0) {
+                print("'millrace doctor --production' also checks the production checklist.\n");
+            }
         }
         return errors == 0 ? ExitCode.DONE : ExitCode.FAILED;
     }
@@ -117,6 +127,9 @@ public final class DoctorCommand extends ResultCommand {
             diagnosis.check("memory", () -> MemoryChecks.run(diagnosis, admin, selected));
             if (broker == null) {
                 diagnosis.check("consumers", brokers::consumers);
+            }
+            if (production) {
+                new ProductionChecks(diagnosis, admin, cluster, unusable).run();
             }
         }
     }

@@ -4,13 +4,16 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.migration.admin.SuperUsers;
+import io.millrace.security.sasl.Passwords;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,7 +29,7 @@ import picocli.CommandLine.Parameters;
         Examples:
           millrace user create ann
           millrace user create ann --replace --password-file ann.password
-          openssl rand -base64 24 | tee ann.password | millrace user create ann\
+          millrace user create app --random-password --write-client-config app.conf\
         """)
 final class UserCreateCommand extends AdminCommand {
     /** The default of Kafka's tools. */
@@ -48,6 +51,16 @@ final class UserCreateCommand extends AdminCommand {
     @Option(names = "--replace", description = "Change the password of an existing user.")
     boolean replace;
 
+    @Option(
+            names = UserFile.OPTION,
+            paramLabel = "FILE",
+            description = "Write a file for the user's --client-config, with brokers, login and trusted certificates.")
+    @Nullable
+    Path clientFile;
+
+    @Option(names = "--random-password", description = "Create the password. Only the written file has it.")
+    boolean randomPassword;
+
     /** Tells how to give access to a new user that has none. */
     private String access(Admin admin) {
         try {
@@ -61,6 +74,11 @@ final class UserCreateCommand extends AdminCommand {
 
     @Override
     protected void run(Admin admin) {
+        if (randomPassword && (clientFile == null || passwordFile != null)) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "Use --random-password with " + UserFile.OPTION + " FILE, and without --password-file.");
+        }
         boolean exists = await(admin.describeUserScramCredentials().users()).contains(name);
         if (exists && !replace) {
             throw new CliException(
@@ -70,17 +88,34 @@ final class UserCreateCommand extends AdminCommand {
             throw new CliException(
                     ExitCode.USAGE, "Invalid user name '" + name + "': SCRAM supports only ASCII characters.");
         }
-        String password = PasswordInput.read(name, passwordFile);
+        Optional<UserFile> file = Optional.ofNullable(clientFile).map(path -> new UserFile(path, name, client));
+        file.ifPresent(UserFile::check);
+        String password = randomPassword ? Passwords.random() : PasswordInput.read(name, passwordFile);
+        file.ifPresent(each -> each.prepare(admin, password));
+        try {
+            setPassword(admin, password);
+        } catch (KafkaException e) {
+            file.ifPresent(each -> err().println(
+                            "millrace: The change was not confirmed. The new password is in " + each.pending() + '.'));
+            throw e;
+        }
+        file.ifPresent(UserFile::commit);
+        String login = clientFile == null ? "" : " It logs in with --client-config " + clientFile + '.';
+        printResult(
+                exists
+                        ? "Changed the password of user " + name + "." + login
+                        : "Created user " + name + "." + login + access(admin),
+                "user",
+                name,
+                "created",
+                !exists);
+    }
+
+    private void setPassword(Admin admin, String password) {
         for (ScramMechanism mechanism : MECHANISMS) {
             var credential =
                     new UserScramCredentialUpsertion(name, new ScramCredentialInfo(mechanism, ITERATIONS), password);
             await(admin.alterUserScramCredentials(List.of(credential)).all());
         }
-        printResult(
-                exists ? "Changed the password of user " + name + "." : "Created user " + name + "." + access(admin),
-                "user",
-                name,
-                "created",
-                !exists);
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerRemoteKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
@@ -183,6 +184,13 @@ public final class ConfigChangePlanner {
         return new DynamicConfigRules(DynamicBrokerConfigRules::require, values, (set, remove, after) -> {
             DynamicBrokerConfigRules.check(broker, values, set, remove);
             DynamicBrokerConfigRules.checkConflicts(effective.brokerValues(image, set));
+            if (set.containsKey(BrokerConfigs.AUTO_CREATE_TOPICS_ENABLE)
+                    && image.featureLevel() < FeatureLevel.DISK_FAULTS) {
+                // Older brokers would show the new value, and go on with that of their start.
+                throw new InvalidRequestException("Cannot update " + BrokerConfigs.AUTO_CREATE_TOPICS_ENABLE
+                        + " dynamically below feature level " + FeatureLevel.DISK_FAULTS
+                        + ". Run 'millrace cluster upgrade', or restart each broker with the new value");
+            }
         });
     }
 

@@ -41,6 +41,13 @@ public record CordonedLogDirs(List<String> names) {
                 || cordoned.size() >= Math.max(1, broker.directories().size());
     }
 
+    /** The registered brokers that can get new replicas. */
+    public static List<BrokerRegistration> uncordonedBrokers(ClusterImage image) {
+        return image.brokers().values().stream()
+                .filter(broker -> !coverAll(image, broker))
+                .toList();
+    }
+
     public boolean contains(Path directory) {
         return names.contains(ALL)
                 || names.stream().map(CordonedLogDirs::normalize).anyMatch(normalize(directory.toString())::equals);

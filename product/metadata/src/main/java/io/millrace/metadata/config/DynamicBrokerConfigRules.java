@@ -37,7 +37,7 @@ final class DynamicBrokerConfigRules {
             throw new InvalidRequestException("Cannot update these configs dynamically: " + readOnly
                     + (readOnly.stream().anyMatch(BrokerTlsKeys.STORES::contains)
                             ? ". Change key and trust stores for one listener of one broker, as listener.name.NAME.KEY"
-                            : ""));
+                            : ". Change them in the configuration file of each broker, or with --set, and restart it"));
         }
         List<String> perBroker = withScope(Scope.PER_BROKER, set, remove);
         if (broker.isEmpty() && !perBroker.isEmpty()) {

@@ -62,6 +62,10 @@ public final class EffectiveConfig {
                 .orElseGet(() -> BrokerConfigs.catalogue().require(name))));
     }
 
+    public boolean autoCreatesTopics(ClusterImage image) {
+        return brokerValues(image).bool(BrokerConfigs.AUTO_CREATE_TOPICS_ENABLE);
+    }
+
     /** The values that would be in effect after a change. */
     ConfigValues brokerValues(ClusterImage image, Map<String, String> changes) {
         BrokerConfigLayers current = layers(image);
@@ -172,7 +176,7 @@ public final class EffectiveConfig {
 
     /** All keys of this broker, sorted by name, and the dynamic values of listeners and of Kafka keys without effect. */
     public List<DescribedConfig> describeBroker(ClusterImage image) {
-        BrokerConfigLayers layers = layers(image);
+        BrokerConfigLayers layers = layers(image).withDefaults(usableReplicationFactor(image));
         Stream<ConfigKey> otherKeys = Stream.concat(
                         layers.broker().keySet().stream(), layers.allBrokers().keySet().stream())
                 .distinct()
@@ -181,6 +185,16 @@ public final class EffectiveConfig {
         return Stream.concat(BrokerConfigs.catalogue().keys().stream(), otherKeys)
                 .map(key -> DescribedConfig.of(key, layers.value(key), layers.synonyms(key)))
                 .toList();
+    }
+
+    /** The default that a new topic gets now. Tools read it, and name it in their CreateTopics requests. */
+    private static Map<String, String> usableReplicationFactor(ClusterImage image) {
+        String key = BrokerConfigs.DEFAULT_REPLICATION_FACTOR;
+        int brokers = CordonedLogDirs.uncordonedBrokers(image).size();
+        return Map.of(
+                key,
+                Integer.toString(
+                        Math.clamp(brokers, 1, staticValues(StaticConfig.EMPTY).intValue(key))));
     }
 
     /** The dynamic defaults of all brokers, sorted by name. Keys without one are left out. */

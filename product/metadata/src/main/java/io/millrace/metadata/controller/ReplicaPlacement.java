@@ -39,9 +39,7 @@ public final class ReplicaPlacement {
 
     /** Uses all registered brokers that are not cordoned. */
     public static ReplicaPlacement over(ClusterImage image) {
-        return over(image.brokers().values().stream()
-                .filter(broker -> !CordonedLogDirs.coverAll(image, broker))
-                .toList());
+        return over(CordonedLogDirs.uncordonedBrokers(image));
     }
 
     public static ReplicaPlacement over(Collection<BrokerRegistration> brokers) {

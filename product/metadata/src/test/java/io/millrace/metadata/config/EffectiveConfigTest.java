@@ -1,8 +1,11 @@
 package io.millrace.metadata.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
@@ -13,6 +16,7 @@ import io.millrace.metadata.config.keys.ConfigKey;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
@@ -211,5 +215,39 @@ class EffectiveConfigTest {
                         .topicValues(image(set(other, Map.of("message.max.bytes", "5"))), "t")
                         .intValue("max.message.bytes"))
                 .isEqualTo(1048588);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,1", "2,2", "3,3", "4,3"})
+    void describesADefaultReplicationFactorThatTheBrokersCanHold(int brokers, int factor) {
+        ClusterImage image = clusterAt(FeatureLevel.SINGLE_NODE);
+        for (int id = 0; id < brokers; id++) {
+            var broker = new BrokerRegistration(id, new Uuid(7, id), 0, List.of(), null, false);
+            image = CommandProcessor.apply(image, new MetadataCommand.RegisterBroker(broker))
+                    .image();
+        }
+        String key = "default.replication.factor";
+
+        assertThat(line(effective.describeBroker(image), key)).startsWith(factor + " DEFAULT_CONFIG");
+        assertThat(line(new EffectiveConfig(0, StaticConfig.parse(Map.of(key, "5"))).describeBroker(image), key))
+                .startsWith("5 STATIC_BROKER_CONFIG");
+    }
+
+    @Test
+    void changesAutoCreationOnlyIfAllBrokersFollowTheChange() {
+        var planner = new ConfigChangePlanner(effective);
+        var disable = List.of(new ConfigChangePlanner.Op("auto.create.topics.enable", OpType.SET, "false"));
+
+        assertThatThrownBy(() -> planner.incremental(clusterAt(FeatureLevel.SCHEMAS), ALL_BROKERS, disable))
+                .hasMessageContaining("feature level 9");
+        assertThat(effective.autoCreatesTopics(
+                        image(planner.incremental(clusterAt(FeatureLevel.DISK_FAULTS), ALL_BROKERS, disable))))
+                .isFalse();
+    }
+
+    private static ClusterImage clusterAt(int featureLevel) {
+        return CommandProcessor.apply(
+                        ClusterImage.EMPTY, new MetadataCommand.CreateCluster(new Uuid(5, 6), featureLevel))
+                .image();
     }
 }

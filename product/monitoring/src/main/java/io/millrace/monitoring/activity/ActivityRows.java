@@ -176,6 +176,9 @@ public final class ActivityRows {
      * @param notReady the reasons of {@code /health/ready}; empty if it is ready
      * @param ignoredKeys the warning about keys without effect; empty if there is none
      * @param certificateExpiryMs earliest end of a certificate of its listeners; {@link #NONE} without TLS
+     * @param heapBytes the maximum; 0 from a version that reports neither this nor the components after it
+     * @param openFilesMax the limit of the process
+     * @param insecureListeners names of the listeners that lack TLS or authentication, separated by commas
      */
     public record BrokerRow(
             int broker,
@@ -183,7 +186,10 @@ public final class ActivityRows {
             String notReady,
             String ignoredKeys,
             long certificateExpiryMs,
-            long corruptBatches) {}
+            long corruptBatches,
+            long heapBytes,
+            long openFilesMax,
+            String insecureListeners) {}
 
     /**
      * The counters of a broker since its start.

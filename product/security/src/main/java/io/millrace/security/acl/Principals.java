@@ -1,6 +1,7 @@
 package io.millrace.security.acl;
 
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -26,5 +27,19 @@ public final class Principals {
                     "'" + text + "' is not a principal: write its type and its name, such as User:ann");
         }
         return new KafkaPrincipal(text.substring(0, colon), text.substring(colon + 1));
+    }
+
+    /** Explains why a principal does not stand for the clients that its author probably meant; empty for an ordinary one. */
+    public static Optional<String> warning(String principal) {
+        String user = KafkaPrincipal.USER_TYPE + ':';
+        if (!principal.startsWith(user)) {
+            return Optional.of(principal + " matches no client: every login is User:NAME, and has no groups or roles.");
+        }
+        String name = principal.substring(user.length());
+        boolean hasType = name.startsWith(user) || name.startsWith("Group:");
+        boolean isPattern = name.length() > 1 && name.endsWith("*");
+        return hasType || isPattern
+                ? Optional.of(principal + " matches only a user whose name is exactly '" + name + "'.")
+                : Optional.empty();
     }
 }

@@ -4,6 +4,8 @@ import io.millrace.metadata.StoredScramCredential;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.Base64;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 
@@ -12,6 +14,7 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
  * any thread.
  */
 public final class Passwords {
+    private static final int RANDOM_PASSWORD_BYTES = 24;
     /** Kafka's limits for the number of hash iterations. */
     public static final int ITERATIONS_MIN = 4096;
 
@@ -65,5 +68,12 @@ public final class Passwords {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("The JDK must support " + mechanism, e);
         }
+    }
+
+    /** A new password that needs no escaping in files or URLs. */
+    public static String random() {
+        byte[] bytes = new byte[RANDOM_PASSWORD_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 }

@@ -10,7 +10,6 @@ import io.millrace.metadata.config.keys.ConfigValues;
 /**
  * Settings of the request handlers.
  *
- * @param autoCreateTopics {@code auto.create.topics.enable}
  * @param deleteTopics {@code delete.topic.enable}
  * @param partitionsPerDescription {@code max.request.partition.size.limit}
  * @param fetchBytesMax {@code fetch.max.bytes}
@@ -18,7 +17,6 @@ import io.millrace.metadata.config.keys.ConfigValues;
  */
 public record HandlerSettings(
         TopicDefaults topicDefaults,
-        boolean autoCreateTopics,
         boolean deleteTopics,
         int partitionsPerDescription,
         int fetchBytesMax,
@@ -27,7 +25,6 @@ public record HandlerSettings(
     public static HandlerSettings of(ConfigValues values) {
         return new HandlerSettings(
                 topicDefaults(values),
-                values.bool(BrokerConfigs.AUTO_CREATE_TOPICS_ENABLE),
                 values.bool(BrokerConfigs.DELETE_TOPIC_ENABLE),
                 values.intValue(BrokerConfigs.MAX_REQUEST_PARTITION_SIZE_LIMIT),
                 values.intValue(BrokerConfigs.FETCH_MAX_BYTES),

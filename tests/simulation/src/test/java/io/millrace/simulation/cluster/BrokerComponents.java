@@ -98,7 +98,7 @@ public final class BrokerComponents {
         this.bug = cluster.bug();
         this.process = process;
         this.metadata = metadata;
-        effective = new EffectiveConfig(host.id(), StaticConfig.EMPTY);
+        effective = new EffectiveConfig(host.id(), StaticConfig.parse(Map.of("auto.create.topics.enable", "false")));
         TopicSettingsSource resolved = new TopicSettingsResolver(host.id(), effective);
         TopicSettingsSource settings =
                 (image, topic) -> withSmallSegments(resolved, cluster.segmentBytes(), image, topic);
@@ -226,7 +226,7 @@ public final class BrokerComponents {
 
     List<ApiHandler<?>> handlers() {
         return services.handlers(
-                new HandlerSettings(new TopicDefaults(1, (short) 3, TOPIC, TOPIC), false, true, 2_000, 1 << 20, 100),
+                new HandlerSettings(new TopicDefaults(1, (short) 3, TOPIC, TOPIC), true, 2_000, 1 << 20, 100),
                 StateBudget.unlimited(StateKind.FETCH_SESSIONS));
     }
 

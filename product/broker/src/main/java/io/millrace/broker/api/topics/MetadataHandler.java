@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
@@ -47,11 +48,14 @@ public final class MetadataHandler implements ApiHandler<MetadataRequestData> {
     private final MetadataLog metadata;
     private final OfflineReplicas offlineReplicas;
     private final AutoTopics autoTopics;
-    private final boolean autoCreate;
+    private final Predicate<ClusterImage> autoCreate;
 
     /** @param autoCreate auto.create.topics.enable */
     public MetadataHandler(
-            MetadataLog metadata, OfflineReplicas offlineReplicas, AutoTopics autoTopics, boolean autoCreate) {
+            MetadataLog metadata,
+            OfflineReplicas offlineReplicas,
+            AutoTopics autoTopics,
+            Predicate<ClusterImage> autoCreate) {
         this.metadata = metadata;
         this.offlineReplicas = offlineReplicas;
         this.autoTopics = autoTopics;
@@ -147,7 +151,7 @@ public final class MetadataHandler implements ApiHandler<MetadataRequestData> {
 
     private MetadataResponseTopic unknownTopic(TopicDescriber describer, String name) {
         boolean isValid = Topic.isValid(name);
-        if (isValid && autoCreate && describer.request.allowAutoTopicCreation()) {
+        if (isValid && describer.request.allowAutoTopicCreation() && autoCreate.test(describer.image())) {
             autoTopics.create(name);
         }
         return new MetadataResponseTopic()

@@ -185,7 +185,7 @@ class MetadataHandlerTest {
     private MetadataHandler handler(boolean autoCreate) {
         AutoTopics autoTopics = new AutoTopics(cluster.metadata, TestCluster.DEFAULTS);
         return new MetadataHandler(
-                cluster.metadata, (topic, index) -> offline.contains(topic + "-" + index), autoTopics, autoCreate);
+                cluster.metadata, (topic, index) -> offline.contains(topic + "-" + index), autoTopics, _ -> autoCreate);
     }
 
     private static MetadataResponseTopic topic(MetadataResponseData response, String name) {

@@ -306,7 +306,8 @@ class CatalogueAgainstKafkaTest {
 
     @Test
     void brokerKeysHaveTheUpdateModeOfKafka() {
-        Map<String, String> modes = DynamicBrokerConfig.dynamicConfigUpdateModes();
+        Map<String, String> modes = new TreeMap<>(DynamicBrokerConfig.dynamicConfigUpdateModes());
+        modes.put(BrokerConfigs.AUTO_CREATE_TOPICS_ENABLE, "cluster-wide"); // Kafka needs a restart
         for (ConfigKey key : BrokerConfigs.catalogue().keys()) {
             if (KAFKA_BROKER.containsKey(key.name()) && !isLessDynamic(key.name())) {
                 String expected = switch (key.scope()) {

@@ -1,0 +1,250 @@
+package io.millrace.cli.doctor;
+
+import static io.millrace.cli.command.AdminCommand.await;
+
+import io.millrace.cli.command.DescribedMinInSync;
+import io.millrace.cli.doctor.Diagnosis.Level;
+import io.millrace.cli.output.Amounts;
+import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.TopicConfigs;
+import io.millrace.migration.admin.SuperUsers;
+import io.millrace.monitoring.activity.ActivityQuery.Subject;
+import io.millrace.monitoring.activity.ActivityReport;
+import io.millrace.monitoring.activity.ActivityRows.BrokerRow;
+import io.millrace.security.acl.Principals;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/**
+ * Checks the items of the production checklist that a client can see. It is an error if one lost broker stops the cluster, or if
+ * access is not restricted. Anything that can be a deliberate choice is a warning or a hint.
+ *
+ * @param unusable brokers that do not answer, which earlier checks have reported
+ */
+record ProductionChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData cluster, Set<Integer> unusable) {
+    private static final int REPLICAS = 3;
+    private static final long OPEN_FILES_MIN = 16_384;
+    /** Machines of one type report slightly different amounts of memory. */
+    private static final double HEAP_RATIO_MAX = 1.1;
+
+    void run() {
+        diagnosis.check(
+                "machines",
+                () -> machines(
+                        diagnosis,
+                        await(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
+                                .nodes())));
+        diagnosis.check("processes", () -> {
+            ActivityReport<BrokerRow> report = BrokerChecks.read(admin, Subject.BROKERS, "", BrokerRow.class);
+            diagnosis.addForAny(Level.SKIPPED, "Brokers that sent no report", report.missingBrokers().stream(), "");
+            return processes(diagnosis, report.rows());
+        });
+        diagnosis.check("settings", this::settings);
+        diagnosis.check("durability", this::durability);
+        diagnosis.check(
+                "access",
+                () -> access(
+                        diagnosis,
+                        SuperUsers.of(admin),
+                        await(admin.describeAcls(AclBindingFilter.ANY).values())));
+        diagnosis.check("checklist", () -> {
+            diagnosis.add(
+                    Level.HINT,
+                    "Not checked: automatic restarts, retention, backups, secrets, firewalls, quotas, alerts and clients.",
+                    "Go through these in docs/production.md.");
+            return "";
+        });
+    }
+
+    static String machines(Diagnosis diagnosis, Collection<Node> brokers) {
+        if (brokers.size() < REPLICAS) {
+            diagnosis.error(
+                    "A cluster needs three brokers to survive the loss of one, but this has " + brokers.size() + '.',
+                    "Start more brokers with --join.");
+        } else if (brokers.size() == REPLICAS) {
+            diagnosis.add(
+                    Level.HINT,
+                    "With three brokers, none is left to rebuild the third replicas of a lost one.",
+                    "Start a fourth broker, or replace a lost one yourself.");
+        }
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Brokers that advertise the same host as another one",
+                brokers.stream()
+                        .filter(node -> brokers.stream()
+                                .anyMatch(other ->
+                                        other.id() != node.id() && other.host().equals(node.host())))
+                        .map(Node::id),
+                "Unless that host is a proxy, they fail together. Run each broker on its own machine.");
+        if (brokers.stream().anyMatch(Node::hasRack)) {
+            diagnosis.addForAny(
+                    Level.WARNING,
+                    "Brokers without a rack, although others have one",
+                    brokers.stream().filter(node -> !node.hasRack()).map(Node::id),
+                    "Restart them with broker.rack.");
+        }
+        return brokers.size() + " brokers advertise different hosts.";
+    }
+
+    static String processes(Diagnosis diagnosis, List<BrokerRow> rows) {
+        diagnosis.addForAny(
+                Level.SKIPPED,
+                "Brokers whose version does not report listeners and limits",
+                rows.stream().filter(row -> row.heapBytes() == 0).map(BrokerRow::broker),
+                "");
+        List<BrokerRow> known = rows.stream().filter(row -> row.heapBytes() > 0).toList();
+        diagnosis.addForAny(
+                Level.ERROR,
+                "Listeners that lack TLS or a login",
+                known.stream()
+                        .filter(row -> !row.insecureListeners().isEmpty())
+                        .map(row -> row.insecureListeners() + " of broker " + row.broker()),
+                "Use SASL_SSL, or SSL with ssl.client.auth=required. See docs/security.md.");
+        LongSummaryStatistics heaps =
+                known.stream().mapToLong(BrokerRow::heapBytes).summaryStatistics();
+        if ((double) heaps.getMax() > HEAP_RATIO_MAX * (double) heaps.getMin()) {
+            diagnosis.warning(
+                    "The heaps of the brokers range from " + Amounts.bytes((double) heaps.getMin()) + " to "
+                            + Amounts.bytes((double) heaps.getMax()) + '.',
+                    "Give all brokers the same memory, so that each can take over from any other.");
+        }
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Brokers that may open fewer than " + OPEN_FILES_MIN + " files",
+                known.stream()
+                        .filter(row -> row.openFilesMax() < OPEN_FILES_MIN)
+                        .map(BrokerRow::broker),
+                "Each connection needs one. Raise 'ulimit -n', or LimitNOFILE under systemd.");
+        return "Every listener requires TLS and a login. The heaps are alike, and enough files can be opened.";
+    }
+
+    private String settings() {
+        diagnosis.addForAny(Level.SKIPPED, "Brokers that do not answer", unusable.stream(), "");
+        Map<String, Config> brokers = configs(
+                ConfigResource.Type.BROKER,
+                cluster.brokers().stream()
+                        .filter(broker -> !unusable.contains(broker.nodeId()))
+                        .map(broker -> Integer.toString(broker.nodeId())));
+        recommend(brokers, BrokerConfigs.AUTO_CREATE_TOPICS_ENABLE, "false", "create a topic for a misspelled name");
+        recommend(brokers, TopicConfigs.DURABILITY, "disk", "acknowledge records before they are on disk");
+        recommend(brokers, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, "false", "allow unclean elections");
+        warn(
+                brokers,
+                config -> value(config, "allow.everyone.if.no.acl.found").equals("true"),
+                "Brokers that give every user access to resources without ACLs",
+                "Add the ACLs, and restart the brokers without allow.everyone.if.no.acl.found.");
+        warn(
+                brokers,
+                config -> value(config, "metrics.listen").isEmpty()
+                        && value(config, "metrics.otlp.endpoint").isEmpty(),
+                "Brokers that publish no metrics",
+                "Restart them with --set metrics.listen=HOST:PORT, and load the alert rules.");
+        String quota = "remote.log.manager.copy.max.bytes.per.second";
+        warn(
+                brokers,
+                config -> !value(config, "remote.storage.url").isEmpty()
+                        && value(config, quota).equals(Long.toString(Long.MAX_VALUE)),
+                "Brokers that upload to the object store without a quota",
+                "Run 'millrace config set " + quota + "=BYTES'.");
+        return "The running brokers publish metrics, and have the settings of the checklist.";
+    }
+
+    private void recommend(Map<String, Config> brokers, String key, String value, String otherwise) {
+        warn(
+                brokers,
+                config -> !value(config, key).equals(value),
+                "Brokers that " + otherwise,
+                "Run 'millrace config set " + key + '=' + value + "'.");
+    }
+
+    private String durability() {
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Topics with fewer than three replicas",
+                cluster.topics().stream().filter(topic -> !isReplicated(topic)).map(MetadataResponseTopic::name),
+                "Start more brokers. If a topic was created with a number of replicas, add some with kafka-reassign-partitions.");
+        Map<String, Config> topics =
+                configs(ConfigResource.Type.TOPIC, cluster.topics().stream().map(MetadataResponseTopic::name));
+        warn(
+                topics,
+                config -> value(config, TopicConfigs.DURABILITY).equals("memory"),
+                "Topics that acknowledge records before they are on disk",
+                "Run 'millrace config set durability=disk --topic TOPIC'.");
+        topics.keySet().removeIf(name -> !isReplicated(cluster.topics().find(name)));
+        warn(
+                topics,
+                config -> DescribedMinInSync.of(config).value() < 2,
+                "Topics with min.insync.replicas=1",
+                "Run 'millrace config set min.insync.replicas=2', with --topic for a topic that sets the key itself.");
+        return "With acks=all, every topic has a record on two disks before it is acknowledged.";
+    }
+
+    private static boolean isReplicated(MetadataResponseTopic topic) {
+        return topic.partitions().stream()
+                .allMatch(partition -> partition.replicaNodes().size() >= REPLICAS);
+    }
+
+    static String access(Diagnosis diagnosis, Set<String> superUsers, Collection<AclBinding> acls) {
+        String addAcls = "Give each application a user and ACLs: 'millrace user create', 'millrace acl add'.";
+        if (acls.isEmpty() && superUsers.isEmpty()) {
+            diagnosis.error("The cluster has no ACLs and no super users, so every client has full access.", addAcls);
+        } else if (acls.isEmpty()) {
+            diagnosis.warning("The cluster has no ACLs, so applications need the login of a super user.", addAcls);
+        }
+        if (superUsers.contains(KafkaPrincipal.ANONYMOUS.toString())) {
+            diagnosis.error("Clients without a login are super users.", "Remove User:ANONYMOUS from super.users.");
+        }
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Principals in ACLs or super.users that probably match no client",
+                Stream.concat(
+                                superUsers.stream(),
+                                acls.stream().map(acl -> acl.entry().principal()))
+                        .distinct()
+                        .filter(principal -> Principals.warning(principal).isPresent()),
+                "Logins have no groups, and user names no patterns. Name each user as User:NAME.");
+        return "ACLs are enforced.";
+    }
+
+    private void warn(Map<String, Config> configs, Predicate<Config> isWrong, String problem, String action) {
+        diagnosis.addForAny(
+                Level.WARNING,
+                problem,
+                configs.entrySet().stream()
+                        .filter(each -> isWrong.test(each.getValue()))
+                        .map(Map.Entry::getKey),
+                action);
+    }
+
+    private Map<String, Config> configs(ConfigResource.Type type, Stream<String> names) {
+        Map<String, Config> configs = new HashMap<>();
+        await(admin.describeConfigs(names.map(name -> new ConfigResource(type, name))
+                                .toList())
+                        .all())
+                .forEach((resource, config) -> configs.put(resource.name(), config));
+        return configs;
+    }
+
+    private static String value(Config config, String key) {
+        return Optional.ofNullable(config.get(key)).map(ConfigEntry::value).orElse("");
+    }
+}

@@ -1,0 +1,85 @@
+package io.millrace.server.settings;
+
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.BrokerRegistration.Endpoint;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.security.ClientFile;
+import io.millrace.security.OwnerOnlyFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.concurrent.Executor;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the addresses in the client file of the first user up to date, so that it works while one broker is down. Changes only the
+ * line after a comment that announces this. Called on the metadata log's thread; writes on another one.
+ */
+public final class ClientFileUpdates implements MetadataLog.ImageListener {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientFileUpdates.class);
+    private static final String MARK =
+            "# In its data directory, the broker updates the next line. Remove this comment to set your own addresses.\n";
+    private static final Pattern MARKED = Pattern.compile(Pattern.quote(MARK) + "bootstrap\\.servers=.*");
+
+    private final Path file;
+    private final Endpoint own;
+    private final Executor blocking;
+    private volatile String latest = "";
+
+    /** @param own this broker's address of the listener that the file is for */
+    public ClientFileUpdates(Path file, Endpoint own, Executor blocking) {
+        this.file = file;
+        this.own = own;
+        this.blocking = blocking;
+    }
+
+    /** The comment and the line with the addresses. */
+    public static String bootstrap(Endpoint own, ClusterImage image) {
+        Stream<Endpoint> all = image.brokers().values().stream()
+                .sorted(Comparator.comparingInt(BrokerRegistration::id))
+                .flatMap(broker -> broker.endpoints().stream())
+                .filter(each -> each.listener().equals(own.listener()) && each.protocol() == own.protocol());
+        return MARK
+                + ClientFile.bootstrapLine(Stream.concat(Stream.of(own), all)
+                        .map(each -> Utils.formatAddress(each.host(), each.port()))
+                        .distinct());
+    }
+
+    @Override
+    public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
+        if (latest.isEmpty() || !delta.brokers().isEmpty()) {
+            String bootstrap = bootstrap(own, after);
+            if (!bootstrap.equals(latest)) {
+                latest = bootstrap;
+                blocking.execute(this::update);
+            }
+        }
+    }
+
+    /** One thread at a time, or older addresses could replace newer ones. */
+    private synchronized void update() {
+        if (!Files.exists(file)) {
+            return;
+        }
+        try {
+            String text = Files.readString(file);
+            String updated = MARKED.matcher(text).replaceFirst(Matcher.quoteReplacement(latest));
+            if (!updated.equals(text)) {
+                OwnerOnlyFile.write(file, updated);
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "Cannot update bootstrap.servers in {}: {}. Add the addresses of the brokers yourself",
+                    file,
+                    e.toString());
+        }
+    }
+}

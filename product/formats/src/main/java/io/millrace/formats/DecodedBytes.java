@@ -2,9 +2,9 @@ package io.millrace.formats;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.millrace.formats.registry.FramedBytes;
 import io.millrace.formats.registry.SchemaId;
+import io.millrace.formats.schema.ExactNumbers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -22,12 +22,14 @@ import org.jspecify.annotations.Nullable;
  *     these
  * @param schemaId the id that the bytes or their header name, also if it is unknown
  * @param problem why the bytes were not decoded, as a sentence for users
+ * @param message the full name of a Protobuf message that is not the first of its schema
  */
 public record DecodedBytes(
         String format,
         @Nullable Object content,
         @Nullable SchemaId schemaId,
-        @Nullable String problem) {
+        @Nullable String problem,
+        @Nullable String message) {
     public static final String BINARY = "binary";
     public static final String TEXT = "text";
     public static final String JSON = "JSON";
@@ -41,6 +43,11 @@ public record DecodedBytes(
     private static final int UTF8_CHARACTER_BYTES_MAX = 4;
     private static final int UUID_BYTES = 16;
     private static final Pattern UUID_TEXT = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+
+    public DecodedBytes(
+            String format, @Nullable Object content, @Nullable SchemaId schemaId, @Nullable String problem) {
+        this(format, content, schemaId, problem, null);
+    }
 
     DecodedBytes(String format, @Nullable Object content) {
         this(format, content, null, null);
@@ -130,13 +137,8 @@ public record DecodedBytes(
         boolean hasPrefix = schemaId instanceof SchemaId.Numeric numeric && numeric.id() == FramedBytes.prefixId(bytes);
         ByteBuffer text = bytes.duplicate().position(bytes.position() + (hasPrefix ? FramedBytes.PREFIX_BYTES : 0));
         try (JsonParser original = json.getCodec().getFactory().createParser(Utils.toArray(text))) {
-            for (JsonToken token = original.nextToken(); token != null; token = original.nextToken()) {
-                if (token.isNumeric()) {
-                    json.writeNumber(original.getText());
-                } else {
-                    json.copyCurrentEvent(original);
-                }
-            }
+            original.nextToken();
+            ExactNumbers.copy(original, json);
         }
     }
 

@@ -4,6 +4,7 @@ import dev.cel.common.values.CelByteString;
 import dev.cel.common.values.NullValue;
 import io.millrace.formats.registry.FramedBytes;
 import io.millrace.formats.registry.RecordPart;
+import io.millrace.formats.schema.NamedBranch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
@@ -114,6 +115,7 @@ final class FilterVariables {
     private static Object celValue(@Nullable Object content) {
         return switch (content) {
             case null -> NullValue.NULL_VALUE;
+            case NamedBranch branch -> celValue(branch.isRecord() ? branch.asObject() : branch.value());
             case byte[] bytes -> CelByteString.of(bytes);
             case Integer small -> small.longValue();
             case Float single -> Double.valueOf(single.toString()); // so that the float 0.1 equals the literal 0.1

@@ -1,10 +1,12 @@
 package io.millrace.formats;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.formats.schema.ExactNumbers;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,15 @@ public final class JsonContent {
         try {
             return Optional.ofNullable(READER.readValue(bytes));
         } catch (IOException otherFormat) {
+            return Optional.empty();
+        }
+    }
+
+    /** As {@link #read}, but for any JSON value, and fractions keep all their digits. */
+    public static Optional<Object> readExact(byte[] bytes) {
+        try (JsonParser json = new ExactNumbers(READER.createParser(bytes))) {
+            return Optional.ofNullable(READER.readValue(json));
+        } catch (IOException | NumberFormatException otherFormat) {
             return Optional.empty();
         }
     }

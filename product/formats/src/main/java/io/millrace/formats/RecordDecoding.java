@@ -10,6 +10,7 @@ import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Utils;
@@ -121,7 +122,12 @@ public record RecordDecoding(@Nullable SchemaCache schemas, Decoding key, Decodi
         try {
             FramedBytes.Payload payload = framed.payload(schema);
             Object content = schema.decode(payload.bytes(), payload.messageIndexes());
-            return new DecodedBytes(schema.type().label() + ", schema " + framed.id(), content, framed.id(), null);
+            List<Integer> indexes = payload.messageIndexes();
+            String message = indexes.isEmpty() || indexes.equals(List.of(0))
+                    ? null
+                    : schema.recordName(indexes).orElse(null);
+            return new DecodedBytes(
+                    schema.type().label() + ", schema " + framed.id(), content, framed.id(), null, message);
         } catch (SchemaMismatchException e) {
             return withoutSchema(bytes, framed, "The bytes do not fit schema " + framed.id() + ": " + e.getMessage());
         }

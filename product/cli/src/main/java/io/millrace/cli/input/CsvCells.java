@@ -4,33 +4,40 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.formats.schema.FieldKind;
 import io.millrace.formats.schema.SchemaJson;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the text of cells to the JSON that the fields of a schema expect. Rejects a number that can be read in two ways. */
+/** Converts the text of cells to the JSON that the fields of a schema expect. Rejects a number that has two meanings, unless earlier ones have shown the decimal mark. */
 final class CsvCells {
     private static final int NUMBER_LENGTH_MAX = 500;
     private static final Pattern PLAIN = Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d{1,3})?");
-    private static final Pattern GROUPED = Pattern.compile("[+-]?[1-9]\\d{0,2}([, '\u00A0\u202F]\\d{3})+(\\.\\d*)?");
+    private static final Pattern GROUPED =
+            Pattern.compile("[+-]?[1-9]\\d{0,2}([, '\u00A0\u202F])\\d{3}(\\1\\d{3})*(\\.\\d*)?");
     /** A thousand and more in some countries, and less than that in others. */
     private static final Pattern AMBIGUOUS = Pattern.compile("[+-]?[1-9]\\d{0,2}[.,]\\d{3}");
 
-    /** Spreadsheets count days from 1900, and Avro counts from 1970. Milliseconds since 1970 have more digits. */
-    private static final Pattern SERIAL_DATE = Pattern.compile("\\d{1,8}([.,]\\d*)?");
+    /** Negative amounts in accounting: (9.25) and 9.25-. */
+    private static final Pattern ACCOUNTING = Pattern.compile("^\\((.+)\\)$|^(.+)-$");
 
-    private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
+    private static final Pattern INFINITY = Pattern.compile("(?i)[+-]?inf(inity)?");
 
     private final @Nullable Character decimalMark;
     /** Spreadsheets separate cells with semicolons where the comma is the decimal mark. */
     private final boolean suggestsDecimalComma;
+
+    private final Set<Character> shownMarks = new HashSet<>();
+    /** The columns in which a number like 1.234 was read before any number had shown the mark. */
+    private final Set<String> assumedPoint = new HashSet<>();
 
     CsvCells(@Nullable Character decimalMark, char separator) {
         this.decimalMark = decimalMark;
@@ -50,20 +57,23 @@ final class CsvCells {
         }
         return switch (kind.type()) {
             case TEXT -> TextNode.valueOf(cell);
-            case TIME -> time(column, text);
+            case TIME -> TextNode.valueOf(text);
             case INTEGER -> integer(column, text);
-            case NUMBER ->
-                NOT_FINITE.contains(text) ? TextNode.valueOf(text) : new DecimalNode(number(column, text, false));
+            case NUMBER -> fraction(column, text);
             case BOOLEAN -> bool(column, text);
             case JSON, ANY -> json(column, cell, kind);
         };
     }
 
-    private static JsonNode time(String column, String text) {
-        if (SERIAL_DATE.matcher(text).matches()) {
-            throw invalid(column, text, "a date or time like 2026-01-31 or 2026-01-31T12:00:00Z");
+    private JsonNode fraction(String column, String text) {
+        if (text.equalsIgnoreCase("NaN")) {
+            return TextNode.valueOf("NaN");
         }
-        return TextNode.valueOf(text);
+        if (INFINITY.matcher(text).matches()) {
+            return TextNode.valueOf(text.startsWith("-") ? "-Infinity" : "Infinity");
+        }
+        BigDecimal number = number(column, text, false);
+        return number.signum() == 0 && text.startsWith("-") ? DoubleNode.valueOf(-0.0) : new DecimalNode(number);
     }
 
     private JsonNode integer(String column, String text) {
@@ -83,28 +93,63 @@ final class CsvCells {
         if (text.length() > NUMBER_LENGTH_MAX) {
             throw invalid(column, text, "a number");
         }
-        String signed = text.replace('\u2212', '-');
+        String signed = ACCOUNTING.matcher(ascii(text)).replaceFirst("-$1$2");
         String swapped = signed.replace(',', '\0').replace('.', ',').replace('\0', '.');
         BigDecimal withPoint = parse(signed);
         BigDecimal withComma = parse(swapped);
-        if (decimalMark == null
-                && AMBIGUOUS.matcher(signed).matches()
-                && (isInteger || suggestsDecimalComma || signed.contains(","))) {
-            throw invalid(column, text, "clear without --decimal-mark point or --decimal-mark comma");
-        }
-        BigDecimal number;
-        if (decimalMark == null) {
-            number = withPoint == null ? withComma : withPoint;
-        } else {
-            number = decimalMark == ',' ? withComma : withPoint;
-        }
-        if (number == null) {
+        if (withPoint == null && withComma == null) {
             throw invalid(
                     column,
                     text,
-                    decimalMark == null ? "a number" : "a number with the decimal mark '" + decimalMark + "'");
+                    text.chars().anyMatch(Character::isDigit)
+                            ? "a number"
+                            : "a number. If it stands for no value, name it with --null-marker");
+        }
+        char mark;
+        if (decimalMark != null) {
+            mark = decimalMark;
+        } else if (AMBIGUOUS.matcher(signed).matches()) {
+            mark = likelyMark(column, signed, isInteger);
+        } else {
+            mark = withPoint == null ? ',' : '.';
+            if (withPoint == null || withComma == null) {
+                shownMarks.add(mark);
+            }
+            if (mark == ',' && assumedPoint.contains(column)) {
+                throw invalid(
+                        column,
+                        text,
+                        "written with a decimal point, with which earlier rows were read. If that was wrong, send them again with --decimal-mark comma");
+            }
+        }
+        BigDecimal number = mark == ',' ? withComma : withPoint;
+        if (number == null) {
+            throw invalid(column, text, "a number with the decimal mark '" + mark + "'");
         }
         return number;
+    }
+
+    private char likelyMark(String column, String text, boolean isInteger) {
+        boolean contradictsColumn = shownMarks.contains(',') && assumedPoint.contains(column);
+        if (shownMarks.size() == 1 && !contradictsColumn) {
+            return shownMarks.iterator().next();
+        }
+        if (!shownMarks.isEmpty() || isInteger || suggestsDecimalComma || text.contains(",")) {
+            throw invalid(column, text, "clear without --decimal-mark point or --decimal-mark comma");
+        }
+        assumedPoint.add(column);
+        return '.';
+    }
+
+    /** Replaces the typographic minus and full-width characters. Unicode's normalization would also turn exponents into digits. */
+    private static String ascii(String text) {
+        char[] characters = text.replace('\u2212', '-').toCharArray();
+        for (int i = 0; i < characters.length; i++) {
+            if (characters[i] >= '\uFF01' && characters[i] <= '\uFF5E') {
+                characters[i] = (char) (characters[i] - '\uFF01' + '!');
+            }
+        }
+        return new String(characters);
     }
 
     private static @Nullable BigDecimal parse(String text) {

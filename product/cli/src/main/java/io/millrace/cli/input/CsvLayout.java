@@ -18,8 +18,8 @@ record CsvLayout(char separator, int skippedLines, boolean isPadded) {
     private static final String EXCEL_HINT = "sep=";
 
     /** Leaves the reader at the first row. */
-    static CsvLayout read(BufferedReader in, CsvSettings settings) throws IOException {
-        for (int i = 0; i < settings.skippedLines(); i++) {
+    static CsvLayout read(BufferedReader in, CsvSettings settings, int skippedLines) throws IOException {
+        for (int i = 0; i < skippedLines; i++) {
             skipLine(in);
         }
         in.mark(PEEKED_CHARACTERS_MAX);
@@ -27,7 +27,7 @@ record CsvLayout(char separator, int skippedLines, boolean isPadded) {
         if (first.startsWith(EXCEL_HINT) && first.length() == EXCEL_HINT.length() + 1) {
             char hinted = first.charAt(EXCEL_HINT.length());
             in.reset();
-            int skipped = settings.skippedLines() + 1;
+            int skipped = skippedLines + 1;
             for (; skipLine(in); skipped++) {
                 // Blank lines stand before the hint.
             }
@@ -42,7 +42,7 @@ record CsvLayout(char separator, int skippedLines, boolean isPadded) {
         char chosen = separator == null ? ',' : separator;
         List<String> cells = List.of(first.split("\\Q" + chosen + "\\E", -1));
         boolean isPadded = cells.size() > 1 && cells.stream().skip(1).allMatch(cell -> cell.startsWith(" "));
-        return new CsvLayout(chosen, settings.skippedLines(), isPadded);
+        return new CsvLayout(chosen, skippedLines, isPadded);
     }
 
     /** Returns whether the line was blank, and not the end of the input. */

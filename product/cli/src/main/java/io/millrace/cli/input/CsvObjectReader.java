@@ -19,16 +19,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads each row of CSV as a JSON object, whose fields are named by the header. Cells are strings, unless a schema has their types. */
 public final class CsvObjectReader implements InputReader {
     private static final String HEADER_ADVICE = ". If lines stand above the header, add --skip-lines N";
-
-    /** Numbers, dates and times are no names of columns, but years are. */
-    private static final Pattern VALUE = Pattern.compile("(?!(19|20)\\d\\d$)-?\\d[-+\\d.,:/TZ ]*");
 
     private final BufferedReader in;
     private final CsvSettings settings;
@@ -37,6 +34,7 @@ public final class CsvObjectReader implements InputReader {
     private @Nullable Table table;
     private @Nullable CsvRows rows;
     private @Nullable String key;
+    private int titleLines;
 
     /**
      * The header, and what follows from it.
@@ -63,7 +61,18 @@ public final class CsvObjectReader implements InputReader {
 
     @Override
     public InputPlace place() {
-        return InputPlace.ofLine(rows == null ? settings.skippedLines() + 1L : rows.line());
+        return InputPlace.ofLine(rows == null ? settings.skippedLines() + 1L + titleLines : rows.line());
+    }
+
+    @Override
+    public Optional<String> note() {
+        return titleLines == 0
+                ? Optional.empty()
+                : Optional.of("Line " + (titleLines + 1) + " is the header. The text above it was not sent.");
+    }
+
+    private boolean isField(String cell) {
+        return kinds.containsKey(match(cell, kinds.keySet())) || cell.equalsIgnoreCase(settings.keyColumn());
     }
 
     /** The cell of the last row in the column for the key. Null if it is empty, or there is no such column. */
@@ -74,7 +83,10 @@ public final class CsvObjectReader implements InputReader {
     @Override
     public byte @Nullable [] next() throws IOException {
         if (rows == null) {
-            CsvLayout layout = CsvLayout.read(in, settings);
+            if (settings.skippedLines() == 0 && settings.columns().isEmpty()) {
+                titleLines = CsvTitle.lines(in, settings, kinds.isEmpty() ? null : this::isField);
+            }
+            CsvLayout layout = CsvLayout.read(in, settings, settings.skippedLines() + titleLines);
             rows = new CsvRows(in, layout, maxRowBytes);
             List<String> header = settings.columns().isEmpty() ? rows.next() : settings.columns();
             table = header == null ? null : table(header, layout.separator());
@@ -94,7 +106,7 @@ public final class CsvObjectReader implements InputReader {
         Set<String> seen = new HashSet<>();
         for (String cell : header) {
             String field = match(cell.strip(), kinds.keySet());
-            if (settings.columns().isEmpty() && VALUE.matcher(field).matches() && !kinds.containsKey(field)) {
+            if (settings.columns().isEmpty() && CsvTitle.VALUE.matcher(field).matches() && !kinds.containsKey(field)) {
                 throw new RecordFormatException("it should be the header, but has the value '"
                         + SchemaJson.excerpt(field) + "'. If there is no header, name the columns with --columns"
                         + HEADER_ADVICE);

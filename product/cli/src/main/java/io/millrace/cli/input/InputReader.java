@@ -1,6 +1,7 @@
 package io.millrace.cli.input;
 
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Splits input into items, each of which becomes one record. */
@@ -14,4 +15,9 @@ public interface InputReader {
 
     /** The place of the item that {@link #next} has returned or rejected last. */
     InputPlace place();
+
+    /** A sentence for the user about text that was not read as an item. */
+    default Optional<String> note() {
+        return Optional.empty();
+    }
 }

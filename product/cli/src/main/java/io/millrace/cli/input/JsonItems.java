@@ -1,12 +1,14 @@
 package io.millrace.cli.input;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.formats.schema.ExactNumbers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -14,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes keys and values from JSON. A string is sent without its quotes, and null as null. */
 public final class JsonItems {
-    /** Decimals keep all their digits. The readers limit the size. */
+    /** The readers limit the size. */
     private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxStringLength(Integer.MAX_VALUE)
                             .build())
                     .build())
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
 
@@ -52,8 +54,8 @@ public final class JsonItems {
     }
 
     static JsonNode parse(byte[] json) {
-        try {
-            return MAPPER.readTree(json);
+        try (JsonParser parser = new ExactNumbers(MAPPER.createParser(json))) {
+            return MAPPER.readValue(parser, JsonNode.class);
         } catch (JsonProcessingException e) {
             throw RecordFormatException.invalidJson(e);
         } catch (IOException e) {

@@ -18,8 +18,16 @@ public final class LineReader implements InputReader {
 
     private int to;
     private long lineNumber;
+    private final boolean splitsAtCarriageReturn;
+    private boolean followsCarriageReturn;
 
     public LineReader(InputStream in, int maxLineBytes) {
+        this(in, maxLineBytes, false);
+    }
+
+    /** @param splitsAtCarriageReturn whether a CR alone ends a line, too */
+    LineReader(InputStream in, int maxLineBytes, boolean splitsAtCarriageReturn) {
+        this.splitsAtCarriageReturn = splitsAtCarriageReturn;
         this.in = in;
         this.maxLineBytes = maxLineBytes;
     }
@@ -37,6 +45,9 @@ public final class LineReader implements InputReader {
         int size = 0;
         boolean hasNewline = false;
         while (!hasNewline && (from < to || fill())) {
+            if (followsCarriageReturn && buffer[from] == '\n') {
+                from++;
+            }
             int end = indexOfNewline();
             size += end - from;
             if (size > maxLineBytes) {
@@ -47,6 +58,7 @@ public final class LineReader implements InputReader {
                 pieces.add(Arrays.copyOfRange(buffer, from, end));
             }
             hasNewline = end < to;
+            followsCarriageReturn = hasNewline && buffer[end] == '\r';
             from = Math.min(end + 1, to);
         }
         if (!hasNewline && size == 0) {
@@ -65,7 +77,7 @@ public final class LineReader implements InputReader {
 
     private int indexOfNewline() {
         int index = from;
-        while (index < to && buffer[index] != '\n') {
+        while (index < to && buffer[index] != '\n' && !(splitsAtCarriageReturn && buffer[index] == '\r')) {
             index++;
         }
         return index;

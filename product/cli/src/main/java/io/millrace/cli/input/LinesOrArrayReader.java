@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the elements of a JSON array if the input starts with one, and lines otherwise. */
+/** Reads the elements of a JSON array if the input starts with one, and lines of JSON otherwise. Skips blank lines and comments. */
 public final class LinesOrArrayReader implements InputReader {
     private static final int LEADING_SPACE_BYTES_MAX = 4096;
 
@@ -23,16 +23,34 @@ public final class LinesOrArrayReader implements InputReader {
         if (chosen == null) {
             in.mark(LEADING_SPACE_BYTES_MAX);
             int first = in.read();
-            for (int count = 1; count < LEADING_SPACE_BYTES_MAX && Character.isWhitespace(first); count++) {
-                first = in.read();
-            }
             if (first < 0) {
                 return null; // a terminal would need a second Ctrl-D
             }
+            boolean isComment = false;
+            for (int count = 1; count < LEADING_SPACE_BYTES_MAX && first >= 0; count++) {
+                isComment = first == '/' || (isComment && first != '\n' && first != '\r');
+                if (!isComment && !Character.isWhitespace(first)) {
+                    break;
+                }
+                first = in.read();
+            }
+
             in.reset();
-            chosen = first == '[' ? new JsonArrayReader(in, maxItemBytes) : new LineReader(in, maxItemBytes);
+            chosen = first == '[' ? new JsonArrayReader(in, maxItemBytes) : new LineReader(in, maxItemBytes, true);
         }
-        return chosen.next();
+        byte[] item = chosen.next();
+        while (item != null && isBlankOrComment(item)) {
+            item = chosen.next();
+        }
+        return item;
+    }
+
+    private static boolean isBlankOrComment(byte[] line) {
+        int start = 0;
+        while (start < line.length && Character.isWhitespace(line[start])) {
+            start++;
+        }
+        return start == line.length || (start + 1 < line.length && line[start] == '/' && line[start + 1] == '/');
     }
 
     @Override

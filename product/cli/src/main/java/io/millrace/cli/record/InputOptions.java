@@ -2,6 +2,7 @@ package io.millrace.cli.record;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.input.CodeFenceInput;
 import io.millrace.cli.input.CsvObjectReader;
 import io.millrace.cli.input.CsvSettings;
 import io.millrace.cli.input.InputReader;
@@ -13,6 +14,8 @@ import io.millrace.cli.input.RecordFormatException;
 import io.millrace.cli.registry.RecordEncoding;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.formats.registry.SchemaEncoder;
+import io.millrace.formats.schema.FieldKind;
+import io.millrace.formats.schema.InputNotation;
 import io.millrace.metadata.config.TextInput;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -84,7 +87,10 @@ final class InputOptions {
             description = "In CSV: the names of the columns, if there is no header.")
     List<String> columns = List.of();
 
-    @Option(names = "--skip-lines", paramLabel = "N", description = "In CSV: the number of lines above the header.")
+    @Option(
+            names = "--skip-lines",
+            paramLabel = "N",
+            description = "In CSV: the number of lines above the header, if that is not clear.")
     int skippedLines;
 
     @Option(names = "--encoding", paramLabel = "NAME", description = "In CSV: such as windows-1252. Default: UTF-8.")
@@ -146,9 +152,23 @@ final class InputOptions {
 
     /** Reads nothing yet. */
     Source open(InputStream bytes, RecordDefaults defaults, RecordEncoding schemas, int maxRecordBytes) {
-        var in = new TextInput(bytes);
+        SchemaEncoder value = schemas.value();
+        Map<String, FieldKind> kinds = value == null ? Map.of() : value.schema().fieldKinds(value.messageIndexes());
+        boolean isPlainText =
+                format() == Format.text && (keySeparator != null || nullMarker != null || kinds.isEmpty());
+        require(
+                format() == Format.json
+                        || value != null
+                        || schemas.key() != null
+                        || schemas.notation().options().equals(InputNotation.Options.NONE),
+                "--date-order, --time-unit, --time-zone, --json-encoding and --ignore-unknown-fields need --schema.");
+        InputStream in =
+                isPlainText ? new TextInput(bytes) : new CodeFenceInput(new TextInput(bytes), format() == Format.csv);
         Source plain = switch (format()) {
-            case text -> new Source(new LineReader(in, maxRecordBytes), textParser(defaults));
+            case text ->
+                new Source(
+                        isPlainText ? new LineReader(in, maxRecordBytes) : new LinesOrArrayReader(in, maxRecordBytes),
+                        textParser(defaults));
             case json ->
                 new Source(new LinesOrArrayReader(in, maxRecordBytes), new JsonRecordParser(defaults, schemas));
             case array ->
@@ -158,17 +178,15 @@ final class InputOptions {
                                 keyField == null ? null : present(JsonItems.field(element, keyField), defaults),
                                 JsonItems.value(element, schemas.encodes(RecordPart.VALUE))));
             case csv -> {
-                SchemaEncoder value = schemas.value();
-                var rows = new CsvObjectReader(
-                        in,
-                        csvSettings(),
-                        value == null ? Map.of() : value.schema().fieldKinds(value.messageIndexes()),
-                        maxRecordBytes);
+                var rows = new CsvObjectReader(in, csvSettings(), kinds, maxRecordBytes);
                 yield new Source(
                         rows, row -> defaults.toRecord(keyField == null ? null : present(rows.key(), defaults), row));
             }
         };
-        return new Source(plain.reader(), new EncodingParser(plain.parser(), schemas));
+        // A line of --format json can name its own message, so its parser encodes it.
+        return format() == Format.json
+                ? plain
+                : new Source(plain.reader(), new EncodingParser(plain.parser(), schemas));
     }
 
     /** A record without its key would go to any partition. */

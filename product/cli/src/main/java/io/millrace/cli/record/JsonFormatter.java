@@ -61,6 +61,9 @@ public final class JsonFormatter implements RecordFormatter {
                 case SchemaId.Guid guid -> json.writeStringField(name + "SchemaGuid", guid.toString());
                 case null -> {}
             }
+            if (decoded.message() != null) {
+                json.writeStringField(name + "Message", decoded.message());
+            }
         }
     }
 

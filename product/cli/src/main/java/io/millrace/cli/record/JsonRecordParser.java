@@ -6,20 +6,29 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.millrace.cli.input.RecordFormatException;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.registry.RecordEncoding;
 import io.millrace.formats.registry.RecordPart;
+import io.millrace.formats.schema.AmbiguousValueException;
+import io.millrace.formats.schema.ExactNumbers;
+import io.millrace.formats.schema.InputNotation;
+import io.millrace.formats.schema.SchemaMismatchException;
+import io.millrace.formats.schema.TimeValues;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
+import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -39,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * topic, offset           ignored, so that the output of {@code millrace consume --json} can be produced again
  * keyError, valueError    ignored, too
  * valueSchemaId, ...Guid  the same for keys. They mark a decoded value, which needs a schema and is always taken as JSON
+ * valueMessage            the same for keys. The Protobuf message, if it is not the first of its schema
  * </pre>
  *
  * A line with an offset may be from a download of the console. Its keys and values are then {@link DownloadedBytes}.
@@ -48,6 +58,7 @@ public final class JsonRecordParser implements RecordParser {
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE) // the length of lines is limited
                     .build())
+            .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
             .build();
 
     private static final long NO_TIMESTAMP = ConsumerRecord.NO_TIMESTAMP;
@@ -56,10 +67,9 @@ public final class JsonRecordParser implements RecordParser {
     private final RecordEncoding encoding;
 
     public JsonRecordParser(RecordDefaults defaults) {
-        this(defaults, RecordEncoding.NONE);
+        this(defaults, new RecordEncoding(null, null, new InputNotation()));
     }
 
-    /** @param encoding the schemas with which the caller encodes the results */
     JsonRecordParser(RecordDefaults defaults, RecordEncoding encoding) {
         this.defaults = defaults;
         this.encoding = encoding;
@@ -86,7 +96,13 @@ public final class JsonRecordParser implements RecordParser {
             if (json.nextToken() != null) {
                 throw new RecordFormatException("it has text after the JSON object");
             }
-            return fields.toRecord(defaults, encoding);
+            RecordEncoding chosen = encoding;
+            for (Map.Entry<RecordPart, String> message : fields.messages.entrySet()) {
+                chosen = chosen.forMessage(message.getKey(), message.getValue());
+            }
+            return chosen.encode(fields.toRecord(defaults, encoding));
+        } catch (SchemaMismatchException e) {
+            throw new RecordFormatException(String.valueOf(e.getMessage()));
         } catch (JsonProcessingException e) {
             throw RecordFormatException.invalidJson(e);
         } catch (IOException e) {
@@ -128,9 +144,10 @@ public final class JsonRecordParser implements RecordParser {
     private static final class Fields {
         private Content key = Content.NULL;
         private Content value = Content.NULL;
-        private @Nullable Long timestampMs;
+        private @Nullable JsonNode timestamp;
         private @Nullable Integer partition;
         private boolean hasOffset;
+        private final Map<RecordPart, String> messages = new LinkedHashMap<>();
         private final Set<RecordPart> decoded = EnumSet.noneOf(RecordPart.class);
         private final List<HeaderField> headers = new ArrayList<>();
 
@@ -141,7 +158,9 @@ public final class JsonRecordParser implements RecordParser {
                 case "value" -> value = content(json);
                 case "valueBase64" -> value = base64(json);
                 case "headers" -> readHeaders(json, headers);
-                case "timestamp" -> timestampMs = timestamp(json);
+                case "timestamp" -> timestamp = timestamp(json);
+                case "keyMessage" -> messages.put(RecordPart.KEY, messageName(json));
+                case "valueMessage" -> messages.put(RecordPart.VALUE, messageName(json));
                 case "partition" -> partition = json.currentToken() == JsonToken.VALUE_NULL ? null : partition(json);
                 case "topic", "offset" -> {
                     hasOffset |= name.equals("offset");
@@ -171,7 +190,10 @@ public final class JsonRecordParser implements RecordParser {
             return new ProducerRecord<>(
                     defaults.topic(),
                     partition == null ? defaults.partition() : partition,
-                    timestampMs,
+                    timestamp == null
+                            ? null
+                            : timestampMs(
+                                    timestamp, hasOffset, encoding.notation().times()),
                     defaults.keyOr(bytes(RecordPart.KEY, key, encoding)),
                     bytes(RecordPart.VALUE, value, encoding),
                     all);
@@ -202,7 +224,7 @@ public final class JsonRecordParser implements RecordParser {
     private static String jsonText(JsonParser json) throws IOException {
         var text = new StringWriter();
         try (JsonGenerator copy = FACTORY.createGenerator(text)) {
-            copy.copyCurrentStructureExact(json);
+            ExactNumbers.copy(json, copy);
         }
         return text.toString();
     }
@@ -226,26 +248,40 @@ public final class JsonRecordParser implements RecordParser {
         return json.getIntValue();
     }
 
+    private static String messageName(JsonParser json) throws IOException {
+        if (json.currentToken() != JsonToken.VALUE_STRING) {
+            throw new RecordFormatException("'" + json.currentName() + "' must be the name of a Protobuf message");
+        }
+        return json.getText();
+    }
+
     /** Consumers get the timestamp -1 for a record that has none. */
-    private static @Nullable Long timestamp(JsonParser json) throws IOException {
-        long timestampMs = switch (json.currentToken()) {
-            case VALUE_NULL -> NO_TIMESTAMP;
-            case VALUE_NUMBER_INT -> json.getLongValue();
-            case VALUE_STRING -> instant(json.getText()).toEpochMilli();
+    private static @Nullable JsonNode timestamp(JsonParser json) throws IOException {
+        return switch (json.currentToken()) {
+            case VALUE_NULL -> null;
+            case VALUE_NUMBER_INT ->
+                json.getLongValue() == NO_TIMESTAMP ? null : JsonNodeFactory.instance.numberNode(json.getLongValue());
+            case VALUE_STRING -> JsonNodeFactory.instance.textNode(json.getText());
             default ->
                 throw new RecordFormatException("'timestamp' must be milliseconds or a time like 2026-01-31T12:00:00Z");
         };
-        if (timestampMs < NO_TIMESTAMP) {
-            throw new RecordFormatException("'timestamp' must not be before 1970, but it is " + json.getText());
-        }
-        return timestampMs == NO_TIMESTAMP ? null : timestampMs;
     }
 
-    private static Instant instant(String text) {
+    /** @param wasConsumed whether the record is from a topic, so that a number is certainly milliseconds */
+    private static long timestampMs(JsonNode time, boolean wasConsumed, TimeValues times) {
         try {
-            return Instant.parse(text.replaceFirst(" ", "T").replaceFirst("(:.*[+-]\\d\\d)(\\d\\d)$", "$1:$2"));
-        } catch (DateTimeParseException e) {
-            throw new RecordFormatException("'timestamp' must be a time like 2026-01-31T12:00:00Z, not " + text);
+            long timestampMs = wasConsumed && time.isNumber()
+                    ? time.longValue()
+                    : times.timestamp(time, InputNotation.Unit.millis, false).toEpochMilli();
+            if (timestampMs < 0) {
+                throw new RecordFormatException("'timestamp' must not be before 1970, but it is " + time.asText());
+            }
+            return timestampMs;
+        } catch (AmbiguousValueException e) {
+            throw new RecordFormatException("its 'timestamp' " + e.getMessage());
+        } catch (DateTimeException | ArithmeticException _) {
+            throw new RecordFormatException(
+                    "'timestamp' must be a time like 2026-01-31T12:00:00Z, not " + time.asText());
         }
     }
 

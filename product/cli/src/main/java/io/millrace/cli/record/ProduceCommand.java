@@ -137,6 +137,7 @@ public final class ProduceCommand extends CliCommand {
                 signal.finished(failure == null ? ExitCode.DONE : FailureOutput.print(failure, commandLine()));
             });
             run.sendAll(producer, source.reader(), source.parser(), input);
+            source.reader().note().ifPresent(err()::println);
         }
         run.printSummary();
         CliException failure = run.failure();

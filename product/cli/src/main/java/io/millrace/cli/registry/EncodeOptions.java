@@ -54,6 +54,9 @@ public final class EncodeOptions {
     String keyMessage;
 
     @Mixin
+    NotationOptions values = new NotationOptions();
+
+    @Mixin
     RegistryOptions registry = new RegistryOptions();
 
     public boolean encodesKeys() {
@@ -72,12 +75,13 @@ public final class EncodeOptions {
             if (registry.url != null) {
                 throw new CliException(ExitCode.USAGE, "--registry needs --schema SUBJECT or --key-schema SUBJECT.");
             }
-            return RecordEncoding.NONE;
+            return new RecordEncoding(null, null, values.notation());
         }
         try (RegistryConnection connection = registry.open(client)) {
             return new RecordEncoding(
                     encoder(connection.client(), keySubject, keyVersion, keyMessage),
-                    encoder(connection.client(), valueSubject, valueVersion, valueMessage));
+                    encoder(connection.client(), valueSubject, valueVersion, valueMessage),
+                    values.notation());
         }
     }
 

@@ -3,6 +3,7 @@ package io.millrace.cli.registry;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.formats.registry.SchemaEncoder;
 import io.millrace.formats.registry.VersionedSchema;
+import io.millrace.formats.schema.InputNotation;
 import io.millrace.formats.schema.SchemaMismatchException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -14,8 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The schemas of one {@code produce} command. A part without one is sent as it is. */
 public record RecordEncoding(
-        @Nullable SchemaEncoder key, @Nullable SchemaEncoder value) {
-    public static final RecordEncoding NONE = new RecordEncoding(null, null);
+        @Nullable SchemaEncoder key, @Nullable SchemaEncoder value, InputNotation notation) {
+    /** The encoding for a record that names the Protobuf message of a part. */
+    public RecordEncoding forMessage(RecordPart part, String message) throws SchemaMismatchException {
+        return new RecordEncoding(
+                key != null && part == RecordPart.KEY ? key.forMessage(message) : key,
+                value != null && part == RecordPart.VALUE ? value.forMessage(message) : value,
+                notation);
+    }
 
     public boolean encodes(RecordPart part) {
         return (part == RecordPart.KEY ? key : value) != null;
@@ -37,7 +44,7 @@ public record RecordEncoding(
                 text.topic(), text.partition(), text.timestamp(), encodedKey, encodedValue, headers);
     }
 
-    private static byte @Nullable [] encode(
+    private byte @Nullable [] encode(
             RecordPart part, @Nullable SchemaEncoder encoder, byte @Nullable [] json, Headers headers)
             throws SchemaMismatchException {
         if (encoder == null || json == null) {
@@ -45,10 +52,12 @@ public record RecordEncoding(
         }
         headers.remove(part.headerName()); // an id from an earlier encoding would take precedence over the prefix
         try {
-            return encoder.encode(StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(json))
-                    .toString());
+            return encoder.encode(
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(ByteBuffer.wrap(json))
+                            .toString(),
+                    notation);
         } catch (CharacterCodingException e) {
             throw new SchemaMismatchException("its " + part.label() + " is not JSON in UTF-8", e);
         } catch (SchemaMismatchException e) {

@@ -48,8 +48,9 @@ class CsvObjectReaderTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             a,b/"x/y",2//1,2,3 | Line 5: it has 3 cells, but the header names 2
             a,b/1,2/Total      | Line 3: it has 1 cell, but the header names 2
-            Report/a;b/1;2     | Line 2: it has 2 cells, but the header names 1
+            name/a, b/c, d     | Line 2: it has 2 cells, but the header names 1
             Report,,/a,b,c     | Line 2: it has 3 cells, but the header names 1
+            Report//a;b/1;2/3  | Line 5: it has 1 cell
             sep=;/a;b/1        | Line 3: it has 1 cell
             a,b/1,2/3,"x/4,5   | Line 3: a quote is not closed
             a,b/1,"5" disk"    | Line 2: text follows a closing quote
@@ -86,6 +87,29 @@ class CsvObjectReaderTest {
                         second -> assertThat(second).startsWith("Line 4"));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"Report\n", "Report;\r\n;\r\n", "# Exported: 2026-01-31\n# By: a, b, c\n", "\"Two\nlines\"\n\n"})
+    void findsTheHeaderBelowATitle(String title) throws IOException {
+        String csv = title + "name;count\ntea;2\n";
+        assertThat(read(csv, DEFAULTS, KINDS)).containsExactly("{\"name\":\"tea\",\"count\":2}");
+        assertThat(read(csv, DEFAULTS, Map.of())).containsExactly("{\"name\":\"tea\",\"count\":\"2\"}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            9,5/1.234     | :1234}
+            9,5/1,234     | :1.234}
+            9.5/1,234     | :1234}
+            9.5/9,5/1.234 | not clear without --decimal-mark
+            1.234/9,5     | send them again with --decimal-mark comma
+            """)
+    void keepsTheDecimalMarkOfEarlierRows(String prices, String expected) throws IOException {
+        assertThat(read(("name\tprice/" + prices).replace("/", "\nx\t"), DEFAULTS, KINDS)
+                        .getLast())
+                .contains(expected);
+    }
+
     @Test
     void limitsTheSizeOfARow() throws IOException {
         assertThat(read("a\n" + "x".repeat(100_001), DEFAULTS, Map.of()))
@@ -120,7 +144,10 @@ class CsvObjectReaderTest {
             price | 1.234    | . | :1.234}
             price | 1.5      | , | is not a number with the decimal mark ','
             price | 9 EUR    |   | is not a number
-            day   | 46053    |   | is not a date or time like 2026-01-31
+            price | (9,25)   |   | :-9.25}
+            price | ９.５-   |   | :-9.5}
+            price | 1 234,567 |  | :1234.567}
+            price | n/a      |   | --null-marker
             count | 1 000    |   | :1000}
             count | 1.5      |   | is not an integer
             count | 1.23E+15 |   | is not an integer with all its digits

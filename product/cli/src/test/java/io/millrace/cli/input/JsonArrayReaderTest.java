@@ -10,6 +10,7 @@ import java.io.SequenceInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JsonArrayReaderTest {
     @Test
@@ -22,7 +23,7 @@ class JsonArrayReaderTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             [1,/2,/{"a":}]   | Element 3 in line 3: it is not valid JSON
-            [1,2,]           | Element 3 in line 1: it is not valid JSON
+            [1,2,,]          | Element 3 in line 1: it is not valid JSON
             [1,/{"a":1       | Element 2 in line 2: the input ends before the array is closed
             [{}              | Element 2 in line 1: the input ends before the array is closed
             [1]/[2]          | Line 2: it has text after the end of the array
@@ -62,7 +63,14 @@ class JsonArrayReaderTest {
 
     @Test
     void readsLinesUnlessAnArrayComesFirst() throws IOException {
-        assertThat(readAll(new LinesOrArrayReader(stream("\n{}\n[1]"), 99))).containsExactly("", "{}", "[1]");
+        assertThat(readAll(new LinesOrArrayReader(stream("\n{}\n[1]"), 99))).containsExactly("{}", "[1]");
         assertThat(readAll(new LinesOrArrayReader(stream("\n[{}, {}]"), 99))).containsExactly("{}", "{}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"```json\n{}\n{}\n```\n", "// a\r{}\r \r\n{}\r\n", "```\n// a\n[{}, {},]\n```"})
+    void skipsFencesCommentsAndTrailingCommas(String text) throws IOException {
+        assertThat(readAll(new LinesOrArrayReader(new CodeFenceInput(stream(text), false), 99)))
+                .containsExactly("{}", "{}");
     }
 }

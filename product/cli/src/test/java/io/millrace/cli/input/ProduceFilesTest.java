@@ -102,6 +102,43 @@ class ProduceFilesTest {
         assertThat(cluster.run(ExitCode.USAGE, "produce plain --separator ;")).contains("need --format csv");
     }
 
+    @Test
+    void producesADecodedRecordAsTheSameMessage() throws IOException {
+        cluster.run("schema register events "
+                + write(
+                        "events.proto",
+                        "syntax = \"proto3\"; message Opened { double x = 1; } message Closed { double x = 1; }"));
+        cluster.run("produce events --schema events --message Closed --file " + write("event", "{\"x\":-0.0}"));
+        String line = cluster.run("consume events --from beginning --until-end --decode --json")
+                .lines()
+                .filter(text -> text.startsWith("{"))
+                .findFirst()
+                .orElseThrow();
+
+        cluster.run("produce events --schema events --format json --file " + write("event", line));
+
+        assertThat(line).contains("-0.0", "\"valueMessage\":\"Closed\"");
+        assertThat(cluster.run("consume events --from beginning --until-end --decode --json"))
+                .contains(line.replace("\"offset\":0", "\"offset\":1"));
+    }
+
+    @Test
+    void namesTheOptionsThatResolveAFile() throws IOException {
+        cluster.run(
+                "schema register times "
+                        + write(
+                                "times.proto",
+                                "syntax = \"proto3\"; import \"google/protobuf/timestamp.proto\"; message R { int32 n = 1; google.protobuf.Timestamp at = 2; }"));
+        String command = "produce times --schema times --format csv --file "
+                + write("times.csv", "Report\nn,at,x\n1,03/02/2026 12:00,y\n");
+        for (String option : List.of(" --date-order dmy", " --time-zone UTC", " --ignore-unknown-fields")) {
+            assertThat(cluster.run(ExitCode.USAGE, command)).contains("Line 3", option);
+            command += option;
+        }
+        assertThat(cluster.run(command + " --key k")).contains("Line 2 is the header");
+        assertThat(consumed("times", " --decode")).containsExactly("k={\"n\":1,\"at\":\"2026-02-03T12:00:00Z\"}");
+    }
+
     private Path write(String name, String text) throws IOException {
         return Files.writeString(directory.resolve(name), text);
     }

@@ -139,6 +139,7 @@ class RecordParserTest {
                 "{\"partition\":\"1\"}",
                 "{\"timestamp\":\"noon\"}",
                 "{\"timestamp\":true}",
+                "{\"timestamp\":1769860800}",
                 "{\"headers\":1}",
                 "{\"headers\":[1]}",
                 "{\"headers\":[{\"value\":\"1\"}]}",

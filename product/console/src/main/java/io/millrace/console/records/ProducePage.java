@@ -15,10 +15,12 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.monitoring.lag.LeaderLogs.Range;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.common.TopicPartition;
@@ -182,31 +184,39 @@ public record ProducePage(ConsoleView view) {
 
     /** Encodes the key or value with the latest schema of {@code keySubject} or {@code valueSubject}, or else as UTF-8. */
     private byte @Nullable [] bytes(ConsoleRequest request, RecordPart part) throws ConsoleException, IOException {
-        Object text = request.parameters().get(part.label());
+        Object value = request.parameters().get(part.label());
         Optional<String> subject = request.find(part.label() + "Subject");
-        if (text == null || subject.isEmpty()) {
-            return text == null ? null : text.toString().getBytes(StandardCharsets.UTF_8);
+        if (value == null || subject.isEmpty()) {
+            return utf8(value);
         }
         try {
             String message = request.find(part.label() + "Message").orElse(null);
             return SchemaEncoder.of(view.registry(), subject.get(), RegistryClient.LATEST, message)
-                    .encode(
-                            text instanceof String json
-                                    ? json
-                                    : JsonObject.writer().writeValueAsString(text));
+                    .encode(text(value));
         } catch (InvalidSchemaException | SchemaMismatchException e) {
             throw new ConsoleException("The " + part.label() + " cannot be encoded with the schema of " + subject.get()
                     + ". " + e.getMessage());
         }
     }
 
-    private static Header[] headers(ConsoleRequest request) {
-        return request.parameters().get("headers") instanceof Map<?, ?> headers
-                ? headers.entrySet().stream()
-                        .map(header -> new RecordHeader(
-                                String.valueOf(header.getKey()),
-                                String.valueOf(header.getValue()).getBytes(StandardCharsets.UTF_8)))
-                        .toArray(Header[]::new)
-                : new Header[0];
+    private static Header[] headers(ConsoleRequest request) throws ConsoleException, IOException {
+        Object given = Objects.requireNonNullElse(request.parameters().get("headers"), Map.of());
+        if (!(given instanceof Map<?, ?> values)) {
+            throw new ConsoleException("The headers must be one JSON object, such as {\"trace\": \"a1\"}");
+        }
+        List<Header> headers = new ArrayList<>();
+        for (Map.Entry<?, ?> header : values.entrySet()) {
+            headers.add(new RecordHeader(String.valueOf(header.getKey()), utf8(header.getValue())));
+        }
+        return headers.toArray(Header[]::new);
+    }
+
+    private static byte @Nullable [] utf8(@Nullable Object value) throws IOException {
+        return value == null ? null : text(value).getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** A string without its quotes, and any other value as JSON. */
+    private static String text(Object value) throws IOException {
+        return value instanceof String text ? text : JsonObject.writer().writeValueAsString(value);
     }
 }

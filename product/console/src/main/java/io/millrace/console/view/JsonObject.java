@@ -78,7 +78,7 @@ public final class JsonObject {
      * @throws ConsoleException if the text is not a JSON object
      */
     public static Map<String, @Nullable Object> parse(String text) throws ConsoleException {
-        if (!(JsonContent.read(Utils.utf8(text)).orElse(null) instanceof Map<?, ?> read)) {
+        if (!(JsonContent.readExact(Utils.utf8(text)).orElse(null) instanceof Map<?, ?> read)) {
             throw new ConsoleException("The body of the request is not one JSON object");
         }
         Map<String, @Nullable Object> object = new LinkedHashMap<>();

@@ -1,6 +1,9 @@
 package io.millrace.formats.avro;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.formats.schema.AmbiguousValueException;
+import io.millrace.formats.schema.InputNotation;
+import io.millrace.formats.schema.TimeValues;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -9,8 +12,6 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
@@ -63,29 +64,30 @@ final class AvroLogicalValues {
         return value;
     }
 
-    /** The stored value of a date or time in ISO 8601. */
-    static long toNumber(Schema type, JsonNode json) throws AvroMismatch {
+    /** The stored value of a date or time. */
+    static long toNumber(Schema type, JsonNode json, TimeValues times) throws AvroMismatch {
         String name = name(type);
-        String text = json.asText().replace(' ', 'T');
         String example = "2026-01-31";
         try {
             Instant time;
             if (name.equals("date")) {
-                return Math.toIntExact(LocalDate.parse(text).toEpochDay());
+                return Math.toIntExact(times.date(json, true).toEpochDay());
             } else if (name.startsWith("timestamp")) {
                 example = "2026-01-31T12:00:00Z";
-                time = OffsetDateTime.parse(text).toInstant();
+                time = times.timestamp(json, unit(name), false);
             } else if (name.startsWith("local")) {
                 example = "2026-01-31T12:00:00";
-                time = LocalDateTime.parse(text).toInstant(ZoneOffset.UTC);
+                time = times.timestamp(json, unit(name), true);
             } else {
                 example = "12:00:00";
-                time = LocalTime.parse(text).atDate(LocalDate.EPOCH).toInstant(ZoneOffset.UTC);
+                time = times.timeOfDay(json, unit(name)).atDate(LocalDate.EPOCH).toInstant(ZoneOffset.UTC);
             }
             return BigDecimal.valueOf(time.getEpochSecond())
                     .add(BigDecimal.valueOf(time.getNano(), 9))
                     .multiply(BigDecimal.valueOf(unitsPerSecond(name)))
                     .longValueExact();
+        } catch (AmbiguousValueException e) {
+            throw AvroMismatch.ambiguous(String.valueOf(e.getMessage()));
         } catch (DateTimeException e) {
             throw AvroMismatch.expected("a " + name + " such as \"" + example + "\", or a whole number", json);
         } catch (ArithmeticException e) {
@@ -147,7 +149,7 @@ final class AvroLogicalValues {
 
     /** A JSON number, or one in a string. */
     static BigDecimal number(JsonNode json) throws AvroMismatch {
-        String text = json.isNumber() || json.isTextual() ? json.asText() : "";
+        String text = json.isNumber() || json.isTextual() ? json.asText().strip() : "";
         BigDecimal value;
         try {
             value = new BigDecimal(text.length() > DIGITS_MAX ? "" : text);
@@ -158,6 +160,12 @@ final class AvroLogicalValues {
             throw AvroMismatch.expected("a number with at most " + DIGITS_MAX + " digits", json);
         }
         return value;
+    }
+
+    /** Checks the bytes that Avro's JSON encoding gives for a logical type. */
+    static boolean isValid(Schema type, byte[] bytes) {
+        return !(type.getLogicalType() instanceof LogicalTypes.Decimal declared)
+                || (decimal(bytes, 0) instanceof BigDecimal value && value.precision() <= declared.getPrecision());
     }
 
     private static Object decimal(byte[] unscaled, int scale) {
@@ -211,5 +219,9 @@ final class AvroLogicalValues {
 
     private static long unitsPerSecond(String logicalType) {
         return logicalType.endsWith("millis") ? 1_000 : logicalType.endsWith("micros") ? 1_000_000 : NANOS_PER_SECOND;
+    }
+
+    private static InputNotation.Unit unit(String logicalType) {
+        return InputNotation.Unit.valueOf(logicalType.substring(logicalType.lastIndexOf('-') + 1));
     }
 }

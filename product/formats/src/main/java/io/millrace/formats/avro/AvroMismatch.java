@@ -11,6 +11,7 @@ final class AvroMismatch extends Exception {
     private static final long serialVersionUID = 1;
 
     private final ArrayDeque<String> steps = new ArrayDeque<>();
+    private boolean isAmbiguous;
 
     AvroMismatch(String reason) {
         super(reason, null, false, false);
@@ -20,6 +21,17 @@ final class AvroMismatch extends Exception {
         String value =
                 found.isContainerNode() ? (found.isArray() ? "an array" : "an object") : SchemaJson.excerpt(found);
         return new AvroMismatch("expected " + expectation + ", but found " + value);
+    }
+
+    /** The value has several meanings, so no other union branch may take it instead. */
+    static AvroMismatch ambiguous(String reason) {
+        var mismatch = new AvroMismatch(reason);
+        mismatch.isAmbiguous = true;
+        return mismatch;
+    }
+
+    boolean isAmbiguous() {
+        return isAmbiguous;
     }
 
     static AvroMismatch tooDeep() {

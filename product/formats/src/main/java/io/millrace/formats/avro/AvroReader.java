@@ -19,12 +19,14 @@ final class AvroReader {
     private final AvroInput input;
     private final boolean decoding;
     private final long valuesMax;
+    private final @Nullable AvroBranchNames branchNames;
     private long values;
 
     private AvroReader(ByteBuffer payload, boolean decoding) {
         long forSize = VALUES_WITHOUT_BYTES_MAX + (long) SchemaLimits.DEPTH_MAX * payload.remaining();
         this.input = new AvroInput(payload);
         this.decoding = decoding;
+        this.branchNames = decoding ? new AvroBranchNames(payload.remaining()) : null;
         this.valuesMax = decoding ? Math.min(forSize, SchemaLimits.decodedValuesMax(payload.remaining())) : forSize;
     }
 
@@ -57,7 +59,15 @@ final class AvroReader {
         if (depth > SchemaLimits.DEPTH_MAX) {
             throw AvroMismatch.tooDeep();
         }
-        Schema type = declared.isUnion() ? choose(declared.getTypes(), "union branch") : declared;
+        if (!declared.isUnion()) {
+            return content(declared, depth);
+        }
+        Schema branch = choose(declared.getTypes(), "union branch");
+        Object value = content(branch, depth);
+        return branchNames == null || value == null ? value : branchNames.nameIfNeeded(declared, branch, value);
+    }
+
+    private @Nullable Object content(Schema type, int depth) throws AvroMismatch {
         return switch (type.getType()) {
             case NULL -> null;
             case BOOLEAN -> input.readBoolean();

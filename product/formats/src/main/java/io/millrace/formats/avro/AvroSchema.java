@@ -2,6 +2,7 @@ package io.millrace.formats.avro;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.formats.schema.FieldKind;
+import io.millrace.formats.schema.InputNotation;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
@@ -121,7 +122,8 @@ public final class AvroSchema implements ParsedSchema {
     }
 
     @Override
-    public byte[] encode(JsonNode json, List<Integer> messageIndexes) throws SchemaMismatchException {
-        return AvroWriter.encode(schema, json);
+    public byte[] encode(JsonNode json, List<Integer> messageIndexes, InputNotation notation)
+            throws SchemaMismatchException {
+        return AvroWriter.encode(schema, json, notation);
     }
 }

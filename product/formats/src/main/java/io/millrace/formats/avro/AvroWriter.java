@@ -1,7 +1,12 @@
 package io.millrace.formats.avro;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.formats.schema.InputNotation;
+import io.millrace.formats.schema.InputNotation.JsonEncoding;
 import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.NamedBranch;
 import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.SchemaLimits;
 import io.millrace.formats.schema.SchemaMismatchException;
@@ -11,12 +16,14 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.avro.Schema;
 import org.apache.avro.util.internal.Accessor;
+import org.jspecify.annotations.Nullable;
 
-/** Encodes JSON as one payload. Reads it as plain JSON, and if it does not fit that way, as Avro's JSON encoding. */
+/** Encodes JSON as one payload. Reads it as plain JSON or as Avro's JSON encoding, whichever fits it and the earlier records. */
 final class AvroWriter {
     /** Defaults and attempts with union branches can multiply the work. A step is a value or 16 bytes. */
     private static final long STEPS_MAX = 4L * SchemaLimits.VALUES_MAX;
@@ -24,8 +31,14 @@ final class AvroWriter {
     private static final int BYTES_PER_STEP = 16;
     private static final int STEPS_PER_FAILED_BRANCH = 10;
 
+    /** Control characters that no typed text has. */
+    private static final Pattern BINARY = Pattern.compile("[\\x00-\\x08\\x0B\\x0C\\x0E-\\x1F\\x7F\\x81-\\x9F]");
+
+    private static final Pattern AMOUNT = Pattern.compile("\\d[\\d.,' \\xA0]\\d");
+    private static final Pattern DECIMAL_OR_UUID = Pattern.compile("-?\\d+\\.\\d+|[-\\p{XDigit}]{36}");
+
     private enum Notation {
-        /** Unions are their values, and bytes are base64. */
+        /** Unions are their values or a {@link NamedBranch}, and bytes are base64. */
         PLAIN,
         /** Unions are objects with the name of the branch, and each character of a string is a byte. */
         AVRO_JSON,
@@ -34,36 +47,83 @@ final class AvroWriter {
     }
 
     private final AvroOutput output = new AvroOutput();
+    private final InputNotation input;
+    private final long stepsMax;
     private long steps;
     private boolean checksDefaults;
     private boolean foundBranchName;
     private boolean foundReadableDecimal;
 
-    private AvroWriter() {}
+    /** A string was read that has another meaning in the other encoding. */
+    private boolean dependsOnEncoding;
 
-    static byte[] encode(Schema schema, JsonNode json) throws SchemaMismatchException {
+    AvroWriter(InputNotation input, long stepsMax) {
+        this.input = input;
+        this.stepsMax = Math.min(stepsMax, STEPS_MAX);
+    }
+
+    static byte[] encode(Schema schema, JsonNode json, InputNotation input) throws SchemaMismatchException {
+        boolean expectsAvro = input.jsonEncoding() == JsonEncoding.avro;
         AvroMismatch failure;
         try {
-            return new AvroWriter().payload(schema, json, Notation.PLAIN);
+            var writer = new AvroWriter(input, STEPS_MAX);
+            byte[] payload = writer.payload(schema, json, expectsAvro ? Notation.AVRO_JSON : Notation.PLAIN);
+            if (writer.dependsOnEncoding && !expectsAvro) {
+                input.observe(JsonEncoding.plain);
+            }
+            return payload;
         } catch (AvroMismatch e) {
             failure = e;
         }
-        AvroWriter writer = new AvroWriter();
-        try {
-            byte[] payload = writer.payload(schema, json, Notation.AVRO_JSON);
-            // A mistyped number such as "12,5" must not pass as the bytes of a decimal.
-            if (writer.foundBranchName || !writer.foundReadableDecimal) {
-                return payload;
-            }
-        } catch (AvroMismatch e) {
-            failure = writer.foundBranchName ? e : failure;
+        if (input.options().jsonEncoding() != null) {
+            throw new SchemaMismatchException(failure.describe(), failure);
         }
-        throw new SchemaMismatchException(failure.describe(), failure);
+        return new AvroWriter(input, STEPS_MAX)
+                .inOtherEncoding(schema, json, expectsAvro ? Notation.PLAIN : Notation.AVRO_JSON, failure);
+    }
+
+    private byte[] inOtherEncoding(Schema schema, JsonNode json, Notation notation, AvroMismatch failure)
+            throws SchemaMismatchException {
+        byte[] payload;
+        try {
+            payload = payload(schema, json, notation);
+        } catch (AvroMismatch e) {
+            throw new SchemaMismatchException(
+                    foundBranchName ? e.describe() : failure.describe() + (foundReadableDecimal ? bytesAdvice() : ""),
+                    e);
+        }
+        if (dependsOnEncoding && input.jsonEncoding() != null) {
+            throw new SchemaMismatchException(
+                    failure.describe()
+                            + input.advice("Earlier records were read as with --json-encoding " + input.jsonEncoding()
+                                    + ". If that is wrong, send them again with the other encoding"),
+                    failure);
+        }
+        // A mistyped number such as "$5" must not pass as the bytes of a decimal.
+        if (foundReadableDecimal && !foundBranchName && !input.hasDecimalsAsBytes()) {
+            throw new SchemaMismatchException(failure.describe() + bytesAdvice(), failure);
+        }
+        input.observe(JsonEncoding.avro);
+        return payload;
+    }
+
+    private String bytesAdvice() {
+        return input.advice("If each character stands for a byte, add --json-encoding avro");
+    }
+
+    /** Tells whether plain JSON selects this branch. False also if the steps are used up. */
+    boolean selects(Schema union, JsonNode json, int index) {
+        output.reset();
+        try {
+            return namedIndex(union, json) == null && fittingBranch(union, json, Notation.PLAIN, 0) == index;
+        } catch (AvroMismatch _) {
+            return false;
+        }
     }
 
     /** Accepts any text for an enum or a fixed, because Apache Avro does, and so producers have such schemas. */
     static void checkDefaults(List<Schema> namedTypes) throws InvalidSchemaException {
-        AvroWriter writer = new AvroWriter();
+        AvroWriter writer = new AvroWriter(new InputNotation(), STEPS_MAX);
         writer.checksDefaults = true;
         for (Schema type : namedTypes) {
             for (Schema.Field field :
@@ -142,16 +202,20 @@ final class AvroWriter {
                 if (notation == Notation.AVRO_JSON && !json.isNull()) {
                     namedBranch(type, json, depth);
                 } else {
-                    firstFittingBranch(type, json, notation, depth);
+                    plainBranch(type, json, notation, depth);
                 }
             }
         }
     }
 
-    private static long wholeNumber(Schema type, JsonNode json, Notation notation) throws AvroMismatch {
+    private long wholeNumber(Schema type, JsonNode json, Notation notation) throws AvroMismatch {
         boolean inText = json.isTextual() && notation != Notation.DEFAULT;
-        if (inText && type.getLogicalType() != null && !json.textValue().matches("-?\\d+")) {
-            return AvroLogicalValues.toNumber(type, json);
+        boolean isStoredNumber = json.isNumber()
+                && (AvroLogicalValues.name(type).startsWith("time-")
+                        || (input.options().jsonEncoding() == JsonEncoding.avro
+                                && input.options().unit() == null));
+        if (type.getLogicalType() != null && notation != Notation.DEFAULT && !isStoredNumber) {
+            return AvroLogicalValues.toNumber(type, json, input.times());
         }
         require(json.isNumber() || inText, type, json);
         try {
@@ -169,10 +233,19 @@ final class AvroWriter {
             return Double.parseDouble(json.asText());
         }
         require(json.isNumber() || (json.isTextual() && notation != Notation.DEFAULT), type, json);
-        double value = json.isNumber()
-                ? json.doubleValue()
-                : AvroLogicalValues.number(json).doubleValue();
-        if (Double.isInfinite(value) || (type.getType() == Schema.Type.FLOAT && Float.isInfinite((float) value))) {
+        if (json.isTextual()) {
+            AvroLogicalValues.number(json);
+        }
+        double value;
+        try {
+            // Rounding to a double first would change some floats.
+            value = type.getType() == Schema.Type.FLOAT
+                    ? Float.parseFloat(json.asText())
+                    : Double.parseDouble(json.asText());
+        } catch (NumberFormatException _) {
+            throw AvroMismatch.expected("a number", json);
+        }
+        if (Double.isInfinite(value)) {
             throw AvroMismatch.expected("a number within the range of " + type.getName(), json);
         }
         return value;
@@ -181,11 +254,45 @@ final class AvroWriter {
     private byte[] bytes(Schema type, JsonNode json, Notation notation) throws AvroMismatch {
         String text = json.asText();
         if (type.getLogicalType() != null && notation != Notation.DEFAULT) {
-            if (notation == Notation.PLAIN || !json.isTextual() || text.matches("-?\\d+\\.\\d+|[-\\p{XDigit}]{36}")) {
+            boolean isDeclared = input.options().jsonEncoding() == JsonEncoding.avro;
+            if (!json.isTextual()
+                    || (!isDeclared && DECIMAL_OR_UUID.matcher(text).matches())) {
                 return AvroLogicalValues.toBytes(type, json);
             }
-            foundReadableDecimal |= text.matches("[ -~]*");
+            byte[] bytes = notation == Notation.PLAIN
+                    ? AvroLogicalValues.toBytes(type, json)
+                    : logicalBytes(type, json, isDeclared);
+            dependsOnEncoding = true;
+            return bytes;
         }
+        byte[] bytes = rawBytes(type, json, notation);
+        dependsOnEncoding |= notation != Notation.DEFAULT && bytes.length > 0;
+        return bytes;
+    }
+
+    private byte[] logicalBytes(Schema type, JsonNode json, boolean isDeclared) throws AvroMismatch {
+        byte[] bytes = rawBytes(type, json, Notation.AVRO_JSON);
+        if (!AvroLogicalValues.isValid(type, bytes)) {
+            throw AvroMismatch.expected("a number within the precision of the decimal", json);
+        }
+        boolean isBinary = BINARY.matcher(json.asText()).find();
+        foundReadableDecimal |= !isBinary;
+        boolean mayBeAmount = input.hasDecimalsAsBytes()
+                ? AMOUNT.matcher(json.asText()).find()
+                : json.asText().chars().anyMatch(Character::isDigit);
+        if (!isDeclared && !isBinary && mayBeAmount) {
+            throw new AvroMismatch(
+                    "expected a number like 12.50, but found " + SchemaJson.excerpt(json) + bytesAdvice());
+        }
+        if (isBinary) {
+            input.observeDecimalAsBytes();
+        }
+
+        return bytes;
+    }
+
+    private static byte[] rawBytes(Schema type, JsonNode json, Notation notation) throws AvroMismatch {
+        String text = json.asText();
         require(json.isTextual() || json.isBinary(), type, json);
         if (notation == Notation.PLAIN || json.isBinary()) {
             try {
@@ -272,7 +379,31 @@ final class AvroWriter {
         value(union.getTypes().get(index), json.path(name), Notation.AVRO_JSON, depth);
     }
 
-    private void firstFittingBranch(Schema union, JsonNode json, Notation notation, int depth) throws AvroMismatch {
+    private static @Nullable Integer namedIndex(Schema union, JsonNode json) {
+        JsonNode name = json.path(NamedBranch.TYPE);
+        return name.isTextual() ? union.getIndexNamed(name.textValue()) : null;
+    }
+
+    private void plainBranch(Schema union, JsonNode json, Notation notation, int depth) throws AvroMismatch {
+        Integer index = notation == Notation.PLAIN ? namedIndex(union, json) : null;
+        if (index == null) {
+            fittingBranch(union, json, notation, depth);
+            return;
+        }
+        Schema branch = union.getTypes().get(index);
+        charge(json.size());
+        ObjectNode fields = JsonNodeFactory.instance.objectNode().setAll((ObjectNode) json);
+        fields.remove(NamedBranch.TYPE);
+        boolean isRecord = branch.getType() == Schema.Type.RECORD;
+        if (!isRecord && (fields.size() != 1 || !fields.has(NamedBranch.VALUE))) {
+            throw new AvroMismatch("expected only the field 'value' beside '@type'");
+        }
+        output.writeLong(index);
+        value(branch, isRecord ? fields : fields.path(NamedBranch.VALUE), notation, depth);
+    }
+
+    /** Writes the value in the best branch that it fits, and returns the index of that branch. */
+    private int fittingBranch(Schema union, JsonNode json, Notation notation, int depth) throws AvroMismatch {
         List<Schema> branches = union.getTypes();
         charge(branches.size());
         List<Integer> candidates = IntStream.range(0, branches.size())
@@ -281,22 +412,55 @@ final class AvroWriter {
                 .sorted(Comparator.comparingInt(
                         index -> notation == Notation.DEFAULT ? 0 : rank(branches.get(index), json)))
                 .toList();
-        int start = output.size();
         AvroMismatch deepest = null;
+        int chosen = -1;
         for (int index : candidates) {
-            try {
-                output.writeLong(index);
-                value(branches.get(index), json, notation, depth);
-                return;
-            } catch (AvroMismatch e) {
-                charge(STEPS_PER_FAILED_BRANCH);
-                output.truncate(start);
-                deepest = deepest == null || e.depth() > deepest.depth() ? e : deepest;
+            Schema branch = branches.get(index);
+            if (chosen >= 0 && (notation == Notation.DEFAULT || !areRivals(branches.get(chosen), branch, json))) {
+                continue;
             }
+            AvroMismatch failure = tryBranch(branch, index, json, notation, depth);
+            if (failure != null) {
+                deepest = deepest == null || failure.depth() > deepest.depth() ? failure : deepest;
+            } else if (chosen >= 0) {
+                throw AvroMismatch.ambiguous(
+                        "the object fits both " + branches.get(chosen).getFullName() + " and " + branch.getFullName()
+                                + ". Name one in it, as in \"@type\": \"" + branch.getFullName() + "\"");
+            } else {
+                chosen = index;
+            }
+        }
+        if (chosen >= 0) {
+            return chosen;
         }
         throw deepest != null && (candidates.size() == 1 || deepest.depth() > 0)
                 ? deepest
                 : AvroMismatch.expected("one of " + AvroText.describe(union), json);
+    }
+
+    /** Returns the reason, and writes nothing, if the value does not fit. */
+    private @Nullable AvroMismatch tryBranch(Schema branch, int index, JsonNode json, Notation notation, int depth)
+            throws AvroMismatch {
+        int start = output.size();
+        try {
+            output.writeLong(index);
+            value(branch, json, notation, depth);
+            return null;
+        } catch (AvroMismatch e) {
+            if (e.isAmbiguous()) {
+                throw e;
+            }
+            charge(STEPS_PER_FAILED_BRANCH);
+            output.truncate(start);
+            return e;
+        }
+    }
+
+    private static boolean areRivals(Schema chosen, Schema other, JsonNode json) {
+        return chosen.getType() == Schema.Type.RECORD
+                && other.getType() == Schema.Type.RECORD
+                && rank(chosen, json) == rank(other, json)
+                && json.propertyStream().allMatch(entry -> other.getField(entry.getKey()) != null);
     }
 
     /** Branches that keep the value as it is come first. */
@@ -308,13 +472,15 @@ final class AvroWriter {
             case INT, LONG -> json.isIntegralNumber() ? 0 : 4;
             case DOUBLE, BYTES, FIXED -> 2;
             case FLOAT, BOOLEAN -> 3;
+            case RECORD -> branch.getFields().size() == json.size() ? 0 : 1;
+            case MAP -> 1;
             default -> 0;
         };
     }
 
     private void charge(long work) throws AvroMismatch {
         steps += work;
-        if (steps > STEPS_MAX) {
+        if (steps > stepsMax) {
             throw new AvroMismatch("the value is too large, or fits too many union branches in part");
         }
     }

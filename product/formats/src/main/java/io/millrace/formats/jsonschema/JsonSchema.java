@@ -2,6 +2,7 @@ package io.millrace.formats.jsonschema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.formats.schema.FieldKind;
+import io.millrace.formats.schema.InputNotation;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaJson;
@@ -117,7 +118,8 @@ public final class JsonSchema implements ParsedSchema {
     }
 
     @Override
-    public byte[] encode(JsonNode json, List<Integer> messageIndexes) throws SchemaMismatchException {
+    public byte[] encode(JsonNode json, List<Integer> messageIndexes, InputNotation notation)
+            throws SchemaMismatchException {
         byte[] payload = json.toString().getBytes(StandardCharsets.UTF_8);
         validate(ByteBuffer.wrap(payload), messageIndexes);
         return payload;

@@ -1,11 +1,14 @@
 package io.millrace.formats.protobuf;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import io.millrace.formats.schema.AmbiguousValueException;
 import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.SchemaMismatchException;
+import io.millrace.formats.schema.TimeValues;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
@@ -13,7 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
-import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.Locale;
@@ -73,18 +75,19 @@ final class LogicalValues {
         return new BigDecimal(unscaled.isEmpty() ? BigInteger.ZERO : new BigInteger(unscaled.toByteArray()), scale);
     }
 
-    static Message write(WellKnownType type, Descriptor message, String text, FieldPath path)
+    static Message write(WellKnownType type, Descriptor message, JsonNode json, FieldPath path, TimeValues times)
             throws SchemaMismatchException {
+        String text = json.asText();
         try {
             return switch (type) {
-                case TIMESTAMP -> timestamp(message, text);
+                case TIMESTAMP -> timestamp(message, times.timestamp(json, null, false));
                 case DURATION -> duration(message, text);
                 case DATE -> {
-                    LocalDate date = LocalDate.parse(text);
+                    LocalDate date = times.date(json, false);
                     yield of(message, date.getYear(), date.getMonthValue(), date.getDayOfMonth());
                 }
                 case TIME_OF_DAY -> {
-                    LocalTime time = LocalTime.parse(text);
+                    LocalTime time = times.timeOfDay(json, null);
                     yield of(message, time.getHour(), time.getMinute(), time.getSecond(), time.getNano());
                 }
                 case DECIMAL -> {
@@ -95,6 +98,8 @@ final class LogicalValues {
                 }
                 default -> fieldMask(message, text);
             };
+        } catch (AmbiguousValueException e) {
+            throw path.mismatch("must be " + example(type) + ": " + e.getMessage());
         } catch (DateTimeException | ArithmeticException | NumberFormatException _) {
             throw path.mismatch("must be " + example(type) + ", not " + SchemaJson.excerpt(text));
         }
@@ -102,15 +107,14 @@ final class LogicalValues {
 
     /** @throws NumberFormatException also if calculating with the number would take long */
     static BigDecimal boundedDecimal(String text) {
-        BigDecimal number = text.length() > DIGITS_MAX ? null : new BigDecimal(text);
+        BigDecimal number = text.length() > DIGITS_MAX ? null : new BigDecimal(text.strip());
         if (number == null || Math.abs((long) number.scale()) > DIGITS_MAX) {
             throw new NumberFormatException("too many digits");
         }
         return number;
     }
 
-    private static Message timestamp(Descriptor message, String text) {
-        Instant instant = OffsetDateTime.parse(text.replace(' ', 'T')).toInstant();
+    private static Message timestamp(Descriptor message, Instant instant) {
         if (instant.isBefore(FIRST_INSTANT) || instant.isAfter(LAST_INSTANT)) {
             throw new DateTimeException("out of range");
         }

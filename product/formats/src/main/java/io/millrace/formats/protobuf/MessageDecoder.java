@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes one record into maps, lists and scalars. An absent field has its default value, or is null if it has none of its own. Only the absent
- * fields of a oneof are left out. An unknown field appears under its number.
+ * fields of a oneof, and those for which null is a value, are left out. An unknown field appears under its number.
  */
 final class MessageDecoder {
     static final String ANY_TYPE = "@type";
@@ -106,7 +106,7 @@ final class MessageDecoder {
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             count();
             boolean isAbsent = field.hasPresence() && !message.hasField(field);
-            if (isAbsent && field.getRealContainingOneof() != null) {
+            if (isAbsent && (field.getRealContainingOneof() != null || MessageEncoder.holdsNull(field))) {
                 continue;
             }
             boolean isNull = isAbsent && !field.hasDefaultValue();

@@ -15,6 +15,7 @@ import com.google.protobuf.Message;
 import io.millrace.formats.schema.FieldKind;
 import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.SchemaMismatchException;
+import io.millrace.formats.schema.TimeValues;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -37,8 +38,10 @@ final class MessageEncoder {
     private static final int SHOWN_NAMES_MAX = 20;
 
     private final Declarations declarations;
+    private final TimeValues times;
 
-    MessageEncoder(Declarations declarations) {
+    MessageEncoder(Declarations declarations, TimeValues times) {
+        this.times = times;
         this.declarations = declarations;
     }
 
@@ -72,9 +75,7 @@ final class MessageEncoder {
             case VALUE -> anyJson(type, json, path);
             case ANY -> json.has(MessageDecoder.ANY_TYPE) ? any(type, json, path) : fields(type, json, path);
             default ->
-                json.isContainerNode()
-                        ? fields(type, json, path)
-                        : LogicalValues.write(known, type, json.asText(), path);
+                json.isContainerNode() ? fields(type, json, path) : LogicalValues.write(known, type, json, path, times);
         };
     }
 
@@ -138,7 +139,7 @@ final class MessageEncoder {
         return message.buildPartial();
     }
 
-    private static boolean holdsNull(FieldDescriptor field) {
+    static boolean holdsNull(FieldDescriptor field) {
         String type = Names.type(field);
         return !field.isRepeated() && (type.equals(NULL_VALUE) || type.equals("google.protobuf.Value"));
     }
@@ -192,8 +193,8 @@ final class MessageEncoder {
             case MESSAGE -> message(field.getMessageType(), json, path);
             case INT -> Integer.valueOf(integer(field, Integer.SIZE, json, path).intValue());
             case LONG -> Long.valueOf(integer(field, Long.SIZE, json, path).longValue());
-            case FLOAT -> Float.valueOf((float) real(json, Float.MAX_VALUE, path));
-            case DOUBLE -> Double.valueOf(real(json, Double.MAX_VALUE, path));
+            case FLOAT -> Float.valueOf((float) real(json, true, path));
+            case DOUBLE -> Double.valueOf(real(json, false, path));
             case ENUM -> symbol(field.getEnumType(), json, path);
             case BYTE_STRING -> bytes(json, path);
             case BOOLEAN -> {
@@ -230,20 +231,21 @@ final class MessageEncoder {
         return value;
     }
 
-    private static double real(JsonNode json, double max, FieldPath path) throws SchemaMismatchException {
+    private static double real(JsonNode json, boolean isFloat, FieldPath path) throws SchemaMismatchException {
         if (NOT_FINITE.contains(json.asText())) {
             return Double.parseDouble(json.asText());
         }
         double value;
         try {
-            value = json.isNumber()
-                    ? json.doubleValue()
-                    : LogicalValues.boundedDecimal(json.asText()).doubleValue();
+            if (!json.isNumber()) {
+                LogicalValues.boundedDecimal(json.asText());
+            }
+            // Rounding to a double first would change some floats.
+            value = isFloat ? Float.parseFloat(json.asText()) : Double.parseDouble(json.asText());
         } catch (NumberFormatException _) {
             throw wrong(path, "a number", json);
         }
-        // The shortest text of the largest float is slightly above it.
-        if (Math.abs(value) / max > 1.000_000_02) {
+        if (Double.isInfinite(value)) {
             throw wrong(path, "in the range of its floating-point type", json);
         }
         return value;

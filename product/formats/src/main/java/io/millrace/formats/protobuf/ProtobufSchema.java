@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.millrace.formats.protobuf.SourcePrinter.Style;
 import io.millrace.formats.schema.FieldKind;
+import io.millrace.formats.schema.InputNotation;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaLimits;
@@ -199,8 +200,9 @@ public final class ProtobufSchema implements ParsedSchema {
     }
 
     @Override
-    public byte[] encode(JsonNode json, List<Integer> messageIndexes) throws SchemaMismatchException {
-        return new MessageEncoder(declarations)
+    public byte[] encode(JsonNode json, List<Integer> messageIndexes, InputNotation notation)
+            throws SchemaMismatchException {
+        return new MessageEncoder(declarations, notation.times())
                 .message(message(messageIndexes), json, FieldPath.ROOT)
                 .toByteArray();
     }

@@ -2,40 +2,54 @@ package io.millrace.formats.registry;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.io.JsonEOFException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.formats.parser.SchemaParser;
+import io.millrace.formats.schema.ExactNumbers;
+import io.millrace.formats.schema.InputNotation;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
 import io.millrace.formats.schema.SchemaType;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes JSON with one version of a subject, and puts the schema id in front, as serializers do. Safe for any thread. */
 public final class SchemaEncoder {
-    /** Decimals keep all their digits. */
+
     private static final JsonMapper MAPPER = JsonMapper.builder()
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
             .build();
 
     private final VersionedSchema version;
     private final ParsedSchema schema;
     private final List<Integer> messageIndexes;
+    private final boolean isMessageChosen;
+    private final Set<String> fields;
 
-    private SchemaEncoder(VersionedSchema version, ParsedSchema schema, List<Integer> messageIndexes) {
+    private SchemaEncoder(VersionedSchema version, ParsedSchema schema, @Nullable String message)
+            throws SchemaMismatchException {
         this.version = version;
         this.schema = schema;
-        this.messageIndexes = messageIndexes;
+        this.messageIndexes = schema.messageIndexes(message);
+        this.isMessageChosen = message != null;
+        this.fields = schema.fieldKinds(messageIndexes).keySet();
     }
 
     /**
@@ -51,7 +65,14 @@ public final class SchemaEncoder {
             throw new SchemaMismatchException("Only Protobuf has messages to choose from, but the format of subject '"
                     + subject + "' is " + schema.type().label());
         }
-        return new SchemaEncoder(found, schema, schema.messageIndexes(message));
+        return new SchemaEncoder(found, schema, message);
+    }
+
+    /** The encoder for a record that names its Protobuf message. A message that the user has chosen takes precedence. */
+    public SchemaEncoder forMessage(String message) throws SchemaMismatchException {
+        return isMessageChosen || schema.type() != SchemaType.PROTOBUF
+                ? this
+                : new SchemaEncoder(version, schema, message);
     }
 
     public VersionedSchema version() {
@@ -67,21 +88,41 @@ public final class SchemaEncoder {
         return messageIndexes;
     }
 
-    public byte[] encode(JsonNode json) throws SchemaMismatchException {
-        return FramedBytes.withPrefix(version.id(), messageIndexes, schema.encode(json, messageIndexes));
+    private byte[] encode(JsonNode json, InputNotation notation) throws SchemaMismatchException {
+        if (notation.options().ignoresUnknownFields() && !fields.isEmpty() && json instanceof ObjectNode object) {
+            object.retain(fields);
+        }
+        try {
+            return FramedBytes.withPrefix(version.id(), messageIndexes, schema.encode(json, messageIndexes, notation));
+        } catch (SchemaMismatchException e) {
+            String reason = String.valueOf(e.getMessage());
+            if (fields.isEmpty()
+                    || json.propertyStream()
+                            .map(Map.Entry::getKey)
+                            .noneMatch(name -> !fields.contains(name) && reason.contains("'" + name + "'"))) {
+                throw e;
+            }
+            throw new SchemaMismatchException(
+                    reason + notation.advice("To leave out fields that the schema lacks, add --ignore-unknown-fields"),
+                    e);
+        }
+    }
+
+    public byte[] encode(String text) throws SchemaMismatchException {
+        return encode(text, new InputNotation());
     }
 
     /** Encodes the text of a JSON value. If the schema is that of a string, the quotes may be left out. */
-    public byte[] encode(String text) throws SchemaMismatchException {
+    public byte[] encode(String text, InputNotation notation) throws SchemaMismatchException {
         try {
-            return encode(parse(text));
+            return encode(parse(text), notation);
         } catch (SchemaMismatchException asJson) {
             String stripped = text.strip();
             if (!stripped.isEmpty() && "{[\"".indexOf(stripped.charAt(0)) >= 0) {
                 throw asJson;
             }
             try {
-                return encode(TextNode.valueOf(text));
+                return encode(TextNode.valueOf(text), notation);
             } catch (SchemaMismatchException asString) {
                 asJson.addSuppressed(asString);
                 throw asJson;
@@ -93,8 +134,8 @@ public final class SchemaEncoder {
         if (text.isBlank()) {
             throw new SchemaMismatchException("Expected JSON, but the text is empty");
         }
-        try {
-            return MAPPER.readTree(text);
+        try (JsonParser json = new ExactNumbers(MAPPER.createParser(text))) {
+            return MAPPER.readValue(json, JsonNode.class);
         } catch (JacksonException e) {
             String reason = switch (e) {
                 case JsonEOFException _ -> "it ends too early";
@@ -102,6 +143,8 @@ public final class SchemaEncoder {
                 default -> e.getOriginalMessage();
             };
             throw new SchemaMismatchException("Invalid JSON" + place(e.getLocation()) + ": " + reason, e);
+        } catch (IOException e) {
+            throw new UncheckedIOException("reading JSON from memory", e);
         }
     }
 

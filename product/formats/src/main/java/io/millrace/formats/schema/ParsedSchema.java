@@ -75,7 +75,7 @@ public interface ParsedSchema {
      * Decodes a payload, which is a key or value without its schema id.
      *
      * @return maps with string keys in the order of the schema, lists, strings, numbers, booleans, byte arrays and nulls. A union is its
-     *     value, an enum its symbol. Decimals are BigDecimal; dates, times and UUIDs are ISO text
+     *     value or a {@link NamedBranch}, an enum its symbol. Decimals are BigDecimal; dates, times and UUIDs are ISO text
      */
     @Nullable
     Object decode(ByteBuffer payload, List<Integer> messageIndexes) throws SchemaMismatchException;
@@ -84,5 +84,10 @@ public interface ParsedSchema {
     void validate(ByteBuffer payload, List<Integer> messageIndexes) throws SchemaMismatchException;
 
     /** Encodes a payload. Accepts the JSON of what {@link #decode} returns, with bytes in base64, and the format's own JSON encoding. */
-    byte[] encode(JsonNode json, List<Integer> messageIndexes) throws SchemaMismatchException;
+    byte[] encode(JsonNode json, List<Integer> messageIndexes, InputNotation notation) throws SchemaMismatchException;
+
+    /** Encodes a value that is not part of a longer input. */
+    default byte[] encode(JsonNode json, List<Integer> messageIndexes) throws SchemaMismatchException {
+        return encode(json, messageIndexes, new InputNotation());
+    }
 }

@@ -66,6 +66,17 @@ class ConsoleServerTest {
     }
 
     @Test
+    void storesPostedObjectsAsJson() throws Exception {
+        console.createTopic("objects", 1);
+        console.post(
+                "produce", "{'topic':'objects','value':{'a':[0.12345678901234567890,-0.0]},'headers':{'h':[1,2]}}");
+        assertThat(console.get("records?topic=objects&from=oldest"))
+                .contains(":[0.12345678901234567890,-0.0]}", "[1,2]");
+        assertThat(console.send("produce", "{'topic':'objects','headers':['h']}"))
+                .contains("must be one JSON object");
+    }
+
+    @Test
     void findsProducedRecord() throws Exception {
         console.createTopic("orders", 3);
         console.post("produce", "{'topic':'orders','key':'k','value':'other'}");

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Splits a stream of bytes into lines that end with LF or CRLF. A line that is longer than the limit is an error. */
@@ -18,6 +19,7 @@ public final class LineReader implements InputReader {
 
     private int to;
     private long lineNumber;
+    private boolean endsWithCarriageReturn;
     private final boolean splitsAtCarriageReturn;
     private boolean followsCarriageReturn;
 
@@ -65,8 +67,17 @@ public final class LineReader implements InputReader {
             return null;
         }
         lineNumber++;
-        boolean hasCarriageReturn = hasNewline && size > 0 && pieces.getLast()[pieces.getLast().length - 1] == '\r';
-        return join(pieces, hasCarriageReturn ? size - 1 : size);
+        boolean isLastCarriageReturn = size > 0 && pieces.getLast()[pieces.getLast().length - 1] == '\r';
+        endsWithCarriageReturn = !hasNewline && isLastCarriageReturn;
+        return join(pieces, hasNewline && isLastCarriageReturn ? size - 1 : size);
+    }
+
+    @Override
+    public Optional<String> note() {
+        return endsWithCarriageReturn
+                ? Optional.of(
+                        "A CR alone does not end a line of text. If it should, convert the input with: tr '\\r' '\\n'")
+                : Optional.empty();
     }
 
     private static byte[] join(List<byte[]> pieces, int size) {

@@ -71,4 +71,11 @@ class LineReaderTest {
         }
         return lines;
     }
+
+    @Test
+    void warnsOfLinesThatEndWithCarriageReturnAlone() throws IOException {
+        var reader = new LineReader(InputSamples.stream("a\rb\r"), 99);
+        assertThat(InputSamples.readAll(reader)).containsExactly("a\rb\r");
+        assertThat(reader.note()).isPresent();
+    }
 }

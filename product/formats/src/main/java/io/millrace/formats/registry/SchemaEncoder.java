@@ -140,7 +140,7 @@ public final class SchemaEncoder {
             String reason = switch (e) {
                 case JsonEOFException _ -> "it ends too early";
                 case MismatchedInputException _ -> "more text follows the first value";
-                default -> e.getOriginalMessage();
+                default -> e.getOriginalMessage().replaceFirst(": enable `.*", "");
             };
             throw new SchemaMismatchException("Invalid JSON" + place(e.getLocation()) + ": " + reason, e);
         } catch (IOException e) {

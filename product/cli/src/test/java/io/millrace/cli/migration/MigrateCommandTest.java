@@ -167,7 +167,8 @@ class MigrateCommandTest {
 
     @Test
     void isNotReadyWhileTheTargetRejectsASetting() {
-        // A broker at most doubles this value in one step.
+        // Each thread needs 1 MB.
+        target.run("config set log.cleaner.dedupe.buffer.size=1048576");
         source.run("config set log.cleaner.threads=2");
         source.run("config set log.cleaner.threads=4");
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -66,6 +67,22 @@ class RestoredSettingsTest {
                         "t4 gets max.compaction.lag.ms");
         assertThat(target.read("t0")).isEqualTo(records(3));
         target.run("restore " + bucket.url());
+    }
+
+    @Test
+    void restoresThreadCountsThatNeedSeveralSteps() throws Exception {
+        LocalCluster source =
+                bucket.start("source", POINT_INTERVAL, "100", "log.cleaner.threads", "3", "num.replica.fetchers", "2");
+        source.run("topic create events" + TIERED);
+        source.run("config set log.cleaner.threads=5 num.replica.fetchers=1");
+        awaitPoint(source);
+        LocalCluster target = bucket.start("target", "num.replica.fetchers", "9");
+
+        target.run("restore " + bucket.url());
+
+        assertThat(target.image().configs(new ConfigResource(ConfigResource.Type.BROKER, "")))
+                .containsEntry("log.cleaner.threads", "5")
+                .containsEntry("num.replica.fetchers", "1");
     }
 
     @Test

@@ -141,6 +141,10 @@ final class PolicyCopy {
                 missing.add(TopicCopy.set(key, value));
             }
         });
+        missing.stream()
+                .map(AlterConfigOp::configEntry)
+                .filter(entry -> ThreadCountSteps.KEYS.contains(entry.name()))
+                .forEach(new ThreadCountSteps(admin, warnings)::approach);
         if (missing.size() > 1 && setTogether(resource, missing)) {
             return;
         }

@@ -11,7 +11,7 @@ import io.millrace.formats.registry.RegistryExport;
 import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerRemoteKeys;
-import io.millrace.metadata.config.keys.BrokerVerifyKeys;
+import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.monitoring.tiering.TieringSources;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.remote.RemoteSettings;
@@ -29,6 +29,7 @@ import io.millrace.remote.upload.RemoteUploads;
 import io.millrace.remote.upload.UploadEnvironment;
 import io.millrace.remote.upload.UploadLoop;
 import io.millrace.remote.verify.CheckEnvironment;
+import io.millrace.remote.verify.CheckSettings;
 import io.millrace.remote.verify.ObjectChecks;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.Replication;
@@ -60,17 +61,22 @@ final class RemoteStorageSetup {
     /** The requests that replicas send to the store at the same time. */
     private static final int REPLICA_REQUESTS_MAX = 8;
 
+    private final StoreLocation location;
     private final CountingStore requests;
     private final ClusterStore store;
     private final StoreCheck check;
     private final CopyQuota copyQuota = new CopyQuota(() -> settings().copyBytesPerSecond(), System::nanoTime);
     private final ObjectChecks objects;
     private volatile Optional<Replicas> hosted = Optional.empty();
-    private volatile long verifyIntervalMs = -1;
+    private volatile CheckSettings checkSettings;
     private volatile RemoteSettings settings;
     private volatile Optional<RestorePointScheduler> restorePoints = Optional.empty();
 
     private RemoteStorageSetup(StoreLocation location, Metadata metadata, OpenedResources opened) {
+        ConfigValues values = metadata.config().brokerValues(metadata.log().image());
+        this.location = location;
+        this.settings = RemoteSettings.of(values);
+        this.checkSettings = CheckSettings.of(values, location);
         this.requests = new CountingStore(opened.add(location.open()));
         this.store = new ClusterStore(requests, location, metadata.brokerId(), metadata.log());
         this.check = opened.add(new StoreCheck(store));
@@ -79,11 +85,10 @@ final class RemoteStorageSetup {
                 metadata.log(),
                 store,
                 this::openLog,
+                () -> checkSettings,
                 copyQuota,
                 key -> restorePoints.ifPresent(points -> points.replacePack(key)),
                 System::nanoTime)));
-        this.settings =
-                RemoteSettings.of(metadata.config().brokerValues(metadata.log().image()));
     }
 
     /** Returns empty without {@code remote.storage.url}. */
@@ -119,7 +124,7 @@ final class RemoteStorageSetup {
                         metadata.config(),
                         List.of(
                                 values -> settings = RemoteSettings.of(values),
-                                values -> verifyIntervalMs = values.longValue(BrokerVerifyKeys.INTERVAL_MS))));
+                                values -> checkSettings = CheckSettings.of(values, location))));
     }
 
     private CompletableFuture<PartitionLog> openLog(TopicIdPartition id) {
@@ -212,8 +217,7 @@ final class RemoteStorageSetup {
         opened.add(objects); // once more: checks must end before the logs are closed
         metadata.log().subscribe(objects);
         long tickMs = settings.taskIntervalMs();
-        var _ = loop.scheduleWithFixedDelay(
-                () -> objects.tick(verifyIntervalMs), tickMs, tickMs, TimeUnit.MILLISECONDS);
+        var _ = loop.scheduleWithFixedDelay(objects::tick, tickMs, tickMs, TimeUnit.MILLISECONDS);
         return new TieringSources(
                 requests,
                 check,

@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.remote.RemoteSettings;
 import io.millrace.remote.history.HistorySettings;
 import io.millrace.remote.store.StoreLocation;
+import io.millrace.remote.verify.CheckSettings;
 import io.millrace.server.BrokerKeyEffects.Effect;
 import java.util.HashMap;
 import java.util.Map;
@@ -45,6 +46,13 @@ final class RemoteKeyEffects {
         all.effects.put(
                 "remote.storage.discard.history",
                 new Effect("7-a", config -> HistorySettings.of(config.values()).discardedId(), "7-a"));
+        all.effects.put(
+                "remote.storage.verify.downloads",
+                new Effect(
+                        "true",
+                        config -> CheckSettings.of(config.values(), withUrl(config))
+                                .downloads(),
+                        true));
         return all.effects;
     }
 

@@ -88,7 +88,8 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
                 metadata.image().remote().restorePoints().latest(),
                 participant.uploadedBytes(),
                 failures.get(),
-                unknownHistory.map(UnknownHistory::message).or(() -> lastError));
+                lastError,
+                unknownHistory.map(UnknownHistory::message));
     }
 
     /** Whether no restore point refers to a discarded folder. Only the broker that directs the points knows that. Safe for any thread. */

@@ -134,10 +134,13 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
                                 + " --execute.\n");
     }
 
+    /** The recovered metadata can be older than the first use of the store. */
     private static String laterPoints(ClusterImage image) {
-        return AgreedStore.marker(image).isEmpty()
-                ? ""
-                : "The object store may have later restore points, which stay. 'millrace restore URL --list' shows them.\n";
+        return AgreedStore.marker(image)
+                        .map(marker -> "The object store may have later restore points, which stay. 'millrace restore "
+                                + marker.url())
+                        .orElse("If the cluster has an object store, its restore points stay. 'millrace restore URL")
+                + " --list' shows them.\n";
     }
 
     private static String problem(String problem, List<TopicPartition> partitions, String consequence) {

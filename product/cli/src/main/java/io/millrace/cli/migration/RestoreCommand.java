@@ -10,6 +10,7 @@ import io.millrace.migration.backup.RestoreRun;
 import io.millrace.migration.restore.ListedPoint;
 import io.millrace.migration.restore.PointOptions;
 import io.millrace.migration.restore.PointRestore;
+import io.millrace.migration.restore.PointSurvey;
 import io.millrace.remote.restore.PointSummary;
 import io.millrace.remote.store.ObjectStore;
 import java.nio.file.Path;
@@ -108,26 +109,41 @@ public final class RestoreCommand extends TransferCommand {
 
     private int listPoints() {
         Optional<Uuid> cluster = bucket.cluster();
-        List<ListedPoint> points;
+        List<PointSurvey.Result> points;
         try (ObjectStore store = bucket.store(source).open()) {
-            points = ListedPoint.in(store).stream()
-                    .filter(point -> cluster.map(point.clusterId()::equals).orElse(true))
-                    .toList();
+            points = new PointSurvey(store, this)
+                    .check(ListedPoint.in(store).stream()
+                            .filter(point ->
+                                    cluster.map(point.clusterId()::equals).orElse(true))
+                            .filter(point -> bucket.point == null || bucket.point == point.number())
+                            .toList());
         }
         if (json) {
             printJson(JsonText.object(
                     "points", points.stream().map(RestoreCommand::fields).toList()));
         } else if (points.isEmpty()) {
-            print(source + " has no restore points.\n");
+            print(source + " has no restore point" + (bucket.point == null ? "s" : " " + bucket.point) + ".\n");
         } else {
             var table = new Table("CLUSTER", "POINT", "TIME", "AGE", "TOPICS", "STATE", "RESTORED-FROM");
             points.forEach(point -> addRow(table, point));
             print(table.text());
+            points.stream()
+                    .flatMap(point -> point.loss().stream())
+                    .distinct()
+                    .forEach(loss -> print('\n' + Table.printable(loss) + '\n'));
         }
         return ExitCode.DONE;
     }
 
-    private static void addRow(Table table, ListedPoint point) {
+    private static String state(PointSurvey.Result result) {
+        if (result.complete()) {
+            return result.checked() ? "complete" : "unchecked";
+        }
+        return result.point().summary().isPresent() ? "incomplete" : "damaged";
+    }
+
+    private static void addRow(Table table, PointSurvey.Result result) {
+        ListedPoint point = result.point();
         Optional<PointSummary> summary = point.summary();
         table.row(
                 point.clusterId(),
@@ -136,20 +152,32 @@ public final class RestoreCommand extends TransferCommand {
                 summary.map(each -> Amounts.duration(Math.max(0, System.currentTimeMillis() - each.timeMs())))
                         .orElse(null),
                 summary.map(PointSummary::topics).orElse(null),
-                summary.map(each -> each.complete() ? "complete" : "incomplete").orElse("damaged"),
+                state(result),
                 origin(point));
     }
 
-    private static Map<String, @Nullable Object> fields(ListedPoint point) {
+    private static Map<String, @Nullable Object> fields(PointSurvey.Result result) {
+        ListedPoint point = result.point();
         Optional<PointSummary> summary = point.summary();
         return JsonText.object(
-                "cluster", point.clusterId().toString(),
-                "point", point.number(),
-                "timeMs", summary.map(PointSummary::timeMs).orElse(null),
-                "topics", summary.map(PointSummary::topics).orElse(null),
-                "complete", summary.map(PointSummary::complete).orElse(false),
-                "damaged", summary.isEmpty(),
-                "restoredFrom", origin(point));
+                "cluster",
+                point.clusterId().toString(),
+                "point",
+                point.number(),
+                "timeMs",
+                summary.map(PointSummary::timeMs).orElse(null),
+                "topics",
+                summary.map(PointSummary::topics).orElse(null),
+                "complete",
+                result.complete(),
+                "damaged",
+                summary.isEmpty(),
+                "restoredFrom",
+                origin(point),
+                "checked",
+                result.checked(),
+                "loss",
+                result.loss().orElse(null));
     }
 
     private static @Nullable String origin(ListedPoint point) {

@@ -153,12 +153,12 @@ class BucketFaultsTest {
             apply(fault, kind, kept);
             apply(fault, kind, evicted);
             boolean isHealed = switch (kind) {
-                case SEGMENT, INDEX -> checkPartitionObject(evicted.key(), false);
-                case MANIFEST, PAGE -> checkPartitionObject(evicted.key(), true);
+                case SEGMENT -> checkPartitionObject(evicted.key(), false);
+                case INDEX, MANIFEST, PAGE -> checkPartitionObject(evicted.key(), true);
                 case ROOT, TAIL_PACK, CATALOGUE_PACK -> checkPointObject(evicted.key());
                 case MARKER -> checkMarker(evicted.key(), fault);
             };
-            if (!isHealed) {
+            if (!isHealed || kind == Kind.INDEX) { // a rebuilt index has other times of producers
                 putBack(evicted.key());
             }
             Map<String, ByteBuffer> after = bucket.objects(cluster + '/');

@@ -13,12 +13,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.remote.log.ObjectNames;
+import io.millrace.remote.log.RemoteSegment;
+import io.millrace.remote.log.SegmentIndex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -96,6 +99,71 @@ class LostObjectsTest {
         evict(broker, 4);
 
         assertThat(broker.read("events")).isEqualTo(records(5));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void repairsWrongBitBeforeEvictionUnlessDownloadsAreOff(boolean downloads) throws Exception {
+        LocalCluster broker = bucket.start("a");
+        if (!downloads) {
+            broker.run("config set remote.storage.verify.downloads=false");
+        }
+        Path object = fill(broker);
+        byte[] contents = Files.readAllBytes(object);
+        damage(object);
+
+        evict(broker, 4);
+
+        assertThat(Arrays.equals(contents, Files.readAllBytes(object))).isEqualTo(downloads);
+    }
+
+    @Test
+    void backgroundCheckRepairsWrongBit() throws Exception {
+        Path object = fill(bucket.start("a", "log.verify.interval.ms", "100"));
+        byte[] contents = Files.readAllBytes(object);
+
+        damage(object);
+
+        until(() -> Arrays.equals(contents, Files.readAllBytes(object)));
+    }
+
+    @Test
+    void rebuildsIndexesOfEvictedSegmentsWithTheirTransactions() throws Exception {
+        LocalCluster broker = bucket.start("a", "transaction.state.log.num.partitions", "1");
+        broker.run("topic create events" + TIERED);
+        try (var producer = broker.producer(Map.of("transactional.id", "writer"))) {
+            producer.initTransactions();
+            for (boolean commits : List.of(false, true, false)) {
+                producer.beginTransaction();
+                for (int i = 0; i < 2; i++) {
+                    producer.send(new ProducerRecord<>("events", "key", "x".repeat(600)))
+                            .get();
+                }
+                if (commits) {
+                    producer.commitTransaction();
+                } else {
+                    producer.abortTransaction();
+                }
+            }
+        }
+        evict(broker, 7);
+
+        for (long offset : List.of(0L, 1L, 3L, 4L, 6L)) {
+            RemoteSegment segment = bucket.segment(broker, "events", offset);
+            SegmentIndex original = SegmentIndex.read(bucket.store(), segment);
+            Files.write(bucket.file(segment.indexKey()), new byte[0]);
+
+            broker.run("cluster verify --no-download --topic events");
+
+            SegmentIndex rebuilt = SegmentIndex.read(bucket.store(), segment);
+            assertThat(rebuilt.blocks()).isEqualTo(original.blocks());
+            assertThat(rebuilt.abortedTransactions()).isEqualTo(original.abortedTransactions());
+            assertThat(rebuilt.snapshot().epochs())
+                    .isEqualTo(original.snapshot().epochs());
+            assertThat(rebuilt.snapshot().producers().remaining())
+                    .isEqualTo(original.snapshot().producers().remaining());
+        }
+        assertThat(broker.read("events")).hasSize(2);
     }
 
     @Test
@@ -181,10 +249,14 @@ class LostObjectsTest {
         bucket.segment(later, "events", 4);
         until(() -> pointer(later, "events").startOffset() == 2);
 
+        String list = "restore " + bucket.url() + " --list --point "
+                + later.image().remote().restorePoints().latest().orElseThrow().number();
+        assertThat(later.run(list)).contains(" complete");
         for (Path object : List.of(manifest, segment)) {
             Path aside = Files.move(object, directory.resolve("aside"));
             assertThat(later.run(ExitCode.FAILED, "cluster verify --no-download"))
                     .contains("cannot be restored completely", object.getFileName() + " is missing");
+            assertThat(later.run(list)).contains("incomplete", object.getFileName() + " is missing");
             Files.move(aside, object);
         }
         damage(segment);

@@ -260,7 +260,8 @@ class PointRestoreTest {
 
         LocalCluster empty = start("cluster.id", cluster.toString());
         String advice = await().atMost(Duration.ofMinutes(1))
-                .until(() -> empty.run("doctor"), text -> text.contains("discard.history="));
+                .ignoreExceptionsInstanceOf(AssertionError.class)
+                .until(() -> empty.run(ExitCode.FAILED, "doctor"), text -> text.contains("discard.history="));
         LocalCluster target = start();
         assertThat(target.run("restore " + url() + " --verify --point " + oldest))
                 .contains("erased from restore point " + oldest + ": secret.");

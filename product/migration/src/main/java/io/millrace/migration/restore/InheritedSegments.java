@@ -2,20 +2,20 @@ package io.millrace.migration.restore;
 
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.migration.MigrationException;
-import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.PartitionWorkers;
 import io.millrace.remote.log.RemoteLogCheck;
 import io.millrace.remote.log.UnreadableRange;
-import io.millrace.remote.store.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import org.apache.kafka.common.TopicPartition;
 
 /** Checks the remote segments of a restore point, which the target reads in place. Changes nothing. */
-record InheritedSegments(ObjectStore store, PointSource source, PartitionWorkers workers) {
+record InheritedSegments(PointSource source, PartitionWorkers workers) {
     private static final int NAMED_RANGES_MAX = 20;
 
     /**
@@ -23,8 +23,8 @@ record InheritedSegments(ObjectStore store, PointSource source, PartitionWorkers
      *
      * @param downloads whether to compare all segments with their checksums, instead of only looking for them
      */
-    List<String> losses(ClusterSnapshot snapshot, boolean downloads) {
-        List<PartitionRange> ranges = snapshot.partitions().stream()
+    List<String> losses(Collection<TopicPartition> partitions, boolean downloads) {
+        List<PartitionRange> ranges = partitions.stream()
                 .map(source::partition)
                 .filter(saved -> saved.remote().isPresent())
                 .map(saved ->
@@ -51,7 +51,7 @@ record InheritedSegments(ObjectStore store, PointSource source, PartitionWorkers
         RemoteLog log = source.partition(range.partition()).remote().orElseThrow();
         RemoteLogCheck.Depth depth = downloads ? RemoteLogCheck.Depth.RECORDS : RemoteLogCheck.Depth.LISTING;
         try {
-            return new RemoteLogCheck(store, log, depth, bytes -> bytes).run(range.start(), range.end());
+            return new RemoteLogCheck(source.store(), log, depth, bytes -> bytes).run(range.start(), range.end());
         } catch (IOException e) {
             throw new MigrationException(
                     "Cannot check the remote segments of " + range.partition() + ": " + e.getMessage()

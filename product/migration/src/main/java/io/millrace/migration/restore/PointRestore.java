@@ -99,7 +99,7 @@ public final class PointRestore {
         schemas.check(schemaPages);
         List<String> lacking = warnOfMissingParts(source, snapshot);
         List<String> losses =
-                new InheritedSegments(source.store(), source, workers).losses(snapshot, settings.verifiesAll());
+                new InheritedSegments(source, workers).losses(snapshot.partitions(), settings.verifiesAll());
         losses.forEach(warnings::addOmission);
 
         Map<TopicPartition, Long> ends = new HashMap<>();

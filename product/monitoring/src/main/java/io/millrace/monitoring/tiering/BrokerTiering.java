@@ -133,6 +133,7 @@ public record BrokerTiering(
                 : Optional.of(parts.check().lastProblem());
         List<Requests> requests = parts.store().requests();
         Optional<TieredTotals> totals = TieredTotals.of(ledPartitions());
+        Optional<RestorePointStatus> points = parts.restorePoints().get();
         return new StoreRow(
                 replicas.brokerId(),
                 parts.store().url(),
@@ -151,10 +152,8 @@ public record BrokerTiering(
                         .orElse(""),
                 restorePointAgeMs(image.get()),
                 parts.settings().get().restorePointIntervalMs(),
-                parts.restorePoints()
-                        .get()
-                        .flatMap(RestorePointStatus::lastError)
-                        .orElse(""));
+                points.flatMap(RestorePointStatus::lastError).orElse(""),
+                points.flatMap(RestorePointStatus::unknownHistory).orElse(""));
     }
 
     private String recentReadError() {

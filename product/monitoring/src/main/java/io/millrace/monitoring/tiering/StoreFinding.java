@@ -38,6 +38,12 @@ public record StoreFinding(boolean isError, String text, String action) {
                 true,
                 "Objects are missing or damaged, according to ",
                 "'millrace cluster verify --no-download' names all of them, and the next step.");
+        add(
+                found,
+                brokersBy(rows, StoreRow::unknownHistory),
+                true,
+                "The object store has an unknown history, according to ",
+                "Restore or discard it. Until then, new records are in no restore point.");
         // The errors of a broker whose check has failed have the same cause.
         List<StoreRow> working =
                 rows.stream().filter(row -> row.problem().isEmpty()).toList();
@@ -50,7 +56,7 @@ public record StoreFinding(boolean isError, String text, String action) {
                 "Consumers of these records wait until the read succeeds.");
         add(
                 found,
-                brokersBy(working, StoreRow::restorePointError),
+                brokersBy(working, row -> row.unknownHistory().isEmpty() ? row.restorePointError() : ""),
                 false,
                 "The last restore point has failed or is incomplete on ",
                 "A restore would lack newer records.");

@@ -11,6 +11,7 @@ package io.millrace.monitoring.tiering;
  * @param lostObjects the first finding of the checks of objects
  * @param restorePointAgeMs -1 without a restore point
  * @param restorePointIntervalMs 0 if they are turned off
+ * @param unknownHistory describes restore points that the metadata does not know
  */
 public record StoreRow(
         int broker,
@@ -26,11 +27,12 @@ public record StoreRow(
         String lostObjects,
         long restorePointAgeMs,
         long restorePointIntervalMs,
-        String restorePointError) {
+        String restorePointError,
+        String unknownHistory) {
     /** The argument of a query that checks the store first. */
     public static final String CHECK = "check";
 
     static StoreRow withoutStore(int broker) {
-        return new StoreRow(broker, "", false, "", 0, 0, 0, 0, "", "", "", -1, 0, "");
+        return new StoreRow(broker, "", false, "", 0, 0, 0, 0, "", "", "", -1, 0, "", "");
     }
 }

@@ -6,6 +6,7 @@ import static io.millrace.protocol.RecordBatchFormat.HEADER_SIZE;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.remote.log.RemoteLogWriter.NewSegment;
 import io.millrace.remote.log.SegmentIndex.Block;
+import io.millrace.remote.store.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class CheckedBatches extends InputStream {
     static final int BLOCK_BYTES = 4 << 20;
 
-    private final NewSegment segment;
+    private final long endOffset;
+    private final long sizeInBytes;
     private final InputStream in;
     private final List<Block> blocks = new ArrayList<>();
     private final byte[] headerBytes = new byte[HEADER_SIZE];
@@ -40,14 +42,27 @@ final class CheckedBatches extends InputStream {
     private @Nullable InvalidBatchException invalid;
 
     CheckedBatches(NewSegment segment) throws IOException {
-        this.segment = segment;
-        in = segment.batches().open();
-        nextOffset = segment.baseOffset();
-        blockOffset = nextOffset;
+        this(segment.batches().open(), segment.baseOffset(), segment.endOffset(), segment.sizeInBytes());
+    }
+
+    private CheckedBatches(InputStream in, long baseOffset, long endOffset, long sizeInBytes) {
+        this.in = in;
+        this.endOffset = endOffset;
+        this.sizeInBytes = sizeInBytes;
+        nextOffset = baseOffset;
+        blockOffset = baseOffset;
+    }
+
+    static CheckedBatches download(ObjectStore store, RemoteSegment segment) throws IOException {
+        return new CheckedBatches(
+                store.get(segment.dataKey(), 0, segment.sizeInBytes()),
+                segment.baseOffset(),
+                segment.endOffset(),
+                segment.sizeInBytes());
     }
 
     boolean isComplete() {
-        return position == segment.sizeInBytes() && invalid == null;
+        return position == sizeInBytes && invalid == null;
     }
 
     List<Block> blocks() {
@@ -69,7 +84,7 @@ final class CheckedBatches extends InputStream {
     @Override
     public int read(byte[] bytes, int from, int length) throws IOException {
         throwIfInvalid();
-        long left = segment.sizeInBytes() - position;
+        long left = sizeInBytes - position;
         if (length == 0 || left == 0) {
             return length == 0 ? 0 : -1;
         }
@@ -115,7 +130,7 @@ final class CheckedBatches extends InputStream {
         long lastOffset = RecordBatchFormat.lastOffset(header, 0);
         // A log can start within its first batch.
         boolean isInOrder = position == HEADER_SIZE ? lastOffset >= nextOffset : baseOffset >= nextOffset;
-        require(isInOrder && lastOffset < segment.endOffset(), "its offsets are out of order");
+        require(isInOrder && lastOffset < endOffset, "its offsets are out of order");
         batchCrc.reset();
         batchCrc.update(headerBytes, ATTRIBUTES, HEADER_SIZE - ATTRIBUTES);
     }
@@ -125,11 +140,11 @@ final class CheckedBatches extends InputStream {
         batchPosition = 0;
         nextOffset = RecordBatchFormat.lastOffset(header, 0) + 1;
         blockTimestampMs = Math.max(blockTimestampMs, RecordBatchFormat.maxTimestamp(header, 0));
-        boolean isLast = position == segment.sizeInBytes();
+        boolean isLast = position == sizeInBytes;
         if (isLast || position - blockPosition >= BLOCK_BYTES) {
             blocks.add(new Block(
                     blockOffset,
-                    isLast ? segment.endOffset() : nextOffset,
+                    isLast ? endOffset : nextOffset,
                     blockPosition,
                     Math.toIntExact(position - blockPosition),
                     blockTimestampMs,

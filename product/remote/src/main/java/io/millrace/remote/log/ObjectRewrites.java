@@ -90,6 +90,32 @@ public record ObjectRewrites(
         }
     }
 
+    /** Writes a lost index without the local records. Returns false if the index is intact, or further objects are lost. */
+    boolean rebuildIndex(RemoteSegment segment, RemoteLog log, UnreadableRange fault) throws IOException {
+        if (!segment.stem().startsWith(folder)
+                || !fault.key().equals(segment.indexKey())
+                || storedIndex(segment).isPresent()) {
+            return false;
+        }
+        try {
+            Optional<SegmentIndex> index =
+                    new IndexRebuild(store, log, local).rebuild(segment, System.currentTimeMillis());
+            if (index.isPresent()) {
+                index.get().write(store, segment.indexKey());
+                LOG.warn("{}. It was rebuilt from its segment", fault.cause());
+            }
+            return index.isPresent();
+        } catch (InvalidBatchException | DamagedObjectException | MissingObjectException e) {
+            LOG.info("Cannot rebuild {}: {}", fault.key(), e.getMessage());
+            return false;
+        }
+    }
+
+    /** Returns the last stable offset of a replica. */
+    public static long stableOffset(PartitionLog log) {
+        return log.stableBefore(new LogPosition(log.committed(), -1, -1)).offset();
+    }
+
     /** Whether the local log has a range of the remote one. Logs with the same leader epoch at an offset are equal up to there. */
     public boolean hasRecords(long startOffset, long endOffset, int lastLeaderEpoch) {
         return local.localStartOffset() <= startOffset
@@ -107,9 +133,9 @@ public record ObjectRewrites(
             return false;
         }
         RemoteLogWriter.NewSegment copy = described.get();
-        List<SegmentIndex.Block> blocks = storedBlocks(segment, copy.snapshot());
+        List<SegmentIndex.Block> blocks = storedBlocks(segment);
         if (blocks.isEmpty() || (index.isPresent() && !index.get().blocks().equals(blocks))) {
-            blocks = blocksOf(copy);
+            blocks = blocksOf(new CheckedBatches(copy));
             if (index.isPresent() && !index.get().blocks().equals(blocks)) {
                 return false;
             }
@@ -123,9 +149,8 @@ public record ObjectRewrites(
 
     /** Returns empty unless a local segment ends with the remote one, since a log has the state of its producers only there. */
     private Optional<RemoteLogWriter.NewSegment> describe(RemoteSegment segment, ObjectStore.Content batches) {
-        long stableOffset =
-                local.stableBefore(new LogPosition(local.committed(), -1, -1)).offset();
-        return local.sealedRange(segment.endOffset() - 1, Math.min(stableOffset, segment.endOffset()))
+
+        return local.sealedRange(segment.endOffset() - 1, Math.min(stableOffset(local), segment.endOffset()))
                 .map(last -> {
                     last.batches().release();
                     return newSegment(
@@ -145,10 +170,9 @@ public record ObjectRewrites(
     }
 
     /** Returns no blocks if the object is missing, or has a damaged batch. */
-    private List<SegmentIndex.Block> storedBlocks(RemoteSegment segment, LogSnapshot snapshot) throws IOException {
+    private List<SegmentIndex.Block> storedBlocks(RemoteSegment segment) throws IOException {
         try {
-            return blocksOf(newSegment(
-                    segment, () -> store.get(segment.dataKey(), 0, segment.sizeInBytes()), List.of(), snapshot));
+            return blocksOf(CheckedBatches.download(store, segment));
         } catch (InvalidBatchException | MissingObjectException toBeWritten) {
             return List.of();
         }
@@ -160,8 +184,8 @@ public record ObjectRewrites(
                 segment.baseOffset(), segment.endOffset(), segment.sizeInBytes(), batches, aborted, snapshot);
     }
 
-    private static List<SegmentIndex.Block> blocksOf(RemoteLogWriter.NewSegment segment) throws IOException {
-        try (CheckedBatches batches = new CheckedBatches(segment)) {
+    private static List<SegmentIndex.Block> blocksOf(CheckedBatches batches) throws IOException {
+        try (batches) {
             batches.transferTo(OutputStream.nullOutputStream());
             return batches.blocks();
         }

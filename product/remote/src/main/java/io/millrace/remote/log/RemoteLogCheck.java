@@ -39,6 +39,8 @@ public final class RemoteLogCheck {
     private final List<UnreadableRange> found = new ArrayList<>();
     private List<UnreadableRange> known = List.of();
     private @Nullable ObjectRewrites rewrites;
+    private long fromOffset;
+    private long toOffset;
     private int faults;
     private int repaired;
 
@@ -63,14 +65,15 @@ public final class RemoteLogCheck {
     }
 
     /**
-     * Checks the segments with offsets of a range.
+     * Checks the segments with offsets of a range. Downloads only the blocks with such offsets.
      *
      * @throws IOException if the store fails, which says nothing about the objects
      */
-    public List<UnreadableRange> run(long fromOffset, long toOffset) throws IOException {
-        long from = Math.max(fromOffset, log.startOffset());
-        if (from < Math.min(toOffset, log.endOffset())) {
-            visit(manifest(), from, toOffset);
+    public List<UnreadableRange> run(long from, long to) throws IOException {
+        fromOffset = Math.max(from, log.startOffset());
+        toOffset = to;
+        if (fromOffset < Math.min(toOffset, log.endOffset())) {
+            visit(manifest());
         }
         return List.copyOf(found);
     }
@@ -107,12 +110,12 @@ public final class RemoteLogCheck {
         return Set.copyOf(folders);
     }
 
-    private void visit(PageReference reference, long from, long to) throws IOException {
+    private void visit(PageReference reference) throws IOException {
         folders.add(ObjectNames.folderOf(reference.key()));
         for (ManifestEntry entry : entries(reference)) {
-            if (entry.endOffset() > from && entry.baseOffset() < to) {
+            if (entry.endOffset() > fromOffset && entry.baseOffset() < toOffset) {
                 switch (entry) {
-                    case PageReference page -> visit(page, from, to);
+                    case PageReference page -> visit(page);
                     case RemoteSegment segment -> check(segment);
                 }
             }
@@ -148,7 +151,11 @@ public final class RemoteLogCheck {
         }
         if (fault.isPresent()) {
             faults++;
-            if (rewrites != null && rewrites.rewrite(segment, fault.get())) {
+            // A rebuild downloads the segment, so the frequent checks try it only once.
+            boolean mayRebuild = earlier.isEmpty() || depth == Depth.RECORDS;
+            if (rewrites != null
+                    && (rewrites.rewrite(segment, fault.get())
+                            || (mayRebuild && rewrites.rebuildIndex(segment, log, fault.get())))) {
                 fault = download(segment, true, Optional.empty());
             }
             fault.ifPresentOrElse(this::add, () -> repaired++);
@@ -188,12 +195,9 @@ public final class RemoteLogCheck {
             }
             List<SegmentIndex.Block> bad = new ArrayList<>();
             if (withRecords) {
-                for (SegmentIndex.Block suspect : damaged(
-                        key,
-                        index.blocks()
-                                .subList(
-                                        index.blockAt(log.startOffset()),
-                                        index.blocks().size()))) {
+                int last = index.blockAt(Math.min(toOffset, segment.endOffset()) - 1);
+                for (SegmentIndex.Block suspect :
+                        damaged(key, index.blocks().subList(index.blockAt(fromOffset), last + 1))) {
                     bad.addAll(damaged(key, List.of(suspect)));
                 }
             }

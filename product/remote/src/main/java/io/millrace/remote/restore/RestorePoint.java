@@ -1,9 +1,11 @@
 package io.millrace.remote.restore;
 
+import io.millrace.remote.log.ObjectNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -18,6 +20,16 @@ public record RestorePoint(
         List<SavedPartition> partitions,
         List<SavedGroup> groups,
         SavedSchemas schemas) {
+
+    /** Returns the records and schemas in packs, without the chunks that are blocks of segments. */
+    public Stream<ObjectRange> packRanges() {
+        return Stream.concat(
+                        partitions.stream()
+                                .flatMap(partition -> partition.chunks().stream())
+                                .map(TailChunk::bytes),
+                        schemas.pages().stream().map(SavedSchemas.Page::bytes))
+                .filter(range -> ObjectNames.parse(range.key()).isEmpty());
+    }
 
     /** Leaves out topics, with their records and the offsets of groups in them. */
     RestorePoint without(Set<Uuid> topicIds) {

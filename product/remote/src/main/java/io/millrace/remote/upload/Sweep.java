@@ -7,6 +7,7 @@ import io.millrace.metadata.remote.CommittedLog;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.remote.log.ManifestPages;
 import io.millrace.remote.log.ObjectNames;
+import io.millrace.remote.log.OrphanSegments;
 import io.millrace.remote.log.RemoteLogReader;
 import io.millrace.remote.store.ObjectStore;
 import java.io.IOException;
@@ -51,11 +52,15 @@ sealed interface Sweep {
                 var _ = pages.read(log.manifest());
             }
             RemoteLogReader reader = new RemoteLogReader(log, pages);
+            OrphanSegments orphans = new OrphanSegments(store, log, pages);
             Garbage garbage = new Garbage();
             String folder = partition.folder();
             Visitor collect = (key, name) -> {
                 garbage.seen(name.baseVersion());
-                if (!garbage.isFull() && name.baseVersion() < version() && !reader.refersTo(key, name.endOffset())) {
+                if (!garbage.isFull()
+                        && name.baseVersion() < version()
+                        && !reader.refersTo(key, name.endOffset())
+                        && !orphans.keeps(key, name.endOffset())) {
                     garbage.add(key);
                 }
                 return true;

@@ -20,7 +20,7 @@ final class UploadStream extends FilterInputStream {
     @Override
     public int read(byte[] bytes, int from, int length) throws IOException {
         if (isStopped.getAsBoolean()) {
-            throw new IOException("The upload was stopped");
+            throw new IOException("The transfer was stopped");
         }
         int count = in.read(bytes, from, quota.stepBytes(length));
         if (count > 0) {

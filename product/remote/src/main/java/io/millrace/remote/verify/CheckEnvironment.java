@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
@@ -29,6 +30,7 @@ public record CheckEnvironment(
         MetadataLog metadata,
         ObjectStore store,
         Function<TopicIdPartition, CompletableFuture<PartitionLog>> logs,
+        Supplier<CheckSettings> settings,
         CopyQuota quota,
         Consumer<String> damagedPacks,
         LongSupplier nanoTime) {

@@ -1,6 +1,6 @@
 package io.millrace.remote.verify;
 
-import io.millrace.remote.log.RemoteLogCheck.Depth;
+import io.millrace.remote.verify.ReplicaObjects.Evictable;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -12,7 +12,7 @@ import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets a replica evict records only directly after it has found their objects. Safe for any thread; never blocks. */
+/** Lets a replica evict records only directly after it has checked their objects. Safe for any thread; never blocks. */
 final class EvictionChecks {
     private static final Logger LOG = LoggerFactory.getLogger(EvictionChecks.class);
     private static final long VALID_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -24,6 +24,7 @@ final class EvictionChecks {
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int FAILURES_UNTIL_AWAY = 10;
+    private static final Evictable FAILED = new Evictable(-1, true);
 
     private final Executor threads;
     private final LongSupplier nanoTime;
@@ -56,19 +57,19 @@ final class EvictionChecks {
                 || (failures == FAILURES_UNTIL_AWAY && nowNanos - startedNanos < PROBE_NANOS);
         if (confirmed < endOffset && !pauses && running.add(replica)) {
             startedNanos = nowNanos;
-            threads.execute(() -> check(replica, endOffset));
+            threads.execute(() -> check(replica, confirmed, endOffset));
         }
         return confirmed;
     }
 
-    private void check(ReplicaObjects replica, long endOffset) {
-        long confirmed = -1;
+    private void check(ReplicaObjects replica, long startOffset, long endOffset) {
+        Evictable result = FAILED;
         try {
-            confirmed = replica.check(Depth.INDEXES, endOffset, bytes -> bytes).readableEnd();
+            result = replica.checkBeforeEviction(startOffset, endOffset);
         } catch (IOException | KafkaException e) {
             log(replica, e);
         } finally {
-            ended(replica, confirmed, endOffset);
+            ended(replica, result);
         }
     }
 
@@ -82,10 +83,9 @@ final class EvictionChecks {
         }
     }
 
-    /** @param confirmed -1 after a failure */
-    private synchronized void ended(ReplicaObjects replica, long confirmed, long endOffset) {
+    private synchronized void ended(ReplicaObjects replica, Evictable result) {
         running.remove(replica);
-        failures = confirmed < 0 ? Math.min(FAILURES_UNTIL_AWAY, failures + 1) : 0;
-        results.putLast(replica, new Confirmation(confirmed, confirmed >= endOffset, nanoTime.getAsLong()));
+        failures = result.equals(FAILED) ? Math.min(FAILURES_UNTIL_AWAY, failures + 1) : 0;
+        results.putLast(replica, new Confirmation(result.endOffset(), !result.hasFinding(), nanoTime.getAsLong()));
     }
 }

@@ -9,7 +9,6 @@ import io.millrace.remote.log.ObjectRewrites;
 import io.millrace.remote.log.RemoteLogWriter;
 import io.millrace.remote.log.RemoteSegment;
 import io.millrace.remote.store.ObjectStore;
-import io.millrace.storage.LogPosition;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.SealedRange;
 import java.io.IOException;
@@ -29,8 +28,7 @@ record LogReplacement(CheckEnvironment environment, ObjectRewrites rewrites, int
     /** Returns false unless this leader has all records of the pointer in sealed segments. */
     boolean replace(RemoteLog lost) throws IOException {
         PartitionLog local = rewrites.local();
-        long stableOffset =
-                local.stableBefore(new LogPosition(local.committed(), -1, -1)).offset();
+        long stableOffset = ObjectRewrites.stableOffset(local);
         if (!rewrites.hasRecords(lost.startOffset(), lost.endOffset(), lost.lastLeaderEpoch())
                 || !local.damage().isEmpty()
                 || local.segmentsFrom(lost.endOffset() - 1).stream()

@@ -5,6 +5,7 @@ import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.remote.RemoteTopic;
 import io.millrace.remote.log.RemoteLogCheck.Depth;
+import io.millrace.remote.upload.CopyQuota;
 import io.millrace.storage.Tiering.EvictionGuard;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;
@@ -49,10 +50,11 @@ public final class ObjectChecks implements EvictionGuard, MetadataLog.ImageListe
 
     // Their threads are never interrupted, since that would close the files of logs.
     private final BlockingPool evictionThreads = new BlockingPool("remote-eviction-check", EVICTION_THREADS);
-    private final BlockingPool passThreads = new BlockingPool("remote-check", REQUESTS_RUNNING_MAX + 1);
+    private final BlockingPool passThreads = new BlockingPool("remote-check", REQUESTS_RUNNING_MAX + 2);
 
     private final Map<Long, RequestedCheck> requests = new LinkedHashMap<>();
     private final AtomicBoolean passing = new AtomicBoolean();
+    private final AtomicBoolean downloading = new AtomicBoolean();
     private final AtomicBoolean hasNewPoint = new AtomicBoolean();
     private volatile long passNanos;
     private volatile boolean hasPassed;
@@ -119,62 +121,81 @@ public final class ObjectChecks implements EvictionGuard, MetadataLog.ImageListe
         }
     }
 
-    /**
-     * Starts the pass for a new restore point, or the background pass, if one is due.
-     *
-     * @param intervalMs {@code log.verify.interval.ms}
-     */
-    public void tick(long intervalMs) {
+    /** Starts the pass for a new restore point, or the background pass, if one is due. */
+    public void tick() {
+        long intervalMs = environment.settings().get().intervalMs();
         ClusterImage image = environment.metadata().image();
         replicas.values().removeIf(replica -> !replica.isIn(image));
         long elapsedMs = TimeUnit.NANOSECONDS.toMillis(environment.nanoTime().getAsLong() - passNanos);
         boolean isDue = intervalMs >= 0 && elapsedMs >= (hasPassed ? intervalMs : Math.min(intervalMs, FIRST_PASS_MS));
         if ((isDue || hasNewPoint.get()) && passing.compareAndSet(false, true)) {
             hasNewPoint.set(false);
-            execute(passThreads, () -> pass(isDue));
+            execute(passThreads, () -> run(isDue ? this::runBackgroundPass : this::runPointPass, passing));
         }
     }
 
-    private void pass(boolean isBackground) {
+    private interface Pass {
+        void run() throws IOException;
+    }
+
+    private interface ReplicaCheck {
+        void run(ReplicaObjects replica) throws IOException;
+    }
+
+    private void run(Pass pass, AtomicBoolean running) {
         try {
-            if (isBackground) {
-                runBackgroundPass();
-            } else {
-                checkReplicas(false);
-            }
+            pass.run();
         } catch (IOException e) {
             if (!closed) {
                 LOG.info("Cannot check the objects in the store. The next pass tries again. {}", e.getMessage());
             }
         } finally {
-            passing.set(false);
+            running.set(false);
         }
+    }
+
+    private void runPointPass() throws IOException {
+        FolderDigests digests = new FolderDigests(environment.store());
+        checkReplicas(replica -> replica.checkIfChanged(digests));
     }
 
     private void runBackgroundPass() throws IOException {
         passNanos = environment.nanoTime().getAsLong();
         hasPassed = false;
-        checkReplicas(true);
+        checkReplicas(replica -> replica.check(Depth.INDEXES, bytes -> bytes));
         if (directsPoints()) {
             points.check(false, bytes -> bytes);
         }
         hasPassed = true;
+        if (downloadsInBackground() && downloading.compareAndSet(false, true)) {
+            execute(passThreads, () -> run(this::runDownloadPass, downloading));
+        }
+    }
+
+    private boolean downloadsInBackground() {
+        CheckSettings settings = environment.settings().get();
+        return !closed && settings.downloads() && settings.intervalMs() >= 0;
+    }
+
+    /** Can take days, so the other passes do not wait for it. */
+    private void runDownloadPass() throws IOException {
+        var rate = new CopyQuota(() -> environment.settings().get().bytesPerSecond(), environment.nanoTime());
+        checkReplicas(replica -> {
+            if (replica.isLeader() && downloadsInBackground()) {
+                var _ = replica.check(Depth.RECORDS, bytes -> rate.limit(bytes, () -> !downloadsInBackground()));
+            }
+        });
     }
 
     /** Ends after several failures in a row. The order is random, so that they do not hide the same partitions each time. */
-    private void checkReplicas(boolean readsIndexes) throws IOException {
-        FolderDigests digests = new FolderDigests(environment.store());
+    private void checkReplicas(ReplicaCheck check) throws IOException {
         List<ReplicaObjects> all = replicas(_ -> true);
         Collections.shuffle(all);
         int failuresInRow = 0;
         for (int i = 0; i < all.size() && !closed; i++) {
             ReplicaObjects replica = all.get(i);
             try {
-                if (readsIndexes) {
-                    var _ = replica.check(Depth.INDEXES, Long.MAX_VALUE, bytes -> bytes);
-                } else {
-                    replica.checkIfChanged(digests);
-                }
+                check.run(replica);
                 failuresInRow = 0;
             } catch (IOException | KafkaException e) {
                 if (++failuresInRow == Math.min(FAILURES_MAX, all.size())) {

@@ -2,13 +2,10 @@ package io.millrace.remote.verify;
 
 import io.millrace.metadata.remote.RestorePoints;
 import io.millrace.remote.log.DamagedObjectException;
-import io.millrace.remote.log.ObjectNames;
 import io.millrace.remote.log.RemoteLogCheck.Depth;
 import io.millrace.remote.restore.ObjectRange;
 import io.millrace.remote.restore.PointStore;
 import io.millrace.remote.restore.RestorePoint;
-import io.millrace.remote.restore.SavedSchemas;
-import io.millrace.remote.restore.TailChunk;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,7 +78,7 @@ final class PointObjects {
             try {
                 RestorePoint point = points.read(number).contents();
                 found = read(
-                        ranges(point)
+                        point.packRanges()
                                 .filter(range -> readsAll
                                         || !range.isIn(sizes)
                                         || (earlier != null && earlier.key().equals(range.key())))
@@ -107,16 +103,6 @@ final class PointObjects {
                         found.getFirst().cause());
             }
         }
-    }
-
-    /** Blocks of segments are checked with their partition. */
-    private static Stream<ObjectRange> ranges(RestorePoint point) {
-        return Stream.concat(
-                        point.partitions().stream()
-                                .flatMap(partition -> partition.chunks().stream())
-                                .map(TailChunk::bytes),
-                        point.schemas().pages().stream().map(SavedSchemas.Page::bytes))
-                .filter(range -> ObjectNames.parse(range.key()).isEmpty());
     }
 
     private List<Fault> read(List<ObjectRange> ranges, UnaryOperator<InputStream> downloads) throws IOException {

@@ -7,6 +7,8 @@ import io.millrace.remote.log.ObjectRewrites;
 import io.millrace.remote.log.RemoteLogCheck;
 import io.millrace.remote.log.RemoteLogCheck.Depth;
 import io.millrace.remote.log.UnreadableRange;
+import io.millrace.remote.upload.CopyQuota;
+import io.millrace.storage.LocalSegment;
 import io.millrace.storage.PartitionLog;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,6 +31,9 @@ import org.slf4j.LoggerFactory;
 final class ReplicaObjects {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaObjects.class);
 
+    /** Ends a check before an eviction, so that a large backlog frees the disk in steps and partitions take turns. */
+    private static final long EVICTION_STEP_BYTES = 1L << 30;
+
     private final CheckEnvironment environment;
     private final TopicIdPartition id;
     private final String folder;
@@ -39,6 +44,9 @@ final class ReplicaObjects {
 
     /** @param readableEnd the end of the checked records that precede the first finding */
     record Result(long readableEnd, int faults, int repaired, Set<String> folders) {}
+
+    /** @param hasFinding whether a bad object follows the confirmed records */
+    record Evictable(long endOffset, boolean hasFinding) {}
 
     /** The state at the last {@link #checkIfChanged}. */
     private record Listed(RemoteLog log, int leader, Set<String> folders, long digest) {}
@@ -99,15 +107,62 @@ final class ReplicaObjects {
         Set<String> folders = before == null ? Set.of(folder) : before.folders();
         if (!new Listed(view.log(), view.leader(), folders, digests.of(folders)).equals(before)
                 || !findings().isEmpty()) {
-            Result result = check(Depth.LISTING, Long.MAX_VALUE, bytes -> bytes);
+            Result result = check(Depth.LISTING, bytes -> bytes);
             listed = result.faults() > 0
                     ? null
                     : new Listed(view.log(), view.leader(), result.folders(), digests.of(result.folders()));
         }
     }
 
-    /** @param toOffset the end of the local records that are to be evicted; {@link Long#MAX_VALUE} for all that this replica covers */
-    Result check(Depth depth, long toOffset, UnaryOperator<InputStream> downloads) throws IOException {
+    boolean isLeader() {
+        return view().leader() == environment.brokerId();
+    }
+
+    /** Checks the objects of the first local segments in a range. */
+    Evictable checkBeforeEviction(long fromOffset, long toOffset) throws IOException {
+        PartitionLog local = CheckEnvironment.await(environment.logs().apply(id));
+        List<LocalSegment> segments = local.segmentsFrom(local.localStartOffset()).stream()
+                .filter(segment -> segment.endOffset() > fromOffset)
+                .toList();
+        if (segments.isEmpty()) {
+            return new Evictable(fromOffset, false);
+        }
+        long start = segments.getFirst().startOffset();
+        long firstEnd = Math.min(toOffset, segments.getFirst().endOffset());
+        // While a finding blocks the eviction, the records behind it need no download.
+        if (findings().stream().anyMatch(range -> range.overlaps(start, firstEnd))
+                && check(Depth.INDEXES, start, firstEnd, this::untilClosed).readableEnd() < firstEnd) {
+            return new Evictable(start, true);
+        }
+        boolean downloads = environment.settings().get().downloads();
+        long end = downloads ? Math.min(toOffset, stepEnd(segments)) : toOffset;
+        long readableEnd = check(downloads ? Depth.RECORDS : Depth.INDEXES, start, end, this::untilClosed)
+                .readableEnd();
+        return new Evictable(readableEnd, readableEnd < end);
+    }
+
+    private static long stepEnd(List<LocalSegment> segments) {
+        long bytes = 0;
+        for (LocalSegment segment : segments) {
+            bytes += segment.sizeInBytes();
+            if (bytes >= EVICTION_STEP_BYTES) {
+                return segment.endOffset();
+            }
+        }
+        return Long.MAX_VALUE;
+    }
+
+    private InputStream untilClosed(InputStream download) {
+        return new CopyQuota(() -> Long.MAX_VALUE, environment.nanoTime()).limit(download, isClosed);
+    }
+
+    /** Checks all that this replica covers. */
+    Result check(Depth depth, UnaryOperator<InputStream> downloads) throws IOException {
+        return check(depth, 0, Long.MAX_VALUE, downloads);
+    }
+
+    private Result check(Depth depth, long fromOffset, long toOffset, UnaryOperator<InputStream> downloads)
+            throws IOException {
         if (view().log().isEmpty()) {
             return new Result(view().log().endOffset(), 0, 0, Set.of());
         }
@@ -115,7 +170,7 @@ final class ReplicaObjects {
         View view = view();
         boolean leads = view.leader() == environment.brokerId();
         boolean isWhole = toOffset == Long.MAX_VALUE;
-        long from = isWhole && (leads || view.leader() < 0) ? 0 : local.localStartOffset();
+        long from = isWhole && (leads || view.leader() < 0) ? 0 : Math.max(fromOffset, local.localStartOffset());
         var rewrites = new ObjectRewrites(
                 environment.store(),
                 folder,
@@ -138,7 +193,7 @@ final class ReplicaObjects {
             boolean lacksManifest = found.getFirst().key().equals(manifest);
             int replaced = lacksManifest && leads && view.equals(view()) && replace(rewrites, view) ? 1 : 0;
             if (lacksManifest && !view().log().manifest().equals(manifest)) {
-                Result next = check(depth, toOffset, downloads);
+                Result next = check(depth, fromOffset, toOffset, downloads);
                 return new Result(
                         next.readableEnd(), next.faults() + replaced, next.repaired() + replaced, next.folders());
             }

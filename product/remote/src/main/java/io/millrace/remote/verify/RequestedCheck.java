@@ -90,7 +90,7 @@ public final class RequestedCheck {
                 throw new IOException("The check was stopped");
             }
             try {
-                add(replica.check(depth, Long.MAX_VALUE, this::throttled));
+                add(replica.check(depth, this::throttled));
                 failuresInRow = 0;
             } catch (IOException | KafkaException e) {
                 failuresInRow++;

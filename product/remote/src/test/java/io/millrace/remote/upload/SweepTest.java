@@ -226,6 +226,28 @@ class SweepTest {
     }
 
     @Test
+    void keepsUploadsThatOlderMetadataLacksUntilTheirOffsetsAreDeleted() throws IOException {
+        TestCluster lost = new TestCluster(Map.of());
+        lost.produce(10);
+        TestCluster older = new TestCluster(lost.objects, new Uuid(9, 9), 1, Map.of());
+        older.loop.run(5_000);
+        older.first.restart(); // with other random names
+        for (int i = 0; i < 5; i++) {
+            older.configure(Map.of("segment.ms", "100000" + i));
+        }
+
+        for (int records : List.of(4, 9)) {
+            older.produce(records);
+            older.awaitSweeps();
+            lost.assertRecords(lost.pointer(), 0, 9);
+        }
+
+        older.first.deleteRecords(0, 9);
+        older.awaitSweeps();
+        assertThat(older.unusedObjects()).isEmpty();
+    }
+
+    @Test
     void idleClusterMakesNoRequestsAlsoAfterARestart() throws IOException {
         TestCluster cluster = new TestCluster(Map.of("retention.ms", "1000000000"));
         cluster.produce(10);

@@ -3,6 +3,7 @@ package io.millrace.replication.tiered;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.remote.RestorePoints;
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.remote.log.Blocks;
 import io.millrace.remote.log.DamagedObjectException;
 import io.millrace.remote.restore.PointStore;
 import io.millrace.remote.restore.SavedPartition;
@@ -120,8 +121,8 @@ final class PointCopies {
             throws IOException {
         long to = Math.min(end, chunk.endOffset());
         ByteBuffer bytes = chunk.bytes().read(store);
-        ByteBuffer batches = RemoteCopies.batchesOf(bytes, from, to);
-        int epochBehind = end < chunk.endOffset() ? lastEpoch(RemoteCopies.batchesOf(bytes, end, end + 1)) : -1;
+        ByteBuffer batches = Blocks.batchesOf(bytes, from, to);
+        int epochBehind = end < chunk.endOffset() ? lastEpoch(Blocks.batchesOf(bytes, end, end + 1)) : -1;
         List<AbortedRecords> overlapping = aborted.stream()
                 .filter(each -> each.firstOffset() < to && each.lastOffset() >= from)
                 .toList();

@@ -2,6 +2,7 @@ package io.millrace.replication.tiered;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.TransactionMarker;
+import io.millrace.remote.log.Blocks;
 import io.millrace.remote.restore.SavedPartition;
 import io.millrace.remote.restore.TailChunk;
 import io.millrace.remote.store.ObjectStore;
@@ -19,8 +20,7 @@ record PointLog(SavedPartition saved, List<AbortedRecords> aborted) {
         List<AbortedRecords> aborted = new ArrayList<>();
         LinkedHashMap<Long, Long> openSince = new LinkedHashMap<>();
         for (TailChunk chunk : saved.chunks()) {
-            ByteBuffer batches =
-                    RemoteCopies.batchesOf(chunk.bytes().read(store), chunk.startOffset(), chunk.endOffset());
+            ByteBuffer batches = Blocks.batchesOf(chunk.bytes().read(store), chunk.startOffset(), chunk.endOffset());
             for (int at = 0; at < batches.limit(); at += RecordBatchFormat.sizeInBytes(batches, at)) {
                 if (RecordBatchFormat.isTransactional(batches, at)) {
                     track(batches.slice(at, RecordBatchFormat.sizeInBytes(batches, at)), openSince, aborted);

@@ -4,7 +4,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.TopicTiering;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.metadata.remote.RemoteLog;
-import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.remote.log.Blocks;
 import io.millrace.remote.log.DamagedObjectException;
 import io.millrace.remote.log.ManifestPages;
 import io.millrace.remote.log.RemoteLogReader;
@@ -18,8 +18,6 @@ import io.millrace.storage.LogRepairs;
 import io.millrace.storage.LogSnapshot;
 import io.millrace.storage.LogSnapshot.EpochStart;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +25,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
-import java.util.zip.CRC32C;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -152,35 +149,10 @@ public record RemoteCopies(ObjectStore store, Executor blocking, Supplier<Cluste
         return new LogCopy(
                 to,
                 true,
-                batchesOf(download(segment, block), from, to),
+                Blocks.batchesOf(Blocks.download(store, segment.dataKey(), block), from, to),
                 aborted,
                 state.epochAt(to - 1),
                 state.epochAt(end),
                 origin);
-    }
-
-    private ByteBuffer download(RemoteSegment segment, SegmentIndex.Block block) throws IOException {
-        try (InputStream in = store.get(segment.dataKey(), block.position(), block.sizeInBytes())) {
-            byte[] bytes = in.readNBytes(block.sizeInBytes());
-            CRC32C crc = new CRC32C();
-            crc.update(bytes);
-            if (bytes.length != block.sizeInBytes() || (int) crc.getValue() != block.crc()) {
-                throw new DamagedObjectException(
-                        segment.dataKey(), "the block at byte " + block.position() + " does not match its checksum");
-            }
-            return ByteBuffer.wrap(bytes);
-        }
-    }
-
-    /** Returns the batches of a block that have offsets of a range. */
-    static ByteBuffer batchesOf(ByteBuffer block, long from, long to) {
-        int first = 0;
-        int at = 0;
-        while (at < block.limit() && RecordBatchFormat.baseOffset(block, at) < to) {
-            boolean isBefore = RecordBatchFormat.lastOffset(block, at) < from;
-            at += RecordBatchFormat.sizeInBytes(block, at);
-            first = isBefore ? at : first;
-        }
-        return block.slice(first, at - first);
     }
 }

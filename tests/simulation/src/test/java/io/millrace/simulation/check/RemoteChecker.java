@@ -178,10 +178,19 @@ public final class RemoteChecker {
             ObjectNames.Parsed name = ObjectNames.parse(key).orElseThrow();
             if (key.startsWith(remote.folder(index))
                     && name.baseVersion() < remote.versionOf(index)
-                    && !reader.refersTo(key, name.endOffset())) {
+                    && !reader.refersTo(key, name.endOffset())
+                    && !mayBeOnlyCopy(key, name)) {
                 add(Invariant.NO_OBJECT_LEAKS, key + " is unused");
             }
         }
+    }
+
+    /** A sweep keeps a finished upload unless it can read the same records in the remote log. */
+    private boolean mayBeOnlyCopy(String key, ObjectNames.Parsed name) throws IOException {
+        String indexKey = key.substring(0, key.lastIndexOf('.')) + ".index";
+        return name.endOffset() > checked.startOffset()
+                && objects.keys().contains(indexKey)
+                && !reader(checked).refersTo(indexKey, name.endOffset());
     }
 
     private void checkReplica(int broker, PartitionLog log) {

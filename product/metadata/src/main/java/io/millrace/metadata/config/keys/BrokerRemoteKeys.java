@@ -24,6 +24,7 @@ public final class BrokerRemoteKeys {
     public static final String RESTORE_POINT_INTERVAL_MS = "remote.storage.restore.point.interval.ms";
     public static final String RESTORE_POINT_RETENTION_MS = "remote.storage.restore.point.retention.ms";
     public static final String DISCARD_HISTORY = "remote.storage.discard.history";
+    public static final String VERIFY_DOWNLOADS = "remote.storage.verify.downloads";
     public static final String FETCH_BYTES_PER_SECOND = "remote.log.manager.fetch.max.bytes.per.second";
     public static final String READER_THREADS = "remote.log.reader.threads";
     public static final String FETCH_MAX_WAIT_MS = "remote.fetch.max.wait.ms";
@@ -83,6 +84,12 @@ public final class BrokerRemoteKeys {
                 broker(RESTORE_POINT_RETENTION_MS, LONG, "86400000", ValidValues.atLeast(0))
                         .doc("Time in milliseconds for which older restore points are kept, thinned out to about 30;"
                                 + " 0 keeps the last three. Lower it to free the space of expired records sooner.")
+                        .clusterWide(),
+                broker(VERIFY_DOWNLOADS, BOOLEAN, null, ValidValues.any())
+                        .doc(
+                                "Whether brokers download remote segments to compare their checksums, before an eviction and"
+                                        + " in the background. If unset, they do except with Amazon S3. Turn it off if"
+                                        + " downloads cost money and the store checks its data itself.")
                         .clusterWide(),
                 broker(DISCARD_HISTORY, STRING, null, ValidValues.any())
                         .doc("Id of an unknown history in tiered storage that the cluster may delete. Set it to the id"

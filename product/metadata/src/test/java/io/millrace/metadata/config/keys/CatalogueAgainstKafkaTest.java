@@ -64,6 +64,7 @@ class CatalogueAgainstKafkaTest {
             "remote.storage.restore.point.interval.ms",
             "remote.storage.restore.point.retention.ms",
             "remote.storage.discard.history",
+            "remote.storage.verify.downloads",
             "remote.storage.s3.endpoint",
             "remote.storage.s3.path.style",
             "remote.storage.s3.region",

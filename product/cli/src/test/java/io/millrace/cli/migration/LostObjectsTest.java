@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -148,14 +149,18 @@ class LostObjectsTest {
         }
         evict(broker, 7);
 
-        for (long offset : List.of(0L, 1L, 3L, 4L, 6L)) {
+        Map<RemoteSegment, SegmentIndex> originals = new HashMap<>();
+        for (long offset : List.of(0L, 1L, 3L, 6L)) {
             RemoteSegment segment = bucket.segment(broker, "events", offset);
-            SegmentIndex original = SegmentIndex.read(bucket.store(), segment);
+            originals.put(segment, SegmentIndex.read(bucket.store(), segment));
             Files.write(bucket.file(segment.indexKey()), new byte[0]);
+        }
 
-            broker.run("cluster verify --no-download --topic events");
+        broker.run("cluster verify --no-download --topic events");
 
-            SegmentIndex rebuilt = SegmentIndex.read(bucket.store(), segment);
+        for (var each : originals.entrySet()) {
+            SegmentIndex original = each.getValue();
+            SegmentIndex rebuilt = SegmentIndex.read(bucket.store(), each.getKey());
             assertThat(rebuilt.blocks()).isEqualTo(original.blocks());
             assertThat(rebuilt.abortedTransactions()).isEqualTo(original.abortedTransactions());
             assertThat(rebuilt.snapshot().epochs())

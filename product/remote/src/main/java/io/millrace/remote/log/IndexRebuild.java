@@ -4,6 +4,7 @@ import static io.millrace.protocol.RecordBatchFormat.HEADER_SIZE;
 
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.remote.store.MissingObjectException;
 import io.millrace.remote.store.ObjectStore;
 import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.LogSnapshot;
@@ -18,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Derives a lost index from its remote segment. The index before it has the state at its start. The index behind it, or the local log, has the
+ * Derives a lost index from its remote segment. The index before it has the state at its start. A later index or segment, or the local log, has the
  * outcome of the transactions that are open at its end. Blocks.
  */
 record IndexRebuild(ObjectStore store, RemoteLog log, PartitionLog local) {
@@ -34,15 +35,13 @@ record IndexRebuild(ObjectStore store, RemoteLog log, PartitionLog local) {
         }
         List<SegmentIndex.Block> blocks = replay(segment, replay, nowMs);
         LogSnapshot snapshot = replay.snapshot(segment.endOffset());
-        Optional<List<AbortedRecords>> later =
-                replay.hasOpenTransactions() ? abortedAt(segment.endOffset()) : Optional.of(List.of());
+        Optional<List<AbortedRecords>> later = abortedLater(replay, segment.endOffset(), nowMs);
         if (later.isEmpty() || snapshot.lastLeaderEpoch() != segment.lastLeaderEpoch()) {
             return Optional.empty();
         }
         List<AbortedRecords> aborted = new ArrayList<>(replay.aborted());
-        later.get().stream()
-                .filter(each -> each.firstOffset() < segment.endOffset())
-                .forEach(aborted::add);
+        aborted.addAll(later.get());
+        aborted.removeIf(each -> each.firstOffset() >= segment.endOffset());
         return Optional.of(new SegmentIndex(blocks, aborted, snapshot));
     }
 
@@ -60,11 +59,24 @@ record IndexRebuild(ObjectStore store, RemoteLog log, PartitionLog local) {
         }
     }
 
-    /** Returns at least the aborted transactions that span an offset. */
-    private Optional<List<AbortedRecords>> abortedAt(long offset) throws IOException {
-        if (offset < log.endOffset()) {
-            return Optional.of(indexAt(offset).abortedTransactions());
+    /** Returns the aborts that the replay has not reached. Continues it through segments whose indexes are lost too. */
+    private Optional<List<AbortedRecords>> abortedLater(LogReplay replay, long end, long nowMs) throws IOException {
+        long offset = end;
+        while (replay.hasOpenTransactionBefore(end)) {
+            if (offset >= log.endOffset()) {
+                return abortedLocally(offset);
+            }
+            RemoteSegment next = segmentAt(offset);
+            try {
+                return Optional.of(SegmentIndex.read(store, next).abortedTransactions());
+            } catch (DamagedObjectException | MissingObjectException alsoLost) {
+                offset = replay(next, replay, nowMs).getLast().endOffset();
+            }
         }
+        return Optional.of(List.of());
+    }
+
+    private Optional<List<AbortedRecords>> abortedLocally(long offset) {
         boolean isDecided = local.localStartOffset() <= offset
                 && local.damage().isEmpty()
                 && ObjectRewrites.stableOffset(local) > offset;
@@ -72,10 +84,12 @@ record IndexRebuild(ObjectStore store, RemoteLog log, PartitionLog local) {
     }
 
     private SegmentIndex indexAt(long offset) throws IOException {
-        return SegmentIndex.read(
-                store,
-                new RemoteLogReader(log, ManifestPages.of(store))
-                        .segmentAt(offset)
-                        .orElseThrow());
+        return SegmentIndex.read(store, segmentAt(offset));
+    }
+
+    private RemoteSegment segmentAt(long offset) throws IOException {
+        return new RemoteLogReader(log, ManifestPages.of(store))
+                .segmentAt(offset)
+                .orElseThrow();
     }
 }

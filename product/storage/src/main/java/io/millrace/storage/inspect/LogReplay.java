@@ -43,8 +43,8 @@ public final class LogReplay {
         return List.copyOf(aborted);
     }
 
-    public boolean hasOpenTransactions() {
-        return !producers.openTransactions().isEmpty();
+    public boolean hasOpenTransactionBefore(long offset) {
+        return producers.openTransactions().stream().anyMatch(first -> first < offset);
     }
 
     public LogSnapshot snapshot(long endOffset) {

@@ -15,6 +15,7 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.remote.log.ObjectNames;
 import io.millrace.remote.log.RemoteSegment;
 import io.millrace.remote.log.SegmentIndex;
+import io.millrace.remote.restore.PointKeys;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -235,6 +236,19 @@ class LostObjectsTest {
                 bucket.file(ObjectNames.before(ObjectNames.folderOf(manifest), 9) + "-999-0123456789abcdef.manifest"));
 
         assertThat(broker.run(ExitCode.FAILED, "cluster verify")).contains(manifest + " is missing");
+    }
+
+    @Test
+    void restoresNoEmptyPointInsteadOfADamagedOne() throws Exception {
+        LocalCluster source = bucket.start("a", POINT_INTERVAL, "100");
+        awaitPoint(source);
+        var keys = new PointKeys(source.image().clusterId());
+        bucket.stop(source);
+        bucket.store().put(keys.root(999_999), new byte[1]);
+
+        LocalCluster target = bucket.start("b");
+
+        assertThat(target.run(ExitCode.FAILED, "restore " + bucket.url())).contains("Nothing was changed");
     }
 
     @Test

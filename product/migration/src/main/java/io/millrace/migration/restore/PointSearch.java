@@ -53,7 +53,9 @@ final class PointSearch {
                 all.stream().filter(point -> point.clusterId().equals(cluster)).toList();
         List<String> damage = new ArrayList<>();
         for (ListedPoint listed : points) {
-            if (wanted.orElse(listed.number()) == listed.number()) {
+            // An empty point is no substitute for a damaged one, and later runs would continue with it.
+            boolean isEmpty = listed.summary().map(PointSummary::topics).orElse(1) == 0;
+            if (wanted.orElse(listed.number()) == listed.number() && (damage.isEmpty() || !isEmpty)) {
                 Optional<PointSource> source = readIntact(listed, damage);
                 if (source.isPresent()) {
                     damage.forEach(reason -> warnings.addOmission(reason + ". An older point is restored instead."));

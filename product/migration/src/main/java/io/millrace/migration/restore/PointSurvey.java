@@ -61,7 +61,17 @@ public final class PointSurvey {
                             || System.nanoTime() - startNanos < OLDER_POINTS_TIME.toNanos());
             results.add(new Result(point, checks, checks ? firstLoss(point) : Optional.empty()));
         }
+        results.removeIf(result -> !result.complete() && hasExpired(result.point()));
         return results;
+    }
+
+    /** A running cluster deletes old points during the check, their roots first. */
+    private boolean hasExpired(ListedPoint point) {
+        try {
+            return !new PointStore(store, point.clusterId()).numbers().contains(point.number());
+        } catch (IOException e) {
+            throw new MigrationException("Cannot list the restore points: " + e.getMessage(), e);
+        }
     }
 
     private Optional<String> firstLoss(ListedPoint listed) {

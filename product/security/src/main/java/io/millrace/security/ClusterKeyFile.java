@@ -5,9 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The file {@code meta/cluster.key} with the cluster's secrets, which only its owner can read. */
 public final class ClusterKeyFile {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterKeyFile.class);
     private static final String NAME = "cluster.key";
 
     private ClusterKeyFile() {}
@@ -26,7 +29,7 @@ public final class ClusterKeyFile {
     public static ClusterSecrets open(Path metaDirectory, Optional<ClusterSecrets> given, boolean joins)
             throws IOException {
         Path file = of(metaDirectory);
-        Optional<ClusterSecrets> kept = Files.exists(file) ? Optional.of(read(file)) : Optional.empty();
+        Optional<ClusterSecrets> kept = Files.exists(file) ? read(file, given.isPresent()) : Optional.empty();
         if (given.isEmpty() && kept.isPresent()) {
             return kept.get();
         }
@@ -41,8 +44,8 @@ public final class ClusterKeyFile {
         if (kept.isPresent() && kept.get().containsAll(secrets)) {
             return kept.get();
         }
-        if (kept.isPresent()) {
-            backUp(file, kept.get());
+        if (Files.exists(file)) {
+            backUp(file);
         }
         write(metaDirectory, secrets);
         return secrets;
@@ -52,17 +55,24 @@ public final class ClusterKeyFile {
      * Keeps the old secrets: the new ones may be wrong, and no other copy of the authority may exist. The name has the
      * time of the last change.
      */
-    private static void backUp(Path file, ClusterSecrets kept) throws IOException {
+    private static void backUp(Path file) throws IOException {
         String written = Files.getLastModifiedTime(file).toString();
-        OwnerOnlyFile.write(file.resolveSibling(NAME + "-" + written), kept.text());
+        OwnerOnlyFile.write(
+                file.resolveSibling(NAME + "-" + written), Files.readString(file, StandardCharsets.ISO_8859_1));
     }
 
-    private static ClusterSecrets read(Path file) throws IOException {
+    /** Returns nothing if the file is damaged and can be replaced. */
+    private static Optional<ClusterSecrets> read(Path file, boolean hasReplacement) throws IOException {
         try {
-            return ClusterSecrets.parse(Files.readString(file, StandardCharsets.ISO_8859_1));
+            return Optional.of(ClusterSecrets.parse(Files.readString(file, StandardCharsets.ISO_8859_1)));
         } catch (IllegalArgumentException e) {
+            if (hasReplacement) {
+                LOG.warn("{} is invalid: {}. Replacing it by the given key. Check the disk", file, e.getMessage());
+                return Optional.empty();
+            }
             throw new IOException(
-                    file + " is invalid: " + e.getMessage() + ". Replace it by a copy from another broker or a backup",
+                    file + " is invalid: " + e.getMessage()
+                            + ". Replace it by a copy from another broker or a backup, or pass that with --join-key-file",
                     e);
         }
     }

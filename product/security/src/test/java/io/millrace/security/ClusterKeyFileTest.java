@@ -64,4 +64,16 @@ class ClusterKeyFileTest {
                     .satisfies(backup -> assertThat(backup).hasContent(GIVEN.text()));
         }
     }
+
+    @Test
+    void replacesDamagedFileOnlyByGivenSecrets() throws IOException {
+        OwnerOnlyFile.write(ClusterKeyFile.of(meta), "cut");
+        assertThatThrownBy(() -> ClusterKeyFile.open(meta, Optional.empty(), false))
+                .hasMessageContaining("--join-key-file");
+
+        ClusterKeyFile.open(meta, Optional.of(GIVEN), true);
+
+        assertThat(ClusterKeyFile.open(meta, Optional.empty(), true)).isEqualTo(GIVEN);
+        assertThat(meta).isDirectoryContaining("glob:**/cluster.key-*");
+    }
 }

@@ -1,6 +1,8 @@
 package io.millrace.storage;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
@@ -24,6 +26,9 @@ public interface KeptLogs {
 
     /** Returns the sizes of the logs that have an {@link io.millrace.protocol.UnknownTopicName}. Reads the disks. */
     Map<TopicIdPartition, Long> unknownSizes();
+
+    /** Returns the logs in the directories {@code returned}, which only an operator deletes. Reads the disks. */
+    List<Path> returned() throws IOException;
 
     /** Returns the log directories that will soon reject appends, with the bytes that they should free. Leaves out those that are still deleting files. */
     Map<Path, Long> neededBytes();

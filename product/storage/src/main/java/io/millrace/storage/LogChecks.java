@@ -38,6 +38,14 @@ public interface LogChecks {
      */
     CheckProgress verify(long id, Optional<String> topic, long bytesPerSecond);
 
+    /**
+     * Looks for missing and short files in all logs, and opens the logs that differ from their checkpoints. Lists their directories on
+     * another thread, and reads no records of the other logs. Completes when {@link #damage} has the lost segments.
+     *
+     * @return the logs that have lost their end. Fails if a log cannot be checked
+     */
+    CompletableFuture<List<TopicIdPartition>> findLostFiles();
+
     /** Changes the background check, which is off before the first call. */
     void reconfigure(CheckConfig config);
 

@@ -61,6 +61,11 @@ class DeletedTopicSweeperTest {
         }
 
         @Override
+        public List<Path> returned() {
+            return List.of();
+        }
+
+        @Override
         public Map<Path, Long> neededBytes() {
             return needed;
         }

@@ -48,6 +48,7 @@ public final class CheckRunner implements LogChecks, DamageReports {
     private final Suspected repeatedReads;
     private final RequestedPasses requested;
     private final BackgroundCheck background;
+    private final LostFileSearch lostFiles;
 
     /** The calls of {@link #wake} that the thread has not seen. It runs while this is positive. */
     private final AtomicInteger wakes = new AtomicInteger();
@@ -92,6 +93,7 @@ public final class CheckRunner implements LogChecks, DamageReports {
         this.repeatedReads = new Suspected(context);
         this.requested = new RequestedPasses(context);
         this.background = new BackgroundCheck(context);
+        this.lostFiles = new LostFileSearch(context, blocking);
     }
 
     @Override
@@ -129,6 +131,11 @@ public final class CheckRunner implements LogChecks, DamageReports {
         CheckPass pass = requested.ask(id, topic, bytesPerSecond);
         wake();
         return pass.progress();
+    }
+
+    @Override
+    public CompletableFuture<List<TopicIdPartition>> findLostFiles() {
+        return lostFiles.run(this);
     }
 
     @Override

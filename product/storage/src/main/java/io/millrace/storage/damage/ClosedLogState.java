@@ -59,10 +59,12 @@ final class ClosedLogState {
         return Optional.of(state);
     }
 
+    /** A list that lacks segments proves nothing. Opening the log uses the other evidence, and writes the list again. */
     private static boolean areAsListed(SegmentList segments, SealedSegments listed) {
-        return listed.segments().stream().allMatch(entry -> {
-            int index = segments.floor(entry.baseOffset());
-            return index >= 0 && entry.matches(segments.get(index).sizeInBytes(), segments.endOf(index, -1));
-        });
+        return listed.segments().size() >= segments.size() - 1
+                && listed.segments().stream().allMatch(entry -> {
+                    int index = segments.floor(entry.baseOffset());
+                    return index >= 0 && entry.matches(segments.get(index).sizeInBytes(), segments.endOf(index, -1));
+                });
     }
 }

@@ -419,7 +419,7 @@ final class LogScan {
     /** Opens the log again if a segment has vanished, which makes its records a damaged range. */
     private boolean reloadsWithoutFile() {
         RelocatableLog log = context.logs().get(partition);
-        if (reloaded || log == null || !log.current().lacksSegmentFile()) {
+        if (reloaded || log == null || log.current().vanishedSegment().isEmpty()) {
             return false;
         }
         closeSegment();

@@ -99,13 +99,13 @@ public final class FoundLogs {
                 .collect(Collectors.toSet());
 
         Set<TopicIdPartition> renamed = renamedLogs();
+        Map<Uuid, Boolean> currentTopics = new HashMap<>();
         List<TopicIdPartition> logs = new ArrayList<>();
         for (TopicIdPartition log : points.keySet()) {
             String name = LogNames.of(log);
             boolean mayBeDeleted = deletedPrefixes.contains(LogNames.deletedPrefix(name));
-            if (volume.checkpointFile().mayBeOutdated()
-                    && names.contains(name)
-                    && ReturnedLogs.otherTopic(volume, log, volume.pathOf(log)).isPresent()) {
+            boolean isCurrent = currentTopics.computeIfAbsent(log.topicId(), _ -> isInMetadata(log));
+            if (names.contains(name) && hasSuccessor(log, isCurrent)) {
                 logs.add(log);
             } else if (mayBeDeleted
                     ? !names.contains(name) || !isOwner(log)
@@ -114,6 +114,22 @@ public final class FoundLogs {
             }
         }
         return logs;
+    }
+
+    /**
+     * Whether an entry is outdated, and a later topic with the same name owns its directory. To keep startup fast, this reads no file for
+     * a topic that the metadata has, unless an older release has written the entry.
+     */
+    private boolean hasSuccessor(TopicIdPartition log, boolean isCurrent) throws IOException {
+        boolean mayBeOutdated = volume.checkpointFile().mayBeOutdated();
+        return (mayBeOutdated || !isCurrent)
+                && ReturnedLogs.otherTopic(volume, log, volume.pathOf(log))
+                        .filter(id -> mayBeOutdated || isInMetadata(new TopicIdPartition(id, log.topicPartition())))
+                        .isPresent();
+    }
+
+    private boolean isInMetadata(TopicIdPartition log) {
+        return volume.config().configs().apply(log).isPresent();
     }
 
     /** Whether an entry without a directory had records, and neither a move nor a rename explains it.  */

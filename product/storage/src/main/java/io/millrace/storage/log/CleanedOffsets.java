@@ -4,9 +4,11 @@ import io.millrace.storage.LogConfig;
 import io.millrace.storage.disk.CheckedFile;
 import io.millrace.storage.disk.CorruptFileException;
 import io.millrace.storage.disk.Disk;
+import io.millrace.storage.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -30,6 +34,10 @@ import org.slf4j.LoggerFactory;
  * 16  4  partition
  * 20  8  offset up to which the log is compacted
  * 28  8  offset up to which compaction may have removed records
+ *
+ * then for each log, in the same order (may be missing):
+ *  0  4  number of segments that its last compaction has left, 0 while one is in progress
+ *  4     their base offsets, 8 bytes each
  * </pre>
  */
 public final class CleanedOffsets {
@@ -52,7 +60,18 @@ public final class CleanedOffsets {
     /** Forgotten logs that the file still has. */
     private final Set<TopicIdPartition> stale = ConcurrentHashMap.newKeySet();
 
-    private record Progress(long cleanedTo, long changedTo) {}
+    private record Progress(long cleanedTo, long changedTo, List<Long> segments) {
+        Progress(long cleanedTo, long changedTo) {
+            this(cleanedTo, changedTo, List.of());
+        }
+
+        Progress withSegments(Stream<Long> baseOffsets) {
+            return new Progress(
+                    cleanedTo,
+                    changedTo,
+                    baseOffsets.filter(base -> base <= changedTo).toList());
+        }
+    }
 
     private CleanedOffsets(Disk disk, Path file, boolean lost) {
         this.disk = disk;
@@ -74,10 +93,17 @@ public final class CleanedOffsets {
 
     private synchronized void take(ByteBuffer contents) {
         int count = contents.getInt();
+        List<TopicIdPartition> order = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             Uuid topicId = new Uuid(contents.getLong(), contents.getLong());
             TopicIdPartition log = nameless(topicId, contents.getInt());
             logs.put(log, new Progress(contents.getLong(), contents.getLong()));
+            order.add(log);
+        }
+        if (contents.hasRemaining()) {
+            order.forEach(log -> logs.put(
+                    log,
+                    of(log).withSegments(IntStream.range(0, contents.getInt()).mapToObj(_ -> contents.getLong()))));
         }
     }
 
@@ -99,6 +125,11 @@ public final class CleanedOffsets {
         return of(log).changedTo;
     }
 
+    /** Returns the base offsets of the segments that the last compaction has left, and of the next one. Some may lie before the log start. */
+    public List<Long> compactedSegments(TopicIdPartition log) {
+        return of(log).segments;
+    }
+
     /** Whether compaction may have removed the records before an offset. */
     public boolean mayHaveGapsBefore(long offset, TopicIdPartition log, LogConfig config) {
         return offset <= of(log).changedTo || (lost && config.cleanup().compacts());
@@ -114,8 +145,8 @@ public final class CleanedOffsets {
             return false;
         }
         Progress before = of(log.partition());
-        if (to > before.changedTo) {
-            put(log.partition(), new Progress(before.cleanedTo, to));
+        if (to > before.changedTo || !before.segments.isEmpty() || unsaved) {
+            put(log.partition(), new Progress(before.cleanedTo, Math.max(to, before.changedTo)));
         }
         return true;
     }
@@ -125,7 +156,10 @@ public final class CleanedOffsets {
         if (log.refusal() != null) {
             return false;
         }
-        put(log.partition(), new Progress(to, Math.max(to, of(log.partition()).changedTo)));
+        put(
+                log.partition(),
+                new Progress(to, Math.max(to, of(log.partition()).changedTo))
+                        .withSegments(log.segments().all().stream().map(Segment::baseOffset)));
         return true;
     }
 
@@ -140,7 +174,10 @@ public final class CleanedOffsets {
     public synchronized void truncateTo(TopicIdPartition log, long end) throws IOException {
         Progress before = of(log);
         if (before.changedTo > end || before.cleanedTo > end) {
-            put(log, new Progress(Math.min(before.cleanedTo, end), Math.min(before.changedTo, end)));
+            put(
+                    log,
+                    new Progress(Math.min(before.cleanedTo, end), Math.min(before.changedTo, end))
+                            .withSegments(before.segments.stream()));
         }
     }
 
@@ -204,12 +241,19 @@ public final class CleanedOffsets {
         if (!unsaved) {
             return;
         }
-        ByteBuffer contents = ByteBuffer.allocate(4 + logs.size() * ENTRY).putInt(logs.size());
+        int size = logs.values().stream()
+                .mapToInt(each -> ENTRY + Integer.BYTES + each.segments.size() * Long.BYTES)
+                .sum();
+        ByteBuffer contents = ByteBuffer.allocate(Integer.BYTES + size).putInt(logs.size());
         logs.forEach((of, to) -> contents.putLong(of.topicId().getMostSignificantBits())
                 .putLong(of.topicId().getLeastSignificantBits())
                 .putInt(of.partition())
                 .putLong(to.cleanedTo)
                 .putLong(to.changedTo));
+        for (Progress each : logs.values()) {
+            contents.putInt(each.segments.size());
+            each.segments.forEach(contents::putLong);
+        }
         FORMAT.write(disk, file, contents.flip());
         unsaved = false;
         stale.clear();

@@ -3,6 +3,8 @@ package io.millrace.storage.log;
 import io.millrace.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -70,5 +72,20 @@ public final class ReturnedLogs {
         disk.syncDirectory(directory);
         disk.syncDirectory(directory.resolveSibling(""));
         disk.syncDirectory(volume.path());
+    }
+
+    /** Returns the kept logs of all topics. */
+    public static List<Path> list(Volume volume) throws IOException {
+        List<Path> logs = new ArrayList<>();
+        for (Path topic : children(volume.disk(), volume.path().resolve(DIRECTORY))) {
+            logs.addAll(children(volume.disk(), topic));
+        }
+        return logs;
+    }
+
+    private static List<Path> children(Disk disk, Path directory) throws IOException {
+        return disk.isDirectory(directory)
+                ? disk.list(directory).stream().map(directory::resolve).toList()
+                : List.of();
     }
 }

@@ -200,6 +200,12 @@ public final class Volume {
     public void fail(Throwable cause) {
         if (failure.compareAndSet(null, cause)) {
             LOG.error("The log directory {} has failed and is offline until the broker is restarted", path, cause);
+            if (cause instanceof NoSuchFileException missing) {
+                LOG.warn(
+                        "{} has vanished. Check that the disk is mounted, and that no other program deletes files."
+                                + " Then restart the broker, which repairs its logs from other replicas",
+                        missing.getFile());
+            }
             reportFailure(cause);
         }
     }

@@ -17,7 +17,8 @@ final class PendingDeletes {
             SegmentName.OFFSET_INDEX,
             SegmentName.TIME_INDEX,
             SegmentName.TXN_INDEX,
-            SegmentName.SNAPSHOT);
+            SegmentName.SNAPSHOT,
+            SegmentName.UNREPAIRED);
 
     /** Limits one round: a deleted topic with thousands of partitions must not delay checkpoints. */
     private static final int MAX_PER_ROUND = 256;

@@ -2,6 +2,7 @@ package io.millrace.storage.maintenance;
 
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.log.PartitionMetadata;
+import io.millrace.storage.log.ReturnedLogs;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.maintenance.MaintenanceTask.DeleteLog;
 import io.millrace.storage.maintenance.MaintenanceTask.RenameLog;
@@ -32,12 +33,14 @@ final class RenamedLogs {
 
     void add(RenameLog task) throws IOException {
         Path path = volume.pathOf(task.from);
+        ReturnedLogs.keepIfOtherTopic(volume, task.from, path);
         if (!disk.exists(path) && checkpoint.get(task.from).lostBehind(0).offset() > 0) {
             disk.createDirectories(path); // the disk has lost it, and the entry must get the new name
         }
         if (disk.exists(path)) {
             tasks.add(task);
         } else {
+            checkpoint.remove(task.from);
             volume.releasePath(path);
             task.done.complete(Optional.empty());
         }

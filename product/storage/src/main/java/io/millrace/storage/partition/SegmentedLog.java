@@ -266,12 +266,13 @@ public final class SegmentedLog {
                 .thenCompose(log -> done);
     }
 
-    /** Whether the file of a segment has vanished from the log's directory. */
-    public boolean lacksSegmentFile() {
+    /** Returns the first segment whose file has vanished from the log's directory. */
+    public Optional<Segment> vanishedSegment() {
         Disk disk = volume().disk();
         return state.segments().all().stream()
-                        .anyMatch(segment -> !disk.exists(segment.log().path()))
-                && state.refusal() == null;
+                .filter(segment -> !disk.exists(segment.log().path()))
+                .findFirst()
+                .filter(_ -> state.refusal() == null);
     }
 
     public long sizeInBytes() {

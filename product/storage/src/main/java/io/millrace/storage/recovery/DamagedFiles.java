@@ -8,12 +8,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Keeps the files of damaged segments after their repair, as {@code BASE-OFFSET.TIME.damaged} in the log's directory. They are
- * never read again, and serve the search for the cause.
+ * never read again, and serve the search for the cause. While the new segment still has damage, the original may have the only copy of those
+ * records. It has the suffix {@link SegmentName#UNREPAIRED} then, and no time limit.
  */
 public final class DamagedFiles {
     private static final long KEPT_MS = Duration.ofDays(7).toMillis();
@@ -37,16 +39,31 @@ public final class DamagedFiles {
                 .toList();
     }
 
-    /** Renames the file of a retired segment, and deletes the oldest kept files above the limit. */
-    static Kept keep(Disk disk, Segment damaged, long nowMs) throws IOException {
+    /**
+     * Renames the file of a retired segment, and deletes the oldest kept files above the limit. Needs no space.
+     *
+     * @param isRepaired whether its replacement has no damage
+     * @return nothing if the file has no time limit
+     */
+    static Optional<Kept> keep(Disk disk, Segment damaged, boolean isRepaired, long nowMs) throws IOException {
         Path log = damaged.directory();
-        for (Kept old : among(log, disk.list(log)).stream().skip(KEPT_MAX - 1).toList()) {
-            disk.delete(old.path());
+        Path original = SegmentName.path(log, damaged.baseOffset(), SegmentName.UNREPAIRED);
+        // The result of an earlier, partial repair has no record that its replacement lacks.
+        if (!disk.exists(original)) {
+            disk.rename(damaged.log().path(), original);
         }
-        Path kept = pathOf(log, damaged.baseOffset(), nowMs);
-        disk.rename(damaged.log().path(), kept);
+        Optional<Kept> kept = Optional.empty();
+        if (isRepaired) {
+            for (Kept old :
+                    among(log, disk.list(log)).stream().skip(KEPT_MAX - 1).toList()) {
+                disk.delete(old.path());
+            }
+            Path expiring = pathOf(log, damaged.baseOffset(), nowMs);
+            disk.rename(original, expiring);
+            kept = Optional.of(new Kept(expiring, nowMs + KEPT_MS));
+        }
         disk.syncDirectory(log);
-        return new Kept(kept, nowMs + KEPT_MS);
+        return kept;
     }
 
     static Path pathOf(Path log, long baseOffset, long nowMs) {

@@ -5,14 +5,17 @@ import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogDamage;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.disk.CheckedFile;
+import io.millrace.storage.disk.DirectoryCreation;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.DamageReports;
 import io.millrace.storage.log.LeaderEpochs;
+import io.millrace.storage.log.LogNames;
 import io.millrace.storage.log.LogStart;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.PartitionMetadata;
+import io.millrace.storage.log.ReturnedLogs;
 import io.millrace.storage.log.SealedSegments;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
@@ -189,9 +192,14 @@ public final class LogLoader {
             disk.syncDirectory(path);
             bases.add(lastBase);
         }
-        long gapsBefore = Math.max(expected.compactedTo(), config.cleanup().compacts() ? lastBase : 0);
-        damagedEnds =
-                new LostSegments(volume, path, expected.point(), expected.listed(), gapsBefore).mark(names, bases);
+        long gapsBefore = Math.max(
+                expected.compactedTo(),
+                volume.cleanedOffsets().mayHaveGapsBefore(lastBase, partition, config) ? lastBase : 0);
+        List<Long> unlisted = expected.saved().compactedTo() < expected.compactedTo()
+                ? volume.cleanedOffsets().compactedSegments(partition)
+                : List.of();
+        damagedEnds = new LostSegments(volume, path, expected.point(), expected.listed(), gapsBefore)
+                .mark(names, bases, unlisted);
         bases.addAll(damagedEnds);
         return expected.point();
     }
@@ -360,16 +368,27 @@ public final class LogLoader {
 
     /** A power failure can leave segments behind the log's end. So can a faulty disk, and then their records were acknowledged. */
     private void putAside(long base) throws IOException {
-        Path kept = DamagedFiles.pathOf(path, base, volume.nowMs());
-        LOG.warn("The log ends at {}, so its segment at {} is renamed to {}", endOffset, base, kept);
-        disk.rename(SegmentName.path(path, base, SegmentName.LOG), kept);
+        Path file = SegmentName.path(path, base, SegmentName.LOG);
+        if (disk.size(file) > 0) {
+            Path directory =
+                    ReturnedLogs.directoryOf(volume, partition.topicId()).resolve(LogNames.of(partition));
+            Path kept = DamagedFiles.pathOf(directory, base, volume.nowMs());
+            LOG.warn("The log ends at {}, so its segment at {} is moved to {}", endOffset, base, kept);
+            DirectoryCreation.create(disk, directory);
+            disk.rename(file, kept);
+            disk.syncDirectory(directory);
+        }
         deleteSegment(base);
     }
 
     private void deleteSegment(long base) throws IOException {
         deletedSegments = true;
-        for (String suffix :
-                List.of(SegmentName.OFFSET_INDEX, SegmentName.TIME_INDEX, SegmentName.TXN_INDEX, SegmentName.LOG)) {
+        for (String suffix : List.of(
+                SegmentName.OFFSET_INDEX,
+                SegmentName.TIME_INDEX,
+                SegmentName.TXN_INDEX,
+                SegmentName.UNREPAIRED,
+                SegmentName.LOG)) {
             disk.delete(SegmentName.path(path, base, suffix));
         }
     }

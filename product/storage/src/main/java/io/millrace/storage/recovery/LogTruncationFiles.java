@@ -195,7 +195,12 @@ public final class LogTruncationFiles {
     private static boolean isBehind(String name, LogPosition end) {
         long lastBase = Math.min(end.segmentBaseOffset(), end.offset() - 1);
         long lastSnapshot = end.segmentBaseOffset() == NO_SEGMENT ? NO_SEGMENT : end.offset();
-        return List.of(SegmentName.LOG, SegmentName.OFFSET_INDEX, SegmentName.TIME_INDEX, SegmentName.TXN_INDEX)
+        return List.of(
+                                SegmentName.LOG,
+                                SegmentName.OFFSET_INDEX,
+                                SegmentName.TIME_INDEX,
+                                SegmentName.TXN_INDEX,
+                                SegmentName.UNREPAIRED)
                         .stream()
                         .anyMatch(suffix -> isBehind(lastBase, name, suffix))
                 || isBehind(lastSnapshot, name, SegmentName.SNAPSHOT);

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the flushed records that are missing before a log's last segment, and puts {@link MissingRecords} in their place. The
- * evidence is the checkpoint, the {@link SealedSegments}, indexes without a segment, and gaps that compaction cannot have left.
+ * evidence is the checkpoints, the {@link SealedSegments}, indexes without a segment, and gaps that compaction cannot have left.
  * Reads no segment that is as listed. Used once, before the segments are loaded.
  */
 final class LostSegments {
@@ -56,13 +56,15 @@ final class LostSegments {
      * Returns the base offsets of the segments whose end is damaged, including those that it has created.
      *
      * @param names the files of the log, and {@code bases} the segments among them
+     * @param unlisted the segments that a compaction has left, if the list is missing or older
      */
-    Set<Long> mark(List<String> names, NavigableSet<Long> bases) throws IOException {
+    Set<Long> mark(List<String> names, NavigableSet<Long> bases, List<Long> unlisted) throws IOException {
         if (bases.isEmpty() || point.flushedOffset() <= point.start().localOffset()) {
             return damaged;
         }
         listed.values().forEach(each -> expected.addAll(List.of(each.baseOffset(), each.endOffset())));
         names.forEach(name -> SegmentName.offsetOf(name, SegmentName.TIME_INDEX).ifPresent(expected::add));
+        expected.addAll(unlisted);
         expected.add(point.recoveryPoint().segmentBaseOffset());
         expected.removeIf(base -> base < 0 || base >= point.flushedOffset());
         checkStart(bases.first());
@@ -106,7 +108,7 @@ final class LostSegments {
                     && entry.endOffset() == next
                     && base < gapsBefore
                     && isOtherVersion(segment, listedSize)) {
-                disk.rename(segment.log().path(), DamagedFiles.pathOf(path, base, volume.nowMs()));
+                disk.rename(segment.log().path(), SegmentName.path(path, base, SegmentName.UNREPAIRED));
                 create(Set.of(base));
                 return;
             }

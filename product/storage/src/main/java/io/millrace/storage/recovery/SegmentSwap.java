@@ -60,7 +60,7 @@ public final class SegmentSwap {
     /**
      * Replaces the files of the first segment. The caller deletes those of the others, and then calls {@link #finish}.
      *
-     * @return the replaced file if it is damaged, and therefore kept
+     * @return the replaced file if it is damaged, and kept for a limited time
      */
     public static Optional<DamagedFiles.Kept> run(Disk disk, List<Segment> replaced, Segment by, long nowMs)
             throws IOException {
@@ -70,7 +70,7 @@ public final class SegmentSwap {
         replaced.getFirst().retire();
         Optional<DamagedFiles.Kept> kept = replaced.getFirst().damage().isEmpty()
                 ? Optional.empty()
-                : Optional.of(DamagedFiles.keep(disk, replaced.getFirst(), nowMs));
+                : DamagedFiles.keep(disk, replaced.getFirst(), by.damage().isEmpty(), nowMs);
         by.replaceOriginal();
         if (by.transactions().isEmpty()) {
             disk.delete(SegmentName.path(by.directory(), by.baseOffset(), SegmentName.TXN_INDEX));

@@ -11,6 +11,9 @@ public final class SegmentName {
     public static final String TXN_INDEX = ".txnindex";
     public static final String SNAPSHOT = ".snapshot";
 
+    /** The original of a segment whose repair is not complete. */
+    public static final String UNREPAIRED = ".unrepaired.damaged";
+
     /** Additional suffix of a file that will be deleted. */
     public static final String DELETED = ".deleted";
 

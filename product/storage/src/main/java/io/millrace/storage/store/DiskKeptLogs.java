@@ -7,9 +7,11 @@ import io.millrace.storage.directory.LogDirDescription;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.directory.OpenLogDirs;
 import io.millrace.storage.directory.OpenLogs;
+import io.millrace.storage.log.ReturnedLogs;
 import io.millrace.storage.log.Volume;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +64,15 @@ record DiskKeptLogs(OpenLogDirs directories, OpenLogs logs) implements KeptLogs 
                 .filter(log -> UnknownTopicName.matches(log.topic()))
                 .forEach(log -> sizes.put(log, size(volume, log))));
         return sizes;
+    }
+
+    @Override
+    public List<Path> returned() throws IOException {
+        List<Path> all = new ArrayList<>();
+        for (Volume volume : online()) {
+            all.addAll(ReturnedLogs.list(volume));
+        }
+        return all;
     }
 
     @Override

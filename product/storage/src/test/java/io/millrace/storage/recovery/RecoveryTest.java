@@ -171,7 +171,7 @@ class RecoveryTest {
         }
         assertLogHas(written.subList(0, (int) (bases.get(2) - 1)));
         assertThat(bases()).hasSize(2);
-        assertThat(files).isDirectoryContaining("glob:**.damaged");
+        assertThat(files.resolve("../../returned")).isDirectoryRecursivelyContaining("glob:**.damaged");
     }
 
     @Test

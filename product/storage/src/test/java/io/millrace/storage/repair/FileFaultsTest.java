@@ -94,6 +94,33 @@ class FileFaultsTest {
         assertThat(failures).as("-Dseed=%d", seed).isEmpty();
     }
 
+    @ParameterizedTest(name = "killed={0}")
+    @CsvSource({"false", "true"})
+    void repairsASegmentOfACompactedLogThatIsLostWithItsIndexesAndTheList(boolean killed) throws IOException {
+        DirectorySample sample = new DirectorySample(true, killed);
+        Replica intact = sample.start(sample.files());
+        List<Path> segments = CopyParts.checkedBatches(intact.bytes()).stream()
+                .map(batch ->
+                        intact.place(RecordBatchFormat.baseOffset(batch, 0)).file())
+                .distinct()
+                .toList();
+        assertThat(segments).hasSizeGreaterThan(3);
+
+        for (Path segment : segments) {
+            String prefix = segment.toString().replace(".log", "");
+            Map<Path, ByteBuffer> files = new TreeMap<>(sample.files());
+            files.keySet().removeIf(file -> file.toString().startsWith(prefix) || file.endsWith("sealed-segments"));
+            Replica hit = sample.start(files);
+
+            assertThat(failsVerification(hit)).as("check without %s", segment).isTrue();
+            hit.await(hit.log().skipLostEnd());
+            hit.repairFrom(intact);
+            assertThat(hit.committed())
+                    .as("records after the loss of %s", segment)
+                    .isEqualTo(intact.committed());
+        }
+    }
+
     private static List<Fault> faultsOf(Path file, DirectorySample sample, Random random) {
         List<Fault> faults = new ArrayList<>();
         List<ByteBuffer> versions = sample.versions().getOrDefault(file, List.of());

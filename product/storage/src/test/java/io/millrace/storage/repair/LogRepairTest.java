@@ -9,8 +9,11 @@ import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogCopy;
 import io.millrace.storage.LogRepairs;
 import io.millrace.storage.TestConfigs;
+import io.millrace.storage.disk.CheckedFile;
 import io.millrace.storage.sim.SimulatedCrash;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -299,5 +302,27 @@ class LogRepairTest {
         replica.sim().losePower();
         assertThat(replica.damage()).isEmpty();
         assertThat(replica.committed()).isEqualTo(intact.committed());
+    }
+
+    @Test
+    void keepsTheOriginalFileUntilTheRepairIsComplete() throws IOException {
+        Path original = replica.place(13).file();
+        replica.flip(12, 13, 14, 15, 16);
+        ByteBuffer bytes = CheckedFile.readAll(replica.sim().disk(), original);
+        for (int end = 13; end <= 16; end++) {
+            assertThat(replica.repairFrom(filled(end, end)).replaced()).isNotEmpty();
+            replica.sim().restart();
+            replica.log();
+            replica.pass(Duration.ofDays(8));
+        }
+        replica.repairFrom(intact);
+        assertThat(replica.files(".damaged")).hasSize(1);
+        assertThat(CheckedFile.readAll(
+                        replica.sim().disk(),
+                        original.resolveSibling(replica.files(".damaged").getFirst())))
+                .isEqualTo(bytes);
+
+        replica.pass(Duration.ofDays(8));
+        assertThat(replica.files(".damaged")).isEmpty();
     }
 }

@@ -3,6 +3,8 @@ package io.millrace.storage.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.protocol.KeptTopicName;
+import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.Batches;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogDamage;
@@ -19,6 +21,7 @@ import io.millrace.storage.sim.SimulatedCrash;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -213,6 +216,7 @@ class LostFilesTest {
     private void assertSuccessorIsKept() throws IOException {
         Path kept = Path.of("/a/data/returned", SUCCESSOR.topicId().toString(), "t-0");
         assertThat(sim.disk().size(SegmentName.path(kept, 0, SegmentName.LOG))).isPositive();
+        assertThat(sim.store().kept().returned()).containsExactly(kept);
     }
 
     @Test
@@ -239,5 +243,64 @@ class LostFilesTest {
         sim.kill();
 
         assertThat(TestStore.values(sim.log(successor, CONFIG), 0)).containsExactly("new");
+    }
+
+    @Test
+    void keepsTheDirectoryOfAnotherTopicAsideInsteadOfRenamingIt() throws IOException {
+        PartitionMetadata.replace(sim.disk(), LOG, SUCCESSOR.topicId());
+        replica.await(sim.store()
+                .kept()
+                .rename(Replica.ID, KeptTopicName.of(Replica.ID.topicId(), 0))
+                .thenApply(_ -> END));
+        assertSuccessorIsKept();
+    }
+
+    @Test
+    void servesARecreatedTopicAlthoughCheckpointAndGenerationAreOutdated() throws IOException {
+        ByteBuffer older = CheckedFile.readAll(sim.disk(), CHECKPOINT);
+        TopicIdPartition deleted = KeptTopicName.of(Replica.ID.topicId(), 0);
+        replica.await(sim.store().kept().rename(Replica.ID, deleted).thenApply(_ -> END));
+        sim.append(sim.log(SUCCESSOR, CONFIG), Batches.batch(1, "new"));
+        sim.restart(store -> store.withConfigs(log -> Optional.of(CONFIG).filter(_ -> log.equals(SUCCESSOR))));
+        CheckedFile.replace(sim.disk(), CHECKPOINT, older);
+        sim.disk().delete(CHECKPOINT.resolveSibling("checkpoint-generation"));
+        sim.kill();
+
+        assertThat(TestStore.values(sim.log(SUCCESSOR, CONFIG), 0)).containsExactly("new");
+        assertThat(sim.log(deleted, CONFIG).end().offset()).isEqualTo(END);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void findsALostSegmentWithoutAReader(boolean isOpen) throws IOException {
+        replica.await(sim.store().checks().findLostFiles());
+        assertThat(sim.store().opened(Replica.ID)).isEmpty();
+        if (isOpen) {
+            replica.log();
+        }
+        loseSegments(8);
+
+        assertThat(replica.await(sim.store().checks().findLostFiles())).isEmpty();
+        assertThat(sim.store().checks().damage()).containsKey(Replica.ID);
+    }
+
+    @Test
+    void findsALostDirectoryWithoutAReader() throws IOException {
+        loseDirectory();
+        assertThat(replica.await(sim.store().checks().findLostFiles())).containsExactly(Replica.ID);
+    }
+
+    @Test
+    void takesTheLogDirectoryOfflineIfAWriteLacksItsFilesAndRepairsAfterARestart() throws IOException {
+        PartitionLog log = replica.log();
+        deleteDirectory();
+
+        assertThat(sim.append(log, Batches.batch(1, "new"))).isNotInstanceOf(AppendOutcome.Appended.class);
+        assertThat(sim.store().isOffline(Replica.ID)).isTrue();
+
+        sim.restart();
+        replica.await(replica.log().skipLostEnd());
+        replica.repairFrom(intact);
+        assertThat(replica.bytes()).isEqualTo(intact.bytes());
     }
 }

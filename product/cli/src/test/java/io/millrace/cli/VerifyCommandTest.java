@@ -64,6 +64,10 @@ class VerifyCommandTest {
     }
 
     private void fill(String topic) throws Exception {
+        fill(broker, topic);
+    }
+
+    private static void fill(BrokerServer broker, String topic) throws Exception {
         Map<String, Object> client = Map.of("bootstrap.servers", InProcessCommands.address(broker));
         try (var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
             for (String value : List.of("first", "amount=1000", "third")) {
@@ -189,6 +193,21 @@ class VerifyCommandTest {
         commands.run("cluster verify --topic lost");
         assertThat(commands.run("cluster changes")).contains("damaged offsets 1 to 1 given up on broker 0");
         assertThat(monitoring("/metrics").body()).contains("millrace_given_up_offsets_total 1");
+    }
+
+    @Test
+    void doctorNamesLostFilesOfAnUnusedLogAndReturnedLogs(@TempDir Path other) throws Exception {
+        Map<String, String> settings = Map.of("log.verify.interval.ms", "-1");
+        try (BrokerServer first = InProcessCommands.broker(other, settings)) {
+            fill(first, "unused");
+        }
+        Files.delete(other.resolve("topics/unused-0/00000000000000000000.log"));
+        Files.createDirectories(other.resolve("returned/id/old-0"));
+
+        try (BrokerServer second = InProcessCommands.broker(other, settings)) {
+            eventually(() -> assertThat(InProcessCommands.of(second).run(ExitCode.FAILED, "doctor"))
+                    .contains("unused-0 at offsets 0 to 2", "returned/id/old-0 on broker 0"));
+        }
     }
 
     @Test

@@ -6,19 +6,23 @@ import io.millrace.monitoring.activity.ActivityQuery.Subject;
 import io.millrace.monitoring.activity.ActivityReport;
 import io.millrace.monitoring.activity.ActivityRows.BrokerRow;
 import io.millrace.monitoring.activity.DamageRow;
+import io.millrace.monitoring.activity.LogFileRow;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 
 /** Checks the damaged records that the brokers know of. */
 final class DamageChecks {
     private static final int NAMED_MAX = 20;
+    private static final int SEARCH_REQUESTS_MAX = 5;
 
     private DamageChecks() {}
 
     /** @param brokers the brokers that have sent their state */
     static String run(Diagnosis diagnosis, Admin admin, IntPredicate selected, List<BrokerRow> brokers) {
+        checkFiles(diagnosis, admin, selected);
         List<Integer> all = brokers.stream().map(BrokerRow::broker).toList();
         ActivityReport<DamageRow> report = ActivityClient.find(admin, Subject.DAMAGE, "", DamageRow.class)
                 .orElse(new ActivityReport<>(List.of(), all, false));
@@ -55,5 +59,45 @@ final class DamageChecks {
                     "Broker " + broker.broker() + " has no damaged records now, but has found some since its start.",
                     "Its log names them. Check its disks and memory, and run 'millrace cluster verify'.");
         }
+    }
+
+    /** Comes first, because the search adds lost segments to the known damage. */
+    private static void checkFiles(Diagnosis diagnosis, Admin admin, IntPredicate selected) {
+        List<LogFileRow> rows;
+        int requests = 0;
+        do {
+            rows = ActivityClient.find(admin, Subject.FILES, "", LogFileRow.class).stream()
+                    .flatMap(report -> report.rows().stream())
+                    .filter(row -> selected.test(row.broker()))
+                    .toList();
+            requests++;
+        } while (requests < SEARCH_REQUESTS_MAX
+                && places(rows, LogFileRow.SEARCHING).findAny().isPresent());
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Disks have lost the last records of logs",
+                places(rows, LogFileRow.LOST_END),
+                "The brokers copy them from other replicas, if there are any. 'millrace cluster verify' shows the result.");
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Brokers keep records that belong to no replica",
+                places(rows, LogFileRow.RETURNED),
+                "Check that no topic lacks them, and then delete these directories.");
+        diagnosis.addForAny(
+                Level.WARNING,
+                "The search for lost files has failed",
+                places(rows, LogFileRow.FAILED),
+                "Run 'millrace cluster verify'.");
+        diagnosis.addForAny(
+                Level.SKIPPED,
+                "The search for lost files has not ended",
+                places(rows, LogFileRow.SEARCHING),
+                "Run this command again.");
+    }
+
+    private static Stream<String> places(List<LogFileRow> rows, String kind) {
+        return rows.stream()
+                .filter(row -> row.kind().equals(kind))
+                .map(row -> (row.detail() + " on broker " + row.broker()).strip());
     }
 }

@@ -37,7 +37,7 @@ final class ActivityAccess {
                 }
             }
             case SUSPECT -> requireOnTopic(access, AclOperation.READ, BrokerDamage.topicOf(name));
-            case LOST_OBJECTS -> access.requireOnCluster(AclOperation.DESCRIBE);
+            case LOST_OBJECTS, FILES -> access.requireOnCluster(AclOperation.DESCRIBE);
             case VERIFY, READ_OBJECTS, FIND_OBJECTS -> access.requireOnCluster(AclOperation.ALTER);
             case CHANGES -> {
                 access.requireOnCluster(AclOperation.DESCRIBE);

@@ -34,6 +34,8 @@ public record ActivityQuery(boolean local, Subject subject, String argument) {
         REPAIR,
         BALANCE,
         PINS,
+        /** Searches all logs for lost files, and lists the logs in {@code returned}. */
+        FILES,
         /** Damaged records that are not repaired. */
         DAMAGE,
         /** As {@link #DAMAGE} for one partition, after a check of the {@linkplain DamageRow#place place} in the argument. */

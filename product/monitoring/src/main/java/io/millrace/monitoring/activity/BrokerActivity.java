@@ -220,6 +220,7 @@ public final class BrokerActivity implements AutoCloseable {
             case REPAIR -> RepairRow.of(image(), process.automation().apply(image())).stream();
             case BALANCE -> BalanceRows.load(process.load().apply(image()));
             case PINS -> BalanceRows.pins(image(), selected);
+            case FILES -> LogFileRow.search(brokerId(), logs);
             case DAMAGE -> damage().rows().filter(row -> selected.test(row.topic()));
             case SUSPECT -> damage().suspect(query.argument());
             case VERIFY -> Stream.of(damage().verify(query.argument()));

@@ -145,6 +145,7 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
                         BalanceRows.plan(local.image(), load.rows(), keepPinned), load.missingBrokers(), false);
             }
             case PINS -> answer(access, new ActivityQuery(true, Subject.PINS, query.argument()));
+            case FILES -> collect(access, Subject.FILES, "", LogFileRow.class, List::stream);
             case DAMAGE, SUSPECT -> collect(access, query.subject(), query.argument(), DamageRow.class, List::stream);
             case LOST_OBJECTS ->
                 collect(

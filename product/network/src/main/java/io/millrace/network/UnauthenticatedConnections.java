@@ -6,6 +6,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -14,26 +15,31 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits the connections of a listener that have not authenticated yet: all together, and a quarter of that from one
- * network. A new connection above the limit replaces the oldest one, so that no client can keep others out by opening
+ * network. A new connection above the limit replaces an older one, so that no client can keep others out by opening
  * connections and staying silent. Safe for any thread.
  */
 final class UnauthenticatedConnections {
     private static final RateLimitedLogger CLOSES =
             new RateLimitedLogger(LoggerFactory.getLogger(UnauthenticatedConnections.class));
 
-    /**
-     * A connection is not replaced before this age, which is more than a normal client needs to authenticate. The new
-     * connection is refused instead. Otherwise many clients that connect at once, as after a broker's start, would keep
-     * closing each other's connections.
-     */
+    /** A connection is not replaced before this age, which is more than a normal client needs to authenticate. The new one is refused instead. */
     static final long AGE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * The same for all but the newest connections. Logins are slow when many clients connect to a broker that has just started. If each
+     * were replaced after a second, none would ever finish.
+     */
+    static final long SLOW_LOGIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** This fraction of the connections counts as the newest. */
+    private static final int NEWEST_FRACTION = 8;
 
     /** One network may have this fraction of the connections. */
     static final int NETWORK_FRACTION = 4;
     /** A client with one IPv6 address can usually use its whole /64 network. */
     private static final int IPV6_NETWORK_BYTES = 8;
 
-    private record Entry(Object network, long acceptedNanos) {}
+    private record Entry(Channel channel, Object network, long acceptedNanos) {}
 
     private final int max;
     private final LongSupplier nanoTime;
@@ -47,12 +53,12 @@ final class UnauthenticatedConnections {
 
     /** Counts a connection until it is removed or closed. Returns false if there is no room for it. */
     boolean tryAdd(Channel channel, InetAddress address) {
-        Entry added = new Entry(network(address), nanoTime.getAsLong());
+        Entry added = new Entry(channel, network(address), nanoTime.getAsLong());
         Optional<Channel> replaced;
         synchronized (connections) {
-            replaced = toReplaceFor(added.network);
-            Entry old = replaced.map(connections::get).orElse(null);
-            if (old != null && added.acceptedNanos - old.acceptedNanos < AGE_NANOS_MIN) {
+            List<Entry> full = sharingFullLimit(added.network);
+            replaced = full.isEmpty() ? Optional.empty() : toReplace(full, added.acceptedNanos);
+            if (!full.isEmpty() && replaced.isEmpty()) {
                 return false;
             }
             replaced.ifPresent(connections::remove);
@@ -79,18 +85,23 @@ final class UnauthenticatedConnections {
         }
     }
 
-    /** The oldest connection of the network if that has reached its limit, or the oldest of all if there is no room. */
-    private Optional<Channel> toReplaceFor(Object network) {
-        var sameNetwork = connections.entrySet().stream()
-                .filter(entry -> entry.getValue().network.equals(network))
-                .map(Map.Entry::getKey)
+    /** The connections of the network if that has reached its limit, or all if there is no room, or else none. The oldest first. */
+    private List<Entry> sharingFullLimit(Object network) {
+        List<Entry> sameNetwork = connections.values().stream()
+                .filter(entry -> entry.network.equals(network))
                 .toList();
         if (sameNetwork.size() >= max / NETWORK_FRACTION) {
-            return Optional.of(sameNetwork.getFirst());
+            return sameNetwork;
         }
-        return connections.size() < max
-                ? Optional.empty()
-                : connections.keySet().stream().findFirst();
+        return connections.size() < max ? List.of() : List.copyOf(connections.values());
+    }
+
+    private static Optional<Channel> toReplace(List<Entry> entries, long nowNanos) {
+        if (nowNanos - entries.getFirst().acceptedNanos >= SLOW_LOGIN_NANOS) {
+            return Optional.of(entries.getFirst().channel);
+        }
+        Entry recent = entries.get(entries.size() - Math.ceilDiv(entries.size(), NEWEST_FRACTION));
+        return nowNanos - recent.acceptedNanos >= AGE_NANOS_MIN ? Optional.of(recent.channel) : Optional.empty();
     }
 
     /** What limits per client are counted by: an IPv4 address, or an IPv6 network. */

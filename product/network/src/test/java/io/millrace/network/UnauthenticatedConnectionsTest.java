@@ -31,7 +31,7 @@ class UnauthenticatedConnectionsTest {
         }
         connect("198.51.100.1", false);
 
-        nanos.addAndGet(UnauthenticatedConnections.AGE_NANOS_MIN);
+        nanos.addAndGet(UnauthenticatedConnections.SLOW_LOGIN_NANOS);
         EmbeddedChannel accepted = connect("198.51.100.1", true);
 
         assertThat(first.isOpen()).isFalse();
@@ -46,11 +46,24 @@ class UnauthenticatedConnectionsTest {
         connect("2001:db8:0:2::2", true);
         connect("2001:db8:0:2:3::3", false);
 
-        nanos.addAndGet(UnauthenticatedConnections.AGE_NANOS_MIN);
+        nanos.addAndGet(UnauthenticatedConnections.SLOW_LOGIN_NANOS);
         connect("2001:db8:0:2:3::3", true);
 
         assertThat(first.isOpen()).isFalse();
         assertThat(other.isOpen()).isTrue();
+    }
+
+    @Test
+    void keepsSlowLoginsWhileOtherClientsConnectAgainAndAgain() throws Exception {
+        EmbeddedChannel slow = connect("192.0.2.1", true);
+        EmbeddedChannel newest = connect("192.0.2.1", true);
+        for (int second = 1; second < 10; second++) {
+            nanos.addAndGet(UnauthenticatedConnections.AGE_NANOS_MIN);
+            EmbeddedChannel next = connect("192.0.2.1", true);
+            assertThat(newest.isOpen()).isFalse();
+            newest = next;
+        }
+        assertThat(slow.isOpen()).isTrue();
     }
 
     @Test

@@ -19,7 +19,7 @@ final class ShareStateWriter {
 
     /**
      * @param writeState writes the current state; called with the lock
-     * @param onFailure called when a write has failed, after which there is no other one
+     * @param onFailure called with the lock when a write has failed. It must prevent further writes, which would never complete
      */
     ShareStateWriter(Object lock, Supplier<CompletableFuture<Errors>> writeState, Consumer<Errors> onFailure) {
         this.lock = lock;
@@ -59,11 +59,9 @@ final class ShareStateWriter {
                 writing = false;
                 startIfIdle();
             } else {
+                onFailure.accept(error);
                 dropped = next;
             }
-        }
-        if (error != Errors.NONE) {
-            onFailure.accept(error);
         }
         current.complete(error);
         if (dropped != null) {

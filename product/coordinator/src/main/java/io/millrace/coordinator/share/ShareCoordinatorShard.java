@@ -125,6 +125,15 @@ final class ShareCoordinatorShard implements CoordinatorShard<ShareStateCommand,
         if (known != null && initialize.stateEpoch() < known.stateEpoch()) {
             return Decision.unchanged(ShareStateResult.failed(Errors.FENCED_STATE_EPOCH));
         }
+        if (known != null
+                && initialize.stateEpoch() == known.stateEpoch()
+                && known.startOffset() != ShareState.NO_OFFSET) {
+            // A repeated request, or that of a former leader, must neither undo acknowledgements nor skip records.
+            return Decision.unchanged(
+                    initialize.startOffset() == known.startOffset()
+                            ? ShareStateResult.DONE
+                            : ShareStateResult.failed(Errors.FENCED_STATE_EPOCH));
+        }
         ShareState next = new ShareState(
                 known == null ? 0 : known.snapshotEpoch() + 1,
                 initialize.stateEpoch(),

@@ -33,13 +33,18 @@ public record ShareState(
 
     /** The value of a batch that does not depend on its offsets. */
     private record Delivery(byte state, short count) {
-        boolean isFinished() {
-            return state == StateBatch.ACKNOWLEDGED || state == StateBatch.ARCHIVED;
+        /** Grows with each change of a record: its deliveries, then the wait for a dead letter, then its end. */
+        int progress() {
+            return switch (state) {
+                case StateBatch.ACKNOWLEDGED, StateBatch.ARCHIVED -> Short.MAX_VALUE + 2;
+                case StateBatch.ARCHIVING -> Short.MAX_VALUE + 1;
+                default -> count;
+            };
         }
     }
 
     /**
-     * Merges newer batches into the state. The newer ones apply where they overlap, but finished records stay finished and
+     * Merges newer batches into the state. The newer ones apply where they overlap, but no record returns to an earlier state and
      * the start offset does not move back: the broker may have sent a write again, and the first one arrives last.
      */
     ShareState merge(
@@ -48,12 +53,12 @@ public record ShareState(
         OffsetRanges<Delivery> merged = new OffsetRanges<>();
         batches.forEach(batch -> put(merged, batch));
         for (StateBatch batch : newer) {
-            List<OffsetRanges.Range<Delivery>> finished =
-                    merged.between(batch.firstOffset(), batch.lastOffset()).stream()
-                            .filter(range -> range.value().isFinished())
-                            .toList();
+            int progress = new Delivery(batch.deliveryState(), batch.deliveryCount()).progress();
+            List<OffsetRanges.Range<Delivery>> kept = merged.between(batch.firstOffset(), batch.lastOffset()).stream()
+                    .filter(range -> range.value().progress() >= progress)
+                    .toList();
             put(merged, batch);
-            finished.forEach(range -> merged.put(range.first(), range.last(), range.value()));
+            kept.forEach(range -> merged.put(range.first(), range.last(), range.value()));
         }
         List<StateBatch> result = new ArrayList<>();
         merged.between(Math.max(0, start), Long.MAX_VALUE - 1)

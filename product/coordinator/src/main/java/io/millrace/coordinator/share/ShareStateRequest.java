@@ -12,7 +12,7 @@ public sealed interface ShareStateRequest {
     /** Returns the state without its batches being needed, for administrators. */
     record Summarize(SharePartitionKey partition) implements ShareStateRequest {}
 
-    /** Replaces the state by a start offset, which may be {@link ShareState#NO_OFFSET}. */
+    /** Replaces the state by a start offset, which may be {@link ShareState#NO_OFFSET}. Each state epoch gets its start offset once. */
     record Initialize(SharePartitionKey partition, int stateEpoch, long startOffset) implements ShareStateRequest {}
 
     /** Merges changes into the state. */

@@ -36,4 +36,13 @@ class ShareStateTest {
                         batch(14, 14, StateBatch.ACKNOWLEDGED, 0),
                         batch(15, 15, StateBatch.AVAILABLE, 1));
     }
+
+    @Test
+    void lateWriteNeitherRevivesRejectedRecordsNorLowersDeliveryCounts() {
+        List<StateBatch> latest =
+                List.of(batch(10, 10, StateBatch.ARCHIVING, 1), batch(11, 11, StateBatch.AVAILABLE, 3));
+        ShareState state =
+                EMPTY.merge(1, 10, 0, latest, 5).merge(1, 10, 0, List.of(batch(10, 11, StateBatch.AVAILABLE, 1)), 6);
+        assertThat(state.batches()).isEqualTo(latest);
+    }
 }

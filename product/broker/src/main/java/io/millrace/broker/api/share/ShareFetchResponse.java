@@ -57,8 +57,11 @@ final class ShareFetchResponse {
         }
     }
 
+    /** Replaces an error from before the wait of the fetch, for which the client would ignore the records. */
     void acquired(SharePartitionKey key, AcquiredRecords acquired) {
         result(key)
+                .setErrorCode(Errors.NONE.code())
+                .setErrorMessage(null)
                 .setRecords(acquired.records())
                 .setAcquiredRecords(acquired.ranges().stream()
                         .map(range -> new ShareFetchResponseData.AcquiredRecords()

@@ -13,7 +13,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-class ShareStateBudgetTest {
+class ShareCoordinatorTest {
     private final SimulatedWorld world = new SimulatedWorld();
     private final StateBudget budget = new StateBudget(StateKind.SHARE_STATE, 10_000);
     private final ShareCoordinator coordinator = new ShareCoordinator(
@@ -49,5 +49,23 @@ class ShareStateBudgetTest {
         budget.add(-others);
         assertThat(submit(new ShareStateRequest.Delete(key(0)))).isEqualTo(Errors.NONE);
         assertThat(initialize(99)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void lateInitializationChangesNothing() {
+        coordinator.onElection(0, 1);
+        world.settle();
+        initialize(0);
+        var acknowledged = new StateBatch(5, 9, StateBatch.ACKNOWLEDGED, (short) 0);
+        submit(new ShareStateRequest.Write(key(0), 0, 0, 0, 5, List.of(acknowledged)));
+
+        assertThat(initialize(0)).isEqualTo(Errors.NONE);
+        assertThat(submit(new ShareStateRequest.Initialize(key(0), 0, 20))).isEqualTo(Errors.FENCED_STATE_EPOCH);
+
+        var read = coordinator.submit(new ShareStateRequest.Read(key(0), 0));
+        world.settle();
+        assertThat(read.join().state().startOffset()).isZero();
+        assertThat(read.join().state().batches()).containsExactly(acknowledged);
+        assertThat(submit(new ShareStateRequest.Initialize(key(0), 1, 20))).isEqualTo(Errors.NONE);
     }
 }

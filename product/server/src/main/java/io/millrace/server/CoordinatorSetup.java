@@ -92,7 +92,13 @@ final class CoordinatorSetup {
                 metadata::image));
         AutoTopics topics = new AutoTopics(metadata, settings.topicDefaults());
         ShareStateClient states = new ShareStateClient(
-                brokerId, metadata::image, coordinator, requests, environment.timer(), topics::createShareStateTopic);
+                brokerId,
+                metadata::image,
+                coordinator,
+                requests,
+                environment.clock(),
+                environment.timer(),
+                topics::createShareStateTopic);
         return ShareGroups.create(
                 values,
                 coordinator,
@@ -104,6 +110,7 @@ final class CoordinatorSetup {
                         replicas.reads(),
                         metadata::image,
                         ShareGroupSettings.Defaults.of(values),
+                        environment.clock(),
                         environment.timer(),
                         blocking,
                         new BlockingPool("dead-letters", DEAD_LETTER_WRITES_MAX),

@@ -33,20 +33,20 @@ import java.util.List;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Share groups on this broker (KIP-932).
+ * Share groups on this broker (KIP-932). Real and simulated brokers share this class.
  *
  * @param coordinator stores delivery state, for the shards that this broker leads
  * @param states the same for all shards, by way of the other brokers
  * @param requests the members that fetch from this broker
  * @param latest the ends of partitions, also of those that others lead
  */
-record ShareGroups(
+public record ShareGroups(
         ShareCoordinator coordinator,
         ShareStateStore states,
         ShareRequests requests,
         LatestOffsets latest,
         int fetchBytesMax) {
-    static ShareGroups create(
+    public static ShareGroups create(
             ConfigValues values,
             ShareCoordinator coordinator,
             Replicas replicas,
@@ -63,7 +63,7 @@ record ShareGroups(
                 values.intValue(BrokerConfigs.FETCH_MAX_BYTES));
     }
 
-    List<ApiHandler<?>> handlers(GroupCoordinator groups) {
+    public List<ApiHandler<?>> handlers(GroupCoordinator groups) {
         ShareGroupOffsets offsets = new ShareGroupOffsets(groups, states, latest, requests.image());
         return List.of(
                 new DescribeShareGroupOffsetsHandler(offsets, requests),
@@ -81,7 +81,7 @@ record ShareGroups(
     }
 
     /** Follows the leaders of {@code __share_group_state}, and deletes the state of deleted topics. */
-    MetadataLog.ImageListener elections(int brokerId) {
+    public MetadataLog.ImageListener elections(int brokerId) {
         ShardElections elections = new ShardElections(brokerId, Topic.SHARE_GROUP_STATE_TOPIC_NAME, coordinator);
         return (before, after, delta) -> {
             elections.changed(before, after, delta);

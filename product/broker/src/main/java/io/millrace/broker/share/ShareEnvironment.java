@@ -1,12 +1,12 @@
 package io.millrace.broker.share;
 
+import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.WakeTimer;
 import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.remote.read.TieredReads;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -25,6 +25,7 @@ public record ShareEnvironment(
         TieredReads reads,
         Supplier<ClusterImage> image,
         ShareGroupSettings.Defaults defaults,
+        Supplier<Timestamps> clock,
         WakeTimer timer,
         Executor blocking,
         Executor deadLetterWriters,
@@ -37,6 +38,6 @@ public record ShareEnvironment(
 
     /** Time of a steady clock. */
     long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        return clock.get().steadyMs();
     }
 }

@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -54,6 +53,7 @@ public final class SharePartition {
     private final Object lock = new Object();
 
     private final ShareStateWriter writer;
+    private final ExpiryTimer expiry;
     private final SequencedSet<ShareFetchWaiter> waiters = new LinkedHashSet<>();
     /** Null until the state is loaded. */
     private @Nullable ShareDeliveries deliveries;
@@ -70,7 +70,6 @@ public final class SharePartition {
     /** The offset that waits for a download from tiered storage, or -1. */
     private long downloadingOffset = -1;
 
-    private boolean expiryScheduled;
     /** Whether records are being written to the dead-letter topic, or wait for another attempt. */
     private boolean writingDeadLetters;
 
@@ -84,6 +83,7 @@ public final class SharePartition {
         this.leaderEpoch = partition.leaderEpoch();
         this.environment = environment;
         this.writer = new ShareStateWriter(lock, this::writeState, this::writeFailed);
+        this.expiry = new ExpiryTimer(environment, this::expire);
     }
 
     /** Whether this object is still valid for the partition. */
@@ -133,6 +133,9 @@ public final class SharePartition {
      */
     public AcquiredRecords acquire(String memberId, int bytesMax, int recordsMax, boolean isExact) {
         synchronized (lock) {
+            if (expiry.isDue()) {
+                expire(); // expired records come before new ones, also if the timer is late
+            }
             ShareDeliveries current = deliveries;
             PartitionLog log = partition.logIfOpen();
             if (closed || current == null || log == null) {
@@ -144,6 +147,7 @@ public final class SharePartition {
             current.logStartsAt(log.logStartOffset());
             LogPosition limit = partition.limit(settings.isolation());
             AcquiredRecords acquired = AcquiredRecords.NONE;
+            long nowMs = environment.nowMs();
             while (acquired.isEmpty() && isDeliverable(current, limit)) {
                 long next = current.nextOffset();
                 boolean committed = settings.isolation() == IsolationLevel.READ_COMMITTED;
@@ -154,9 +158,11 @@ public final class SharePartition {
                         acquired = lock(
                                 read,
                                 records,
-                                batches -> current.acquire(
-                                        memberId, next, batches, recordsMax, isExact, environment.nowMs()));
+                                batches -> current.acquire(memberId, next, batches, recordsMax, isExact, nowMs));
                 }
+            }
+            if (!acquired.isEmpty()) {
+                expiry.runBy(nowMs + settings.limits().lockMs());
             }
             wakeOrWatch();
             return acquired;
@@ -178,7 +184,6 @@ public final class SharePartition {
             acquired = ranges.isEmpty() ? acquired : new AcquiredRecords(batches.part(ranges), ranges);
             return acquired;
         } finally {
-            scheduleExpiry();
             if (acquired.isEmpty()) {
                 records.slice().release();
             }
@@ -238,6 +243,9 @@ public final class SharePartition {
             Errors error = current.acknowledge(memberId, acknowledgements, environment.nowMs());
             if (error != Errors.NONE) {
                 return CompletableFuture.completedFuture(error);
+            }
+            if (isRenewal) {
+                current.nextDeadlineMs().ifPresent(expiry::runBy);
             }
             wakeOrWatch();
             CompletableFuture<Errors> written = writer.write();
@@ -408,30 +416,20 @@ public final class SharePartition {
         }
     }
 
-    private void scheduleExpiry() {
-        ShareDeliveries current = deliveries;
-        if (expiryScheduled || closed || current == null) {
-            return;
-        }
-        OptionalLong deadlineMs = current.nextDeadlineMs();
-        if (deadlineMs.isPresent()) {
-            expiryScheduled = true;
-            long delayMs = Math.max(1, deadlineMs.getAsLong() - environment.nowMs());
-            var _ = environment
-                    .timer()
-                    .schedule(delayMs, () -> environment.blocking().execute(this::expire));
-        }
-    }
-
     private void expire() {
         synchronized (lock) {
-            expiryScheduled = false;
-            if (!closed && deliveries != null && deliveries.expire(environment.nowMs())) {
+            expiry.clear();
+            ShareDeliveries current = deliveries;
+            if (closed || current == null) {
+                return;
+            }
+            boolean hasExpired = current.expire(environment.nowMs());
+            current.nextDeadlineMs().ifPresent(expiry::runBy);
+            if (hasExpired) {
                 var _ = writer.write();
                 writeDeadLetters();
                 wakeOrWatch();
             }
-            scheduleExpiry();
         }
     }
 
@@ -462,6 +460,7 @@ public final class SharePartition {
     void close() {
         synchronized (lock) {
             closed = true;
+            expiry.clear();
             stopWatching();
             wakeAll();
             if (onUnused != null) {

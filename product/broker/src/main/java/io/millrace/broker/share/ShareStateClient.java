@@ -1,6 +1,7 @@
 package io.millrace.broker.share;
 
 import io.millrace.coordinator.ShardRuntime;
+import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.WakeTimer;
 import io.millrace.coordinator.share.ShareCoordinator;
 import io.millrace.coordinator.share.ShareStateRequest;
@@ -10,7 +11,6 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.BrokerRequests;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,6 +28,7 @@ public final class ShareStateClient implements ShareStateStore {
     private final Supplier<ClusterImage> image;
     private final ShareCoordinator local;
     private final BrokerRequests brokers;
+    private final Supplier<Timestamps> clock;
     private final WakeTimer timer;
     private final Runnable createTopic;
 
@@ -40,12 +41,14 @@ public final class ShareStateClient implements ShareStateStore {
             Supplier<ClusterImage> image,
             ShareCoordinator local,
             BrokerRequests brokers,
+            Supplier<Timestamps> clock,
             WakeTimer timer,
             Runnable createTopic) {
         this.brokerId = brokerId;
         this.image = image;
         this.local = local;
         this.brokers = brokers;
+        this.clock = clock;
         this.timer = timer;
         this.createTopic = createTopic;
     }
@@ -53,21 +56,21 @@ public final class ShareStateClient implements ShareStateStore {
     @Override
     public CompletableFuture<ShareStateResult> submit(ShareStateRequest request) {
         CompletableFuture<ShareStateResult> result = new CompletableFuture<>();
-        attempt(request, result, 0, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS));
+        attempt(request, result, 0, clock.get().steadyMs() + TIMEOUT_MS);
         return result;
     }
 
     private void attempt(
-            ShareStateRequest request, CompletableFuture<ShareStateResult> result, int attempts, long deadlineNanos) {
+            ShareStateRequest request, CompletableFuture<ShareStateResult> result, int attempts, long deadlineMs) {
         var _ = send(request)
                 .exceptionally(_ -> ShareStateResult.failed(Errors.NETWORK_EXCEPTION))
                 .thenAccept(outcome -> {
-                    if (!isTemporary(outcome.error()) || System.nanoTime() - deadlineNanos >= 0) {
+                    if (!isTemporary(outcome.error()) || clock.get().steadyMs() >= deadlineMs) {
                         result.complete(outcome);
                         return;
                     }
                     long delayMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN << Math.min(attempts, 10));
-                    var _ = timer.schedule(delayMs, () -> attempt(request, result, attempts + 1, deadlineNanos));
+                    var _ = timer.schedule(delayMs, () -> attempt(request, result, attempts + 1, deadlineMs));
                 });
     }
 

@@ -67,7 +67,7 @@ record ShareStateLoader(SharePartitionKey key, Partition partition, int leaderEp
         long end = partition.highWatermark().offset();
         if (reset.startsWith(BY_DURATION)) {
             Duration age = Duration.parse(reset.substring(BY_DURATION.length()));
-            long timestampMs = Math.max(0, System.currentTimeMillis() - age.toMillis());
+            long timestampMs = Math.max(0, environment.clock().get().wallMs() - age.toMillis());
             return environment
                     .reads()
                     .firstAtOrAfter(log, timestampMs, end, environment.blocking())

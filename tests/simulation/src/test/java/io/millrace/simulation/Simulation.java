@@ -24,6 +24,7 @@ import io.millrace.simulation.client.GroupWorkload;
 import io.millrace.simulation.client.PartitionConsumer;
 import io.millrace.simulation.client.PartitionProducer;
 import io.millrace.simulation.client.RecordDeleter;
+import io.millrace.simulation.client.ShareWorkload;
 import io.millrace.simulation.client.TransactionalWorkload;
 import io.millrace.simulation.cluster.Broker;
 import io.millrace.simulation.cluster.BrokerComponents;
@@ -41,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -78,6 +78,7 @@ final class Simulation {
     private final Optional<FileCase> fileCase;
     private final Optional<RetentionWorkload> retention;
     private final Optional<TieredWorkload> tiered;
+    private final Optional<ShareWorkload> shares;
     private final List<PartitionProducer> producers = new ArrayList<>();
     private final List<PartitionConsumer> consumers = new ArrayList<>();
 
@@ -98,8 +99,7 @@ final class Simulation {
         TraceAppender.install(trace, timeline);
         plan = fileCase.isPresent()
                 ? SimulationPlan.of(fileCase.get(), timeline.random())
-                : SimulationPlan.random(
-                        timeline.random(), bug == PlantedBug.NONE ? SimulationPlan.extrasOf(seed) : Set.of());
+                : SimulationPlan.random(timeline.random(), SimulationPlan.extrasOf(seed, bug));
         trace.add("%s", plan);
         violations = new Violations(trace);
         records = new RecordChecker(violations);
@@ -114,6 +114,7 @@ final class Simulation {
                 new ReplicaChecker(cluster, Map.of(WorkloadTopics.PLAIN, records, WorkloadTopics.RETAINED, retained));
         group = new GroupWorkload(cluster, plan.partitions(), violations);
         transactions = new TransactionalWorkload(cluster, plan.jobs(), records);
+        shares = plan.has(Extra.SHARE_GROUP) ? Optional.of(new ShareWorkload(cluster, violations)) : Optional.empty();
         tiered = cluster.bucket()
                 .map(_ -> new TieredWorkload(cluster, plan.partitions(), records, transactions.records()));
     }
@@ -152,6 +153,7 @@ final class Simulation {
         configureRepair();
         createTopics();
         startClients();
+        shares.ifPresent(this::startShareGroup);
         retention.ifPresent(RetentionWorkload::start);
         tiered.ifPresent(TieredWorkload::startRestorePoints);
         fileCase.ifPresentOrElse(
@@ -160,11 +162,13 @@ final class Simulation {
         tiered.ifPresent(TieredWorkload::repairAndStop);
         producers.forEach(PartitionProducer::stop);
         transactions.stop();
+        shares.ifPresent(ShareWorkload::stop);
         await("all replicas are in sync, and all records are written and read", this::hasRecovered);
         await("the cluster is balanced", () -> hasRecovered() && isBalanced());
         retention.ifPresent(workload -> await("retention has deleted the old segments", workload::isSettled));
         producers.forEach(PartitionProducer::checkRecords);
         transactions.checkTransactions();
+        shares.ifPresent(ShareWorkload::checkComplete);
         violations.check();
         tiered.ifPresent(this::finish);
     }
@@ -224,6 +228,7 @@ final class Simulation {
         timeline.step();
         logs.check();
         transactions.checkLogs();
+        shares.ifPresent(ShareWorkload::checkLogs);
         retention.ifPresent(RetentionWorkload::check);
         tiered.ifPresent(TieredWorkload::check);
         violations.check();
@@ -264,6 +269,7 @@ final class Simulation {
                 .filter(consumer -> !hasReadAll(consumer))
                 .forEach(consumer -> problems.add(consumer + " has not read all records"));
         problems.addAll(transactions.unfinished());
+        shares.map(ShareWorkload::unfinished).ifPresent(problems::addAll);
         problems.addAll(replicas.differences());
         group.unassignedPartitions().forEach(partition -> problems.add("partition " + partition + " has no owner"));
         cluster.hosts().forEach(host -> problems.add("broker " + host.id() + " has " + describeLogs(host)));
@@ -336,6 +342,14 @@ final class Simulation {
         cluster.quorum().append(new CreateTopic(name, WorkloadTopics.topicId(name), assignment, all));
     }
 
+    private void startShareGroup(ShareWorkload workload) {
+        createTopic(Topic.SHARE_GROUP_STATE_TOPIC_NAME, BrokerComponents.COORDINATOR_PARTITIONS, COMPACTED);
+        createTopic(
+                WorkloadTopics.DEAD_LETTERS, 1, Map.of(TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG, "true"));
+        createTopic(WorkloadTopics.JOBS, ShareWorkload.PARTITIONS, Map.of());
+        workload.start(plan.faultsNanos());
+    }
+
     private void startClients() {
         for (int partition = 0; partition < plan.partitions(); partition++) {
             for (boolean idempotent : new boolean[] {true, false}) {
@@ -376,6 +390,7 @@ final class Simulation {
         return allBrokersAreActive()
                 && producers.stream().allMatch(PartitionProducer::isDone)
                 && transactions.unfinished().isEmpty()
+                && shares.stream().allMatch(workload -> workload.unfinished().isEmpty())
                 && group.unassignedPartitions().isEmpty()
                 && cluster.quorum().latest().topics().values().stream()
                         .allMatch(

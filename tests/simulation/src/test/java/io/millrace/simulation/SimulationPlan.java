@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import io.millrace.simulation.cluster.PlantedBug;
 import io.millrace.simulation.files.FileCase;
 import io.millrace.simulation.files.FileKind;
 import io.millrace.simulation.runtime.Timeline;
@@ -26,13 +27,15 @@ record SimulationPlan(
         Set<Extra> extras) {
     static final int REPLICATION_FACTOR = 3;
     static final int MIN_IN_SYNC_REPLICAS = 2;
+    static final long FIRST_SHARE_GROUP_SEED = 1_000_000;
 
     /** The parts that only some runs have. */
     enum Extra {
         TIERED_STORAGE,
         RETENTION,
         DAMAGED_BATCHES,
-        FILE_FAULTS
+        FILE_FAULTS,
+        SHARE_GROUP
     }
 
     static SimulationPlan random(Random random, Set<Extra> extras) {
@@ -51,13 +54,17 @@ record SimulationPlan(
                 brokers, partitions, jobs, isDurableOnDisk, faultsNanos, 150 * Timeline.MILLIS, extras);
     }
 
-    static Set<Extra> extrasOf(long seed) {
+    static Set<Extra> extrasOf(long seed, PlantedBug bug) {
+        if (bug != PlantedBug.NONE) {
+            return bug.needsShareGroup() ? Set.of(Extra.SHARE_GROUP) : Set.of();
+        }
         Set<Extra> extras = EnumSet.allOf(Extra.class);
         extras.removeIf(extra -> switch (extra) {
             case TIERED_STORAGE -> seed % 5 != 4;
             case RETENTION -> seed % 7 != 3;
             case DAMAGED_BATCHES -> seed % 2 != 1;
             case FILE_FAULTS -> seed % 4 != 2;
+            case SHARE_GROUP -> seed < FIRST_SHARE_GROUP_SEED;
         });
         return extras;
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /**
  * Runs many simulated clusters. {@code -Dseeds=N} sets their number and {@code -Dfirst=N} the first seed. {@code -Dseed=N} repeats one run
@@ -25,8 +26,18 @@ class SimulationTest {
             new Simulation(only, PlantedBug.NONE, true).runAndPrintTrace();
             return;
         }
-        long first = Long.getLong("first", 0L);
-        List<Outcome> outcomes = LongStream.range(first, first + SEEDS)
+        assertInvariants(Long.getLong("first", 0L), SEEDS);
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "seed", matches = ".+")
+    @DisabledIfSystemProperty(named = "first", matches = ".+")
+    void shareGroupsKeepTheirInvariants() {
+        assertInvariants(SimulationPlan.FIRST_SHARE_GROUP_SEED, SEEDS / 8);
+    }
+
+    private static void assertInvariants(long first, int count) {
+        List<Outcome> outcomes = LongStream.range(first, first + count)
                 .parallel()
                 .mapToObj(Outcome::of)
                 .toList();
@@ -36,7 +47,7 @@ class SimulationTest {
             fingerprint = 31 * fingerprint + outcome.fingerprint();
         }
         System.out.printf(
-                "%d seeds, %d events, fingerprint %x, %d s of CPU%n", SEEDS, events, fingerprint, cpuSeconds());
+                "%d seeds, %d events, fingerprint %x, %d s of CPU%n", count, events, fingerprint, cpuSeconds());
         List<String> failures =
                 outcomes.stream().flatMap(outcome -> outcome.failure().stream()).toList();
         assertThat(failures.stream().findFirst())
@@ -56,7 +67,7 @@ class SimulationTest {
     /** Otherwise a failure could not be repeated with a trace. */
     @Test
     void runsWithTheSameSeedAreEqual() {
-        for (long seed = 0; seed < 5; seed++) {
+        for (long seed : new long[] {0, 1, 2, 3, 4, SimulationPlan.FIRST_SHARE_GROUP_SEED}) {
             assertThat(run(seed, true).fingerprint())
                     .as("seed %d with a trace", seed)
                     .isEqualTo(run(seed, false).fingerprint());

@@ -38,6 +38,18 @@ public enum Invariant {
     /** In the end, the object store has no object that a commit has made unused. */
     NO_OBJECT_LEAKS,
 
+    /** A leader gives a record to no other member of a share group while one has its lock. */
+    ONE_MEMBER_PER_RECORD,
+
+    /** An accepted or rejected record is not delivered again. A released one returns with a higher delivery count, up to the limit. */
+    ACKNOWLEDGEMENTS_ARE_DURABLE,
+
+    /** A member gets the records that it locks. A finished record was accepted, or has a dead letter after its rejection or last delivery. */
+    NO_RECORD_SKIPPED,
+
+    /** No record is given up because another record of its partition has failed. */
+    LAST_DELIVERY_HAS_ONE_RECORD,
+
     /** After all faults are repaired, all replicas get in sync, and all records are written and read, within a bounded time. */
     CLUSTER_RECOVERS
 }

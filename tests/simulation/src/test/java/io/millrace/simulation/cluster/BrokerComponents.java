@@ -37,6 +37,7 @@ import io.millrace.replication.follower.ReplicationEnvironment;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.server.AdminApis;
 import io.millrace.server.BrokerServices;
+import io.millrace.server.ShareGroups;
 import io.millrace.server.settings.HandlerSettings;
 import io.millrace.server.settings.TopicSettingsResolver;
 import io.millrace.simulation.runtime.SimulatedEventLoop;
@@ -54,6 +55,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,6 +92,8 @@ public final class BrokerComponents {
     private final GroupCoordinator groups;
     private final InternalTopicLog transactionsLog;
     private final TransactionCoordinator transactions;
+    private final InternalTopicLog sharesLog;
+    private final ShareGroups shares;
     private final BrokerServices services;
     private final Optional<TieredComponents> tiered;
 
@@ -125,6 +129,8 @@ public final class BrokerComponents {
         ShardEnvironment environment = environment(cluster.coordinators().transactionsLog(transactionsLog), timer);
         transactions =
                 cluster.coordinators().transactions(createTransactionCoordinator(environment, producerIds, brokers));
+        sharesLog = new InternalTopicLog(Topic.SHARE_GROUP_STATE_TOPIC_NAME, replicas, CHUNK_BYTES);
+        shares = ShareComponents.open(cluster, metadata, replicas, brokers, environment(sharesLog, timer));
         services = new BrokerServices(
                 new AdminApis.Components(host.id(), metadata, effective, logs, replicas, groups),
                 replication,
@@ -225,15 +231,18 @@ public final class BrokerComponents {
     }
 
     List<ApiHandler<?>> handlers() {
-        return services.handlers(
+        List<ApiHandler<?>> handlers = new ArrayList<>(services.handlers(
                 new HandlerSettings(new TopicDefaults(1, (short) 3, TOPIC, TOPIC), true, 2_000, 1 << 20, 100),
-                StateBudget.unlimited(StateKind.FETCH_SESSIONS));
+                StateBudget.unlimited(StateKind.FETCH_SESSIONS)));
+        handlers.addAll(shares.handlers(groups));
+        return handlers;
     }
 
     /** Handles unknown and stray logs as a real start does, and starts to lead and follow partitions as the cluster image says. */
     void serve() {
         replicas.unknownLogs().setAside(metadata.image());
         services.follow();
+        metadata.subscribe(shares.elections(host.id()));
         var _ = replicas.deleteStrays(metadata.image());
         metadata.subscribe(bug.listener(replicas));
         tiered.ifPresent(components -> metadata.subscribe(components.uploads()));
@@ -243,6 +252,8 @@ public final class BrokerComponents {
         tiered.ifPresent(TieredComponents::close);
         transactions.close();
         groups.close();
+        shares.coordinator().close();
+        sharesLog.close();
         transactionsLog.close();
         offsetsLog.close();
         replication.close();

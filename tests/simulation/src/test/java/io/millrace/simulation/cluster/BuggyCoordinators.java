@@ -3,6 +3,9 @@ package io.millrace.simulation.cluster;
 import io.millrace.coordinator.ShardLog;
 import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.coordinator.group.GroupCoordinator.GroupClient;
+import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.ShareStateResult;
+import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.coordinator.transaction.TransactionCoordinator;
 import io.millrace.coordinator.transaction.TransactionCoordinator.TransactionalProducer;
 import io.millrace.storage.TransactionVerificationState;
@@ -51,6 +54,23 @@ final class BuggyCoordinators {
         public CompletableFuture<Void> replay(int shard, int leaderEpoch, Consumer<ByteBuffer> sink, Executor reader) {
             return log.replay(shard, leaderEpoch, sink, reader);
         }
+    }
+
+    ShareStateStore shareStates(ShareStateStore states) {
+        return request ->
+                request instanceof ShareStateRequest.Write write ? write(states, write) : states.submit(request);
+    }
+
+    private CompletableFuture<ShareStateResult> write(ShareStateStore states, ShareStateRequest.Write write) {
+        if (bug == PlantedBug.STORES_DELIVERED_AS_FINISHED && !write.batches().isEmpty()) {
+            long end = write.batches().getLast().lastOffset() + 1;
+            return states.submit(new ShareStateRequest.Write(
+                    write.partition(), write.stateEpoch(), write.leaderEpoch(), end, 0, List.of()));
+        }
+        CompletableFuture<ShareStateResult> written = states.submit(write);
+        return bug == PlantedBug.CONFIRMS_BEFORE_STATE_IS_WRITTEN
+                ? CompletableFuture.completedFuture(ShareStateResult.DONE)
+                : written;
     }
 
     GroupCoordinator groups(GroupCoordinator groups) {

@@ -20,6 +20,7 @@ public final class Cluster {
     private final PlantedBug bug;
     private final BuggyCoordinators coordinators;
     private final Optional<SimulatedBucket> bucket;
+    private final SimulatedDeadLetters deadLetters;
     private final int segmentBytes;
     private int memberIds;
 
@@ -27,6 +28,7 @@ public final class Cluster {
     public Cluster(Timeline timeline, Trace trace, int size, PlantedBug bug, boolean isTiered, int segmentBytes) {
         this.segmentBytes = segmentBytes;
         bucket = isTiered ? Optional.of(SimulatedBucket.on(timeline)) : Optional.empty();
+        deadLetters = new SimulatedDeadLetters(timeline);
         this.bug = bug;
         coordinators = new BuggyCoordinators(bug);
         this.timeline = timeline;
@@ -67,6 +69,10 @@ public final class Cluster {
     /** Empty without tiered storage. */
     public Optional<SimulatedBucket> bucket() {
         return bucket;
+    }
+
+    public SimulatedDeadLetters deadLetters() {
+        return deadLetters;
     }
 
     public PlantedBug bug() {

@@ -1,5 +1,6 @@
 package io.millrace.simulation.cluster;
 
+import io.millrace.coordinator.Timestamps;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
@@ -31,7 +32,24 @@ public enum PlantedBug {
     /** Offsets of a transaction are visible before the transaction is committed. */
     COMMITS_PENDING_OFFSETS,
     /** A partition of a consumer group is assigned to another member before its owner has released it. */
-    REASSIGNS_BEFORE_RELEASE;
+    REASSIGNS_BEFORE_RELEASE,
+    /** The acknowledgements of a share group are confirmed before the share coordinator has them. */
+    CONFIRMS_BEFORE_STATE_IS_WRITTEN,
+    /** The stored start offset of a share group passes records that are not finished. */
+    STORES_DELIVERED_AS_FINISHED,
+    /** The locks of a share group expire before their time. */
+    EXPIRES_LOCKS_EARLY;
+
+    public boolean needsShareGroup() {
+        return this == CONFIRMS_BEFORE_STATE_IS_WRITTEN
+                || this == STORES_DELIVERED_AS_FINISHED
+                || this == EXPIRES_LOCKS_EARLY;
+    }
+
+    /** The time by which the locks of share groups expire. */
+    Timestamps lockTime(Timestamps now) {
+        return this == EXPIRES_LOCKS_EARLY ? new Timestamps(now.wallMs(), 4 * now.steadyMs()) : now;
+    }
 
     /** From level 9 on, a restarted follower compares its log before it leads, which hides that it has lost records. */
     int featureLevel() {

@@ -47,7 +47,8 @@ final class ServerConnection {
         pending.add(response);
         eventLoop.execute(() -> {
             ApiRequest request = broker.decode(frame);
-            var result = broker.handle(new SimulatedRequestContext(broker, eventLoop, request.header()), request)
+            var result = broker.handle(
+                            new SimulatedRequestContext(broker, eventLoop, responses, request.header()), request)
                     .toCompletableFuture();
             Executor executor = result.isDone() ? Runnable::run : eventLoop;
             var _ = result.whenCompleteAsync((body, failure) -> complete(request, response, body, failure), executor);

@@ -2,12 +2,14 @@ package io.millrace.simulation.cluster;
 
 import io.millrace.broker.api.RequestContext;
 import io.millrace.protocol.RequestHeader;
+import io.millrace.simulation.runtime.Pipe;
 import io.millrace.simulation.runtime.SimulatedEventLoop;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The context of a request on a {@link ServerConnection}. */
-record SimulatedRequestContext(Broker broker, SimulatedEventLoop eventLoop, RequestHeader header)
+record SimulatedRequestContext(Broker broker, SimulatedEventLoop eventLoop, Pipe responses, RequestHeader header)
         implements RequestContext {
     @Override
     public short apiVersion() {
@@ -36,7 +38,9 @@ record SimulatedRequestContext(Broker broker, SimulatedEventLoop eventLoop, Requ
 
     @Override
     public boolean connected() {
-        return !broker.process().hasEnded();
+        // Share sessions end with their connection. A Fetch of a client that has gone waits as if the broker had not
+        // noticed.
+        return !broker.process().hasEnded() && (header.key() == ApiKeys.FETCH || !responses.isClosed());
     }
 
     @Override

@@ -31,6 +31,10 @@ public final class Pipe {
         closed = true;
     }
 
+    public boolean isClosed() {
+        return closed;
+    }
+
     private void deliver() {
         if (closed) {
             return;

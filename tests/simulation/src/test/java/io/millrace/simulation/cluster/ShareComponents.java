@@ -1,0 +1,62 @@
+package io.millrace.simulation.cluster;
+
+import io.millrace.broker.share.DeadLetterCounts;
+import io.millrace.broker.share.DeadLetterSettings;
+import io.millrace.broker.share.ShareEnvironment;
+import io.millrace.broker.share.ShareGroupSettings;
+import io.millrace.broker.share.ShareStateClient;
+import io.millrace.coordinator.ShardEnvironment;
+import io.millrace.coordinator.ShardLimits;
+import io.millrace.coordinator.group.share.ShareGroupConfig.Limited;
+import io.millrace.coordinator.share.ShareCoordinator;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.StaticConfig;
+import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.protocol.BrokerRequests;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
+import io.millrace.replication.Replicas;
+import io.millrace.server.ShareGroups;
+
+/** The share coordinator and the share-partitions of one broker, connected as at a real start. */
+final class ShareComponents {
+    private static final int MESSAGE_BYTES_MAX = 1 << 20;
+    private static final ConfigValues VALUES = EffectiveConfig.staticValues(StaticConfig.EMPTY);
+
+    /** The limits allow groups with values that are small enough for a short run. */
+    private static final ShareGroupSettings.Defaults DEFAULTS = new ShareGroupSettings.Defaults(
+            new Limited("share.delivery.count.limit", 5, 2, 10),
+            new Limited("share.partition.max.record.locks", 2_000, 1, 2_000),
+            new Limited("share.record.lock.duration.ms", 30_000, 1, 30_000),
+            new DeadLetterSettings.Defaults("", false));
+
+    private ShareComponents() {}
+
+    /** Creates no topics: the workload does. */
+    static ShareGroups open(
+            Cluster cluster, MetadataLog metadata, Replicas replicas, BrokerRequests brokers, ShardEnvironment shards) {
+        ShareCoordinator coordinator = new ShareCoordinator(
+                BrokerComponents.COORDINATOR_PARTITIONS,
+                shards,
+                new ShardLimits(1_000, () -> MESSAGE_BYTES_MAX),
+                metadata::image);
+        ShareStateClient states = new ShareStateClient(
+                replicas.brokerId(), metadata::image, coordinator, brokers, shards.clock(), shards.timer(), () -> {});
+        ShareEnvironment environment = new ShareEnvironment(
+                cluster.coordinators().shareStates(states),
+                cluster.deadLetters().before(brokers),
+                replicas.reads(),
+                metadata::image,
+                DEFAULTS,
+                () -> cluster.bug().lockTime(shards.clock().get()),
+                shards.timer(),
+                shards.loader(),
+                shards.loader(),
+                _ -> {},
+                _ -> MESSAGE_BYTES_MAX,
+                new DeadLetterCounts());
+        return ShareGroups.create(
+                VALUES, coordinator, replicas, StateBudget.unlimited(StateKind.SHARE_SESSIONS), environment);
+    }
+}

@@ -42,6 +42,8 @@ final class OracleComparisonIT {
             Map.entry("group.consumer.assignor.offload.enable", "false"),
             Map.entry("group.share.assignment.interval.ms", "0"),
             Map.entry("group.share.assignor.offload.enable", "false"),
+            Map.entry("group.share.min.record.lock.duration.ms", ShareSequence.SHORT_LOCK_MS),
+            Map.entry("group.share.max.record.lock.duration.ms", ShareSequence.LONG_LOCK_MS),
             Map.entry("offsets.topic.num.partitions", "4"),
             Map.entry("offsets.commit.timeout.ms", "60000"),
             Map.entry("share.coordinator.state.topic.num.partitions", "4"),

@@ -11,6 +11,7 @@ import static org.apache.kafka.common.protocol.ApiKeys.SHARE_GROUP_HEARTBEAT;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -38,7 +39,7 @@ final class ShareGroupScenarios {
     private ShareGroupScenarios() {}
 
     static List<Scenario> all() {
-        return Stream.of(heartbeats(), epochs(), views(), fetches(), acknowledgements(), offsets())
+        return Stream.of(heartbeats(), epochs(), views(), fetches(), acknowledgements(), offsets(), ShareSequence.all())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -54,19 +55,24 @@ final class ShareGroupScenarios {
         return beat(e, 0).setSubscribedTopicNames(List.of(e.createTopic("t")));
     }
 
-    /** Joins a group that reads from the start, and waits for the partition. Returns the epoch of the member. */
-    private static int member(Exchange e) throws IOException {
-        var config = new IncrementalAlterConfigsRequestData.AlterableConfig()
-                .setName("share.auto.offset.reset")
-                .setValue("earliest");
+    /** Sets keys of the group, and waits until they apply. */
+    static void configure(Exchange e, Map<String, String> values) throws IOException {
         var resource = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
                 .setResourceType(ConfigResource.Type.GROUP.id())
                 .setResourceName(e.name("g"));
-        resource.configs().add(config);
+        values.forEach((key, value) -> resource.configs()
+                .add(new IncrementalAlterConfigsRequestData.AlterableConfig()
+                        .setName(key)
+                        .setValue(value)));
         var request = new IncrementalAlterConfigsRequestData();
         request.resources().add(resource);
         e.sendUnrecorded(INCREMENTAL_ALTER_CONFIGS, request);
         e.awaitMetadata();
+    }
+
+    /** Joins a group that reads from the start, and waits for the partition. Returns the epoch of the member. */
+    static int member(Exchange e) throws IOException {
+        configure(e, Map.of("share.auto.offset.reset", "earliest"));
         return e.sendUntil(
                         SHARE_GROUP_HEARTBEAT,
                         join(e),
@@ -143,7 +149,7 @@ final class ShareGroupScenarios {
         return fetch(e, epoch, e.id(e.createTopic("t")), 0);
     }
 
-    private static ShareFetchRequestData fetch(Exchange e, int epoch, Uuid topic, int partition) {
+    static ShareFetchRequestData fetch(Exchange e, int epoch, Uuid topic, int partition) {
         var partitions = new ShareFetchRequestData.FetchPartitionCollection();
         partitions.add(new ShareFetchRequestData.FetchPartition().setPartitionIndex(partition));
         var topics = new ShareFetchRequestData.FetchTopicCollection();

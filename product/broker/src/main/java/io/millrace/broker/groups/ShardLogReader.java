@@ -41,7 +41,8 @@ final class ShardLogReader {
 
     CompletableFuture<Void> run(Consumer<ByteBuffer> sink) {
         return CompletableFuture.supplyAsync(leaderPartition, reader)
-                .thenCompose(Partition::log)
+                // Records that this broker still truncates as a follower would be loaded, and never be committed.
+                .thenCompose(partition -> partition.logAfterTruncation().thenCompose(_ -> partition.log()))
                 .thenApplyAsync(log -> readAll(log, sink), reader)
                 .thenCompose(this::awaitCommitted);
     }

@@ -1,5 +1,8 @@
 package io.millrace.broker.groups;
 
+import io.millrace.replication.partition.Partition;
+import io.millrace.metadata.PartitionImage;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.BrokerFixture;
@@ -38,6 +41,32 @@ class ShardLogReaderTest {
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> !log.damage().isEmpty());
+        }
+    }
+
+    @Test
+    void waitsForTheTruncationThatBeganBeforeTheElection(@TempDir Path directory) throws Exception {
+        try (BrokerFixture broker = new BrokerFixture(directory)) {
+            broker.create("t", 1);
+            broker.produce("t", 0, "a");
+            broker.produce("t", 0, "b");
+            Partition partition = broker.partition("t", 0);
+            int self = partition.leader();
+            List<Integer> replicas = List.of(self, self + 1);
+            partition.update(new PartitionImage(replicas, replicas, self + 1, 5, 5), partition.settings());
+            CompletableFuture<Void> slowDisk = new CompletableFuture<>();
+            var truncation = partition.truncate(5, log -> slowDisk.thenCompose(_ -> log.truncate(1)));
+            partition.update(new PartitionImage(replicas, replicas, self, 6, 6), partition.settings());
+            AtomicLong loadedBytes = new AtomicLong();
+
+            CompletableFuture<Void> loading = new ShardLogReader(() -> partition, new CompletableFuture<>(), 1 << 20, Runnable::run)
+                    .run(chunk -> loadedBytes.addAndGet(chunk.remaining()));
+            assertThat(loadedBytes).hasValue(0);
+            slowDisk.complete(null);
+
+            assertThat(truncation).succeedsWithin(Duration.ofMinutes(1));
+            assertThat(loading).succeedsWithin(Duration.ofMinutes(1));
+            assertThat(loadedBytes).hasValue(partition.log().join().sizeInBytes());
         }
     }
 }

@@ -177,7 +177,8 @@ final class ShareSequence {
         acceptAsObserver();
         abandoned.counts().values().forEach(count -> available += count < deliveriesMax ? 1 : 0);
         if (abandoned.counts().containsValue(deliveriesMax)) {
-            // Apache Kafka moves the start offset some time later, and the result of a late acknowledgement depends on it.
+            // Apache Kafka moves the start offset some time later, and the result of a late acknowledgement depends on
+            // it.
             past.clear();
         }
         record("these locks expire");

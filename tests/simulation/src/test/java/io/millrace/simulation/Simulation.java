@@ -103,8 +103,14 @@ final class Simulation {
         trace.add("%s", plan);
         violations = new Violations(trace);
         records = new RecordChecker(violations);
-        cluster =
-                new Cluster(timeline, trace, plan.brokers(), bug, plan.has(Extra.TIERED_STORAGE), plan.segmentBytes());
+        cluster = new Cluster(
+                timeline,
+                trace,
+                plan.brokers(),
+                bug,
+                plan.has(Extra.TIERED_STORAGE),
+                plan.has(Extra.SHARE_GROUP),
+                plan.segmentBytes());
         logs = new LogChecker(
                 cluster, WorkloadTopics.PLAIN, plan.partitions(), records, (broker, batches, position) -> {});
         RecordChecker retained = new RecordChecker(violations);

@@ -1,17 +1,17 @@
 package io.millrace.broker.groups;
 
-import io.millrace.replication.partition.Partition;
-import io.millrace.metadata.PartitionImage;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.BrokerFixture;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.replication.partition.Partition;
 import io.millrace.storage.PartitionLog;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
@@ -59,7 +59,8 @@ class ShardLogReaderTest {
             partition.update(new PartitionImage(replicas, replicas, self, 6, 6), partition.settings());
             AtomicLong loadedBytes = new AtomicLong();
 
-            CompletableFuture<Void> loading = new ShardLogReader(() -> partition, new CompletableFuture<>(), 1 << 20, Runnable::run)
+            CompletableFuture<Void> loading = new ShardLogReader(
+                            () -> partition, new CompletableFuture<>(), 1 << 20, Runnable::run)
                     .run(chunk -> loadedBytes.addAndGet(chunk.remaining()));
             assertThat(loadedBytes).hasValue(0);
             slowDisk.complete(null);

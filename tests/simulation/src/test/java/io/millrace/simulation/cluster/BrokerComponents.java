@@ -93,7 +93,7 @@ public final class BrokerComponents {
     private final InternalTopicLog transactionsLog;
     private final TransactionCoordinator transactions;
     private final InternalTopicLog sharesLog;
-    private final ShareGroups shares;
+    private final Optional<ShareGroups> shares;
     private final BrokerServices services;
     private final Optional<TieredComponents> tiered;
 
@@ -130,7 +130,9 @@ public final class BrokerComponents {
         transactions =
                 cluster.coordinators().transactions(createTransactionCoordinator(environment, producerIds, brokers));
         sharesLog = new InternalTopicLog(Topic.SHARE_GROUP_STATE_TOPIC_NAME, replicas, CHUNK_BYTES);
-        shares = ShareComponents.open(cluster, metadata, replicas, brokers, environment(sharesLog, timer));
+        shares = cluster.hasShareGroups()
+                ? Optional.of(ShareComponents.open(cluster, metadata, replicas, brokers, environment(sharesLog, timer)))
+                : Optional.empty();
         services = new BrokerServices(
                 new AdminApis.Components(host.id(), metadata, effective, logs, replicas, groups),
                 replication,
@@ -234,7 +236,7 @@ public final class BrokerComponents {
         List<ApiHandler<?>> handlers = new ArrayList<>(services.handlers(
                 new HandlerSettings(new TopicDefaults(1, (short) 3, TOPIC, TOPIC), true, 2_000, 1 << 20, 100),
                 StateBudget.unlimited(StateKind.FETCH_SESSIONS)));
-        handlers.addAll(shares.handlers(groups));
+        shares.ifPresent(open -> handlers.addAll(open.handlers(groups)));
         return handlers;
     }
 
@@ -242,7 +244,7 @@ public final class BrokerComponents {
     void serve() {
         replicas.unknownLogs().setAside(metadata.image());
         services.follow();
-        metadata.subscribe(shares.elections(host.id()));
+        shares.ifPresent(open -> metadata.subscribe(open.elections(host.id())));
         var _ = replicas.deleteStrays(metadata.image());
         metadata.subscribe(bug.listener(replicas));
         tiered.ifPresent(components -> metadata.subscribe(components.uploads()));
@@ -252,7 +254,7 @@ public final class BrokerComponents {
         tiered.ifPresent(TieredComponents::close);
         transactions.close();
         groups.close();
-        shares.coordinator().close();
+        shares.ifPresent(open -> open.coordinator().close());
         sharesLog.close();
         transactionsLog.close();
         offsetsLog.close();

@@ -21,14 +21,23 @@ public final class Cluster {
     private final BuggyCoordinators coordinators;
     private final Optional<SimulatedBucket> bucket;
     private final SimulatedDeadLetters deadLetters;
+    private final boolean hasShareGroups;
     private final int segmentBytes;
     private int memberIds;
 
     /** @param bug the bug that all brokers have, or NONE */
-    public Cluster(Timeline timeline, Trace trace, int size, PlantedBug bug, boolean isTiered, int segmentBytes) {
+    public Cluster(
+            Timeline timeline,
+            Trace trace,
+            int size,
+            PlantedBug bug,
+            boolean isTiered,
+            boolean hasShareGroups,
+            int segmentBytes) {
         this.segmentBytes = segmentBytes;
         bucket = isTiered ? Optional.of(SimulatedBucket.on(timeline)) : Optional.empty();
         deadLetters = new SimulatedDeadLetters(timeline);
+        this.hasShareGroups = hasShareGroups;
         this.bug = bug;
         coordinators = new BuggyCoordinators(bug);
         this.timeline = timeline;
@@ -77,6 +86,10 @@ public final class Cluster {
 
     public PlantedBug bug() {
         return bug;
+    }
+
+    boolean hasShareGroups() {
+        return hasShareGroups;
     }
 
     int segmentBytes() {

@@ -59,12 +59,20 @@ groups:
           summary: "The disk of {{ $labels.directory }} on {{ $labels.instance }} will be full within a day"
           description: "Shorten the retention of the largest topics, or move partitions: `millrace cluster rebalance`."
       - alert: MillraceConsumerBehind
-        expr: max by (group, topic) (millrace_consumer_lag_seconds) > 600
+        # One scrape without a value must not restart the wait.
+        expr: max by (group, topic) (last_over_time(millrace_consumer_lag_seconds[2m])) > 600
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
           description: "`millrace group describe {{ $labels.group }}` shows its members and which partitions are behind."
+      - alert: MillraceConsumerLagUnknown
+        expr: millrace_consumer_lag_complete == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot measure the lag of some groups"
+          description: "MillraceConsumerBehind does not cover them. `millrace group lag` names them, and `millrace doctor` finds absent leaders."
       - alert: MillraceRequestErrors
         expr: >
           sum by (instance, api) (rate(millrace_request_errors_total{api=~"Produce|Fetch"}[5m]))
@@ -75,7 +83,10 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the {{ $labels.api }} requests to {{ $labels.instance }} fail"
           description: "The log of the broker and of the clients name the errors."
       - alert: MillraceCorruptRecords
-        expr: increase(millrace_corrupt_batches_total[1h]) > 0
+        # Damage that is found at startup can be counted before the first scrape.
+        expr: >
+          increase(millrace_corrupt_batches_total[1h]) > 0
+          or (millrace_corrupt_batches_total > 0 and process_uptime_seconds < 3600)
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has found damaged records"
@@ -85,8 +96,22 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has damaged records that are not repaired"
+          summary: "{{ $labels.instance }} has damaged or lost records that are not repaired"
           description: "`millrace doctor` names the offsets and the next step."
+      - alert: MillraceUnknownLogs
+        expr: millrace_unknown_logs > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value }} logs that the cluster metadata does not know"
+          description: "Clients cannot read their records. `millrace topic unknown` lists them: adopt or discard them."
+      - alert: MillraceObjectsLost
+        expr: millrace_remote_losses > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has found missing or damaged objects that it cannot upload again"
+          description: "`millrace cluster verify --no-download` names them and the next step."
       - alert: MillraceUploadsFail
         expr: millrace_remote_failing_partitions > 0
         for: 15m
@@ -101,9 +126,16 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot read remote records"
           description: "`millrace doctor` names the cause."
+      - alert: MillraceRestorePointsFail
+        expr: max by (job) (millrace_restore_point_failing) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Restore points fail or are incomplete, or the object store has a history that the cluster does not know"
+          description: "`millrace doctor` names the cause."
       - alert: MillraceRestorePointOverdue
         expr: >
-          time() - max by (job) (millrace_restore_point_timestamp_seconds)
+          time() - (max by (job) (millrace_restore_point_timestamp_seconds > 0) or min by (job) (process_start_time_seconds))
           > 3 * max by (job) (millrace_restore_point_interval_seconds > 0)
         for: 15m
         labels: {severity: warning}

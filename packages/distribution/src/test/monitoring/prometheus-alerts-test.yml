@@ -50,6 +50,9 @@ tests:
       - {series: 'millrace_restore_point_interval_seconds{job="stuck"}', values: '300x40'}
       - {series: 'millrace_restore_point_timestamp_seconds{job="fine"}', values: '0+60x40'}
       - {series: 'millrace_restore_point_interval_seconds{job="fine"}', values: '300x40'}
+      - {series: 'millrace_restore_point_timestamp_seconds{job="new"}', values: '0x40'}
+      - {series: 'millrace_restore_point_interval_seconds{job="new"}', values: '300x40'}
+      - {series: 'process_start_time_seconds{job="new"}', values: '_x10 600x30'}
       - {series: 'millrace_restore_point_timestamp_seconds{job="off"}', values: '0x40'}
       - {series: 'millrace_restore_point_interval_seconds{job="off"}', values: '0x40'}
     alert_rule_test:

@@ -154,12 +154,10 @@ public final class ConsumerLag {
         }
     }
 
-    /** Removes the first positions of different partitions, because a fetch has one offset for each partition. */
+    /** Removes one position for each partition at the head of a queue, because a fetch has one offset for each partition. */
     private static Collection<Position> take(Set<Position> queue, int countMax) {
         Map<TopicPartition, Position> taken = new LinkedHashMap<>();
-        queue.stream()
-                .takeWhile(_ -> taken.size() < countMax)
-                .forEach(position -> taken.putIfAbsent(position.partition(), position));
+        queue.stream().limit(countMax).forEach(position -> taken.putIfAbsent(position.partition(), position));
         taken.values().forEach(queue::remove);
         return taken.values();
     }

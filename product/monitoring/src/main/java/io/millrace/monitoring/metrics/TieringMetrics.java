@@ -8,6 +8,7 @@ import io.millrace.monitoring.tiering.TieringSources;
 import io.millrace.remote.cluster.CountingStore.Requests;
 import io.millrace.remote.read.ReadStatus;
 import io.millrace.remote.upload.UploadStatus;
+import io.millrace.remote.verify.ObjectLoss;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -21,6 +22,10 @@ record TieringMetrics(BrokerTiering tiering) implements MetricsSource {
     public void addTo(MetricFamilies metrics) {
         tiering.sources().ifPresent(sources -> {
             addTopics(metrics, tiering.ledPartitions());
+            metrics.gauge(
+                            "millrace_remote_losses",
+                            "Ranges of records, and the latest restore point, with missing or damaged objects that were not uploaded again.")
+                    .sample(tiering.losses().stream().filter(ObjectLoss::needed).count());
             addRequests(metrics, sources.store().requests());
             addUploads(metrics, sources.uploads().get());
             addReads(metrics, tiering.replicas().reads().status());
@@ -84,6 +89,10 @@ record TieringMetrics(BrokerTiering tiering) implements MetricsSource {
                 .sample(latest.map(KeptPoint::timeMs).orElse(0L) / 1_000);
         metrics.gauge("millrace_restore_point_complete", "1 if the latest restore point has all that it should have.")
                 .sample(latest.filter(KeptPoint::complete).isPresent() ? 1 : 0);
+        metrics.gauge(
+                        "millrace_restore_point_failing",
+                        "1 if this broker's last attempt gave no complete restore point, or the store has an unknown history.")
+                .sample(status.flatMap(RestorePointStatus::lastError).isPresent() ? 1 : 0);
         metrics.gauge("millrace_restore_point_interval_seconds", "Time between two restore points; 0 if they are off.")
                 .sample(sources.settings().get().restorePointIntervalMs() / 1e3);
         metrics.counter("millrace_restore_point_uploaded_bytes_total", "Bytes that were uploaded for restore points.")

@@ -20,7 +20,7 @@ import java.util.List;
  * @param certificate file with the certificate only, to be used as a trust store
  * @param key file with the private key only, for clients that need it in a separate file
  */
-record Certificate(Path pem, Path certificate, Path key) {
+public record Certificate(Path pem, Path certificate, Path key) {
     static final String PASSWORD = "only-for-this-test";
     private static final Base64.Encoder BASE64 = Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
 
@@ -30,7 +30,8 @@ record Certificate(Path pem, Path certificate, Path key) {
      * @param name the common name and the prefix of the file names
      * @param addresses IP addresses for which the certificate is valid, in addition to 127.0.0.1
      */
-    static Certificate of(Path folder, String name, String... addresses) throws IOException, GeneralSecurityException {
+    public static Certificate of(Path folder, String name, String... addresses)
+            throws IOException, GeneralSecurityException {
         var hosts = new ArrayList<>(List.of("127.0.0.1"));
         hosts.addAll(List.of(addresses));
         Path store = folder.resolve(name + ".p12");

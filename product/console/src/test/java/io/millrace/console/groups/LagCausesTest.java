@@ -1,0 +1,36 @@
+package io.millrace.console.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.console.view.ConsoleView;
+import io.millrace.monitoring.lag.ConsumerLag.PartitionLag;
+import io.millrace.monitoring.lag.LeaderLogs.Range;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LagCausesTest {
+    /** Has no topics and no open transactions. */
+    private static final ConsoleView VIEW = (ConsoleView) Proxy.newProxyInstance(
+            ConsoleView.class.getClassLoader(),
+            new Class<?>[] {ConsoleView.class},
+            (_, method, _) -> method.getName().equals("topics") ? List.of() : false);
+
+    @ParameterizedTest
+    @CsvSource({"consumer, 0, 1", "'', 2, 0", "'', 11, 1"})
+    void groupThatNeverHadMembersGetsAWarningOnlyAfterTenMinutesWithoutACommit(
+            String protocol, int minutes, int warnings) {
+        var lags = List.of(new PartitionLag(new TopicPartition("t", 0), 4, new Range(0, 10), 6, 1_000));
+        var history = new LagHistory();
+        history.add(System.currentTimeMillis() - TimeUnit.MINUTES.toMillis(minutes), Map.of("g", lags));
+        var group = new ConsoleView.Group("g", "Empty", "classic", protocol, 0);
+
+        assertThat(new LagCauses(VIEW, history, group, List.of()).find(Set.of(), lags))
+                .hasSize(warnings);
+    }
+}

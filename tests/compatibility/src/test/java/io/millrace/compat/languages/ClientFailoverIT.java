@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -51,6 +53,11 @@ final class ClientFailoverIT {
 
     private static final List<String> AT_LEAST_ONCE = List.of("kafka-python", "kafkajs", "sarama", "rsyslog");
 
+    /** These can stay with a former leader until the next election, if two brokers answer with metadata of different ages. */
+    private static final List<String> WITH_LIBRDKAFKA_2_0 = List.of("librdkafka", "rsyslog");
+
+    private static final Duration NEXT_ELECTION_AFTER = Duration.ofMinutes(1);
+
     @TempDir
     Path folder = Path.of("");
 
@@ -81,7 +88,9 @@ final class ClientFailoverIT {
                 loads.forEach((name, load) -> assertStoredAndCommitted(cluster, name, load));
             } catch (RuntimeException | AssertionError e) {
                 throw new AssertionError(
-                        e + "\n" + describeClients() + cluster.brokers().recentLogs(), e);
+                        e + "\n" + describeClients() + recentErrors()
+                                + cluster.brokers().recentLogs(),
+                        e);
             } finally {
                 loads.values().forEach(Load::close);
             }
@@ -169,8 +178,14 @@ final class ClientFailoverIT {
         if (!cluster.brokers().broker(BOOTSTRAP_BROKER).isAlive()) {
             waiting.remove("kafkajs"); // if its consumer restarts itself, it forgets the other brokers
         }
+        var nextElection = Instant.now().plus(NEXT_ELECTION_AFTER);
+        var mayNeedElection = new HashSet<>(WITH_LIBRDKAFKA_2_0);
         await("progress after " + fault).untilAsserted(() -> {
             waiting.entrySet().removeIf(each -> hasDelivered(each.getKey(), each.getValue()));
+            if (Instant.now().isAfter(nextElection)) {
+                mayNeedElection.stream().filter(waiting::containsKey).forEach(cluster::replaceLeaders);
+                mayNeedElection.clear();
+            }
             assertThat(waiting)
                     .as("clients, and the records that they have to deliver")
                     .isEmpty();
@@ -206,9 +221,15 @@ final class ClientFailoverIT {
                             load.acknowledged().size(),
                             missing.size(),
                             missing.stream().limit(10).toList()));
-            load.processes().forEach(each -> text.append(each.recentErrors()).append('\n'));
         });
         return text.toString();
+    }
+
+    private String recentErrors() {
+        return loads.values().stream()
+                .flatMap(load -> load.processes().stream())
+                .map(Driver.Member::recentErrors)
+                .collect(Collectors.joining("\n", "", "\n"));
     }
 
     private static List<String> without(List<String> values, List<String> others) {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -121,15 +122,36 @@ final class SecuredCluster implements AutoCloseable {
     void reassign(Collection<String> topics, BiFunction<Integer, List<Integer>, List<Integer>> target) {
         var targets = new HashMap<TopicPartition, List<Integer>>();
         partitions(topics).forEach((id, state) -> targets.put(id, target.apply(id.partition(), ids(state.replicas()))));
-        done(admin.alterPartitionReassignments(targets.entrySet().stream()
-                        .collect(toMap(
-                                Map.Entry::getKey, each -> Optional.of(new NewPartitionReassignment(each.getValue())))))
-                .all());
+        assign(targets);
         await("the reassignment")
                 .untilAsserted(() -> assertThat(partitions(topics))
                         .allSatisfy(
                                 (id, state) -> assertThat(ids(state.replicas())).isEqualTo(targets.get(id))));
         electPreferredLeaders();
+    }
+
+    private void assign(Map<TopicPartition, List<Integer>> targets) {
+        done(admin.alterPartitionReassignments(targets.entrySet().stream()
+                        .collect(toMap(
+                                Map.Entry::getKey, each -> Optional.of(new NewPartitionReassignment(each.getValue())))))
+                .all());
+    }
+
+    /** Makes an in-sync follower the leader of each partition of a topic, also while a broker is down. */
+    void replaceLeaders(String topic) {
+        var targets = new HashMap<TopicPartition, List<Integer>>();
+        partitions(List.of(topic)).forEach((id, state) -> {
+            var followersFirst = Comparator.comparing(
+                    (Node node) -> node.equals(state.leader()) || !state.isr().contains(node));
+            targets.put(id, ids(state.replicas().stream().sorted(followersFirst).toList()));
+        });
+        assign(targets);
+        await("other leaders of " + topic).untilAsserted(() -> {
+            done(admin.electLeaders(ElectionType.PREFERRED, targets.keySet()).partitions());
+            assertThat(partitions(List.of(topic)))
+                    .allSatisfy((id, state) -> assertThat(targets.get(id))
+                            .startsWith(state.leader().id()));
+        });
     }
 
     /** Waits until all replicas of all topics are in sync, and the first replica of each partition is its leader. */

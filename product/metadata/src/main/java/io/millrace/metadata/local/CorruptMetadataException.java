@@ -7,25 +7,36 @@ import java.nio.file.Path;
 public final class CorruptMetadataException extends IOException {
     private static final long serialVersionUID = 1L;
 
+    private final boolean fromNewerVersion;
+
     public CorruptMetadataException(String message) {
+        this(message, false);
+    }
+
+    public CorruptMetadataException(String message, boolean fromNewerVersion) {
         super(message);
+        this.fromNewerVersion = fromNewerVersion;
     }
 
     /** The same problem, followed by advice that depends on the kind of broker. */
     public CorruptMetadataException withNextStep(String step) {
-        CorruptMetadataException advised = new CorruptMetadataException(getMessage() + ". " + step);
+        CorruptMetadataException advised = new CorruptMetadataException(getMessage() + ". " + step, fromNewerVersion);
         advised.setStackTrace(getStackTrace());
         return advised;
     }
 
     /** Whether the files may be intact, so that the right step is to run the newer program again. */
     public boolean isFromNewerVersion() {
-        String message = String.valueOf(getMessage());
-        return message.contains("newer Millrace") && !message.contains("is damaged");
+        return fromNewerVersion;
     }
 
     /** @param problem what is wrong and, if there is one, the next step */
     public static CorruptMetadataException at(Path file, long position, String problem) {
-        return new CorruptMetadataException("Metadata file " + file + " at byte " + position + ": " + problem);
+        return at(file, position, problem, false);
+    }
+
+    static CorruptMetadataException at(Path file, long position, String problem, boolean fromNewerVersion) {
+        return new CorruptMetadataException(
+                "Metadata file " + file + " at byte " + position + ": " + problem, fromNewerVersion);
     }
 }

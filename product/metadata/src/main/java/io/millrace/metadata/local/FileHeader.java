@@ -70,7 +70,7 @@ final class FileHeader {
         int format = header.getInt(FORMAT_OFFSET);
         if (format != FORMAT) {
             throw CorruptMetadataException.at(
-                    file, FORMAT_OFFSET, "format " + format + " was written by a newer Millrace");
+                    file, FORMAT_OFFSET, "format " + format + " was written by a newer Millrace", true);
         }
         in.position(in.position() + BYTES);
         return header.getLong(IMAGE_VERSION_OFFSET);

@@ -93,9 +93,12 @@ final class LocalLogRecovery {
 
     private void requireSupportedFeatureLevel() throws CorruptMetadataException {
         if (image.featureLevel() > FeatureLevel.LATEST) {
-            throw new CorruptMetadataException("The metadata in " + directory.path() + " has feature level "
-                    + image.featureLevel() + " and was written by a newer Millrace. This version supports levels up to "
-                    + FeatureLevel.LATEST);
+            throw new CorruptMetadataException(
+                    "The metadata in " + directory.path() + " has feature level "
+                            + image.featureLevel()
+                            + " and was written by a newer Millrace. This version supports levels up to "
+                            + FeatureLevel.LATEST,
+                    true);
         }
     }
 
@@ -154,7 +157,8 @@ final class LocalLogRecovery {
         try {
             return CommandCodec.decode(entry.command());
         } catch (MetadataFormatException e) {
-            throw CorruptMetadataException.at(file, entry.position(), String.valueOf(e.getMessage()));
+            throw CorruptMetadataException.at(
+                    file, entry.position(), String.valueOf(e.getMessage()), e.isFromNewerVersion());
         }
     }
 

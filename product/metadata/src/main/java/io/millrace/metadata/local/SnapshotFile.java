@@ -61,7 +61,8 @@ final class SnapshotFile {
         try {
             return ImageCodec.decode(bytes);
         } catch (MetadataFormatException e) {
-            throw CorruptMetadataException.at(file, IMAGE_OFFSET, String.valueOf(e.getMessage()));
+            throw CorruptMetadataException.at(
+                    file, IMAGE_OFFSET, String.valueOf(e.getMessage()), e.isFromNewerVersion());
         }
     }
 }

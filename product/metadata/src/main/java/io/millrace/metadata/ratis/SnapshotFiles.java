@@ -89,7 +89,8 @@ final class SnapshotFiles implements StateMachineStorage {
         try {
             return SnapshotFormatV1.decode(Files.readAllBytes(file));
         } catch (MetadataFormatException e) {
-            throw new CorruptMetadataException("Metadata snapshot " + file + ": " + e.getMessage());
+            throw new CorruptMetadataException(
+                    "Metadata snapshot " + file + ": " + e.getMessage(), e.isFromNewerVersion());
         }
     }
 

@@ -172,7 +172,9 @@ class CrashRecoveryTest {
         entry.get(longer, written.length, entry.remaining());
         Files.write(file, longer);
         assertThatThrownBy(this::recovered)
-                .isInstanceOf(CorruptMetadataException.class)
+                .isInstanceOfSatisfying(
+                        CorruptMetadataException.class,
+                        e -> assertThat(e.isFromNewerVersion()).isTrue())
                 .hasMessageContaining("newer Millrace")
                 .hasMessageContaining("byte " + written.length);
     }

@@ -13,6 +13,8 @@ import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,6 +63,15 @@ public final class LocalCluster implements AutoCloseable {
 
     public ClusterImage image() {
         return broker.image();
+    }
+
+    /** Needs {@code metrics.listen}. */
+    String metrics() throws IOException {
+        var address = URI.create(
+                "http://127.0.0.1:" + broker.metricsAddress().orElseThrow().getPort() + "/metrics");
+        try (var in = address.toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     public RegistryClient registry() {

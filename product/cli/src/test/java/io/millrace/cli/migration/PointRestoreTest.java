@@ -258,10 +258,11 @@ class PointRestoreTest {
         });
         stopAll();
 
-        LocalCluster empty = start("cluster.id", cluster.toString());
+        LocalCluster empty = start("cluster.id", cluster.toString(), "metrics.listen", "0");
         String advice = await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptionsInstanceOf(AssertionError.class)
                 .until(() -> empty.run(ExitCode.FAILED, "doctor"), text -> text.contains("discard.history="));
+        assertThat(empty.metrics()).contains("millrace_restore_point_failing 1.0");
         LocalCluster target = start();
         assertThat(target.run("restore " + url() + " --verify --point " + oldest))
                 .contains("erased from restore point " + oldest + ": secret.");

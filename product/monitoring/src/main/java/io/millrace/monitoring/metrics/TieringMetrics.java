@@ -92,7 +92,11 @@ record TieringMetrics(BrokerTiering tiering) implements MetricsSource {
         metrics.gauge(
                         "millrace_restore_point_failing",
                         "1 if this broker's last attempt gave no complete restore point, or the store has an unknown history.")
-                .sample(status.flatMap(RestorePointStatus::lastError).isPresent() ? 1 : 0);
+                .sample(
+                        status.flatMap(each -> each.lastError().or(each::unknownHistory))
+                                        .isPresent()
+                                ? 1
+                                : 0);
         metrics.gauge("millrace_restore_point_interval_seconds", "Time between two restore points; 0 if they are off.")
                 .sample(sources.settings().get().restorePointIntervalMs() / 1e3);
         metrics.counter("millrace_restore_point_uploaded_bytes_total", "Bytes that were uploaded for restore points.")

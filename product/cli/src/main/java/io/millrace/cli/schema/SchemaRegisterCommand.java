@@ -3,10 +3,13 @@ package io.millrace.cli.schema;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.registry.RegistryFailures;
+import io.millrace.formats.parser.SchemaParser;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.registry.VersionedSchema;
+import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.SchemaType;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -69,6 +72,9 @@ final class SchemaRegisterCommand extends RegistryCommand {
                                             + "' does not list it. Check with 'millrace schema list " + subject
                                             + "'.")),
                     true);
+            if (source.type() == SchemaType.PROTOBUF && source.text().contains("map")) {
+                warning(source, registry).ifPresent(warning -> err().println("millrace: " + warning));
+            }
             return ExitCode.DONE;
         } catch (RegistryErrorException e) {
             if (e.errorCode() == RegistryErrorException.INVALID_SCHEMA) {
@@ -82,6 +88,15 @@ final class SchemaRegisterCommand extends RegistryCommand {
                         e);
             }
             throw e;
+        }
+    }
+
+    /** The schema is registered already, so a failure here does not fail the command. */
+    private static Optional<String> warning(SchemaSource source, RegistryClient registry) {
+        try {
+            return SchemaParser.parse(registry.withImports(source)).warning();
+        } catch (IOException | InvalidSchemaException e) {
+            return Optional.of("Cannot check the order of maps and nested messages: " + e.getMessage());
         }
     }
 

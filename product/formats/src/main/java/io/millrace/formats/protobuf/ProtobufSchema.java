@@ -112,7 +112,12 @@ public final class ProtobufSchema implements ParsedSchema {
     /** The Java client, which sends text, then skips the blocks of map entries. Clients that send descriptors count as before. */
     @Override
     public ParsedSchema forNormalizingClient() throws InvalidSchemaException {
-        if (!origin.isSource() || !MapEntries.shiftIndexes(file)) {
+        return origin.isSource() ? withoutEntryIndexes() : this;
+    }
+
+    @Override
+    public ParsedSchema withoutEntryIndexes() throws InvalidSchemaException {
+        if (!MapEntries.shiftIndexes(file)) {
             return this;
         }
         return new ProtobufSchema(
@@ -124,6 +129,39 @@ public final class ProtobufSchema implements ParsedSchema {
         return other instanceof ProtobufSchema protobuf
                 && print(file, Style.NORMALIZED, MapEntries.LAST)
                         .equals(protobuf.print(protobuf.file, Style.NORMALIZED, MapEntries.LAST));
+    }
+
+    @Override
+    public Optional<String> messageMisreadBy(ParsedSchema reader) {
+        FileDescriptor read = ((ProtobufSchema) reader).file;
+        // The Java client would decode a record as an entry that the text has as a block.
+        boolean hasEntryBlocks = MapEntries.shiftIndexes(read);
+        for (Descriptor message : declaredMessages()) {
+            List<Integer> indexes = indexesOf(message);
+            Descriptor found = find(read, indexes);
+            if (found == null
+                    || !found.getFullName().equals(message.getFullName())
+                    || (hasEntryBlocks && !indexesOf(found).equals(indexes))) {
+                return Optional.of(message.getFullName());
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<String> warning() {
+        return Names.messages(origin.compiled()).stream()
+                .filter(MapEntries::shiftIndexes)
+                .findFirst()
+                .map(message -> message.getFullName()
+                        + " has a map before a nested message. Clients number such messages differently, and can"
+                        + " mistake one for another. Declare nested messages before maps.");
+    }
+
+    private List<Descriptor> declaredMessages() {
+        return Names.messages(file).stream()
+                .filter(message -> !message.getOptions().getMapEntry())
+                .toList();
     }
 
     private String print(FileDescriptor printed, Style style, MapEntries layout) {
@@ -147,23 +185,24 @@ public final class ProtobufSchema implements ParsedSchema {
 
     @Override
     public Optional<String> recordName(List<Integer> messageIndexes) {
-        return Optional.ofNullable(find(messageIndexes)).map(Descriptor::getFullName);
+        return Optional.ofNullable(find(file, messageIndexes)).map(Descriptor::getFullName);
     }
 
     @Override
     public List<Integer> messageIndexes(@Nullable String message) throws SchemaMismatchException {
+        return indexesOf(message == null ? message(List.of()) : named(message));
+    }
+
+    private static List<Integer> indexesOf(Descriptor message) {
         List<Integer> indexes = new ArrayList<>();
-        Descriptor level = message == null ? message(List.of()) : named(message);
-        for (; level != null; level = level.getContainingType()) {
+        for (Descriptor level = message; level != null; level = level.getContainingType()) {
             indexes.addFirst(level.getIndex());
         }
         return List.copyOf(indexes);
     }
 
     private Descriptor named(String name) throws SchemaMismatchException {
-        List<Descriptor> all = Names.messages(file).stream()
-                .filter(message -> !message.getOptions().getMapEntry())
-                .toList();
+        List<Descriptor> all = declaredMessages();
         for (String fullName : Names.candidates(file.getPackage(), name)) {
             for (Descriptor message : all) {
                 if (message.getFullName().equals(fullName)) {
@@ -190,8 +229,31 @@ public final class ProtobufSchema implements ParsedSchema {
 
     @Override
     public @Nullable Object decode(ByteBuffer payload, List<Integer> messageIndexes) throws SchemaMismatchException {
-        return new MessageDecoder(declarations, payload.remaining())
-                .decode(payload, message(messageIndexes), FieldPath.ROOT);
+        Descriptor message = message(messageIndexes);
+        if (messageIndexes.size() > 1) {
+            requireUnambiguous(payload, messageIndexes, message);
+        }
+        return new MessageDecoder(declarations, payload.remaining()).decode(payload, message, FieldPath.ROOT);
+    }
+
+    /** An imported text with a map before nested messages does not show whether its producers have counted the entries. */
+    private void requireUnambiguous(ByteBuffer payload, List<Integer> indexes, Descriptor message)
+            throws SchemaMismatchException {
+        Descriptor other = find(origin.compiled(), indexes);
+        if (other != null && !other.getFullName().equals(message.getFullName()) && fits(payload, other)) {
+            throw new SchemaMismatchException("The message indexes " + indexes + " mean " + other.getFullName()
+                    + " if the producer has counted map entries, and otherwise " + message.getFullName()
+                    + ". Read the record with the producer's client library");
+        }
+    }
+
+    private boolean fits(ByteBuffer payload, Descriptor message) {
+        try {
+            PayloadCheck.validate(declarations, CodedInputStream.newInstance(payload.duplicate()), message);
+            return true;
+        } catch (SchemaMismatchException otherMessage) {
+            return false;
+        }
     }
 
     @Override
@@ -209,7 +271,7 @@ public final class ProtobufSchema implements ParsedSchema {
 
     @Override
     public Map<String, FieldKind> fieldKinds(List<Integer> messageIndexes) {
-        Descriptor message = find(messageIndexes);
+        Descriptor message = find(file, messageIndexes);
         Map<String, FieldKind> kinds = new LinkedHashMap<>();
         if (message != null) {
             message.getFields().forEach(field -> kinds.put(field.getName(), MessageEncoder.kind(field)));
@@ -219,7 +281,7 @@ public final class ProtobufSchema implements ParsedSchema {
     }
 
     private Descriptor message(List<Integer> indexes) throws SchemaMismatchException {
-        Descriptor message = find(indexes);
+        Descriptor message = find(file, indexes);
         if (message == null) {
             throw new SchemaMismatchException(
                     "The schema has no message" + (indexes.isEmpty() ? "" : " with the indexes " + indexes));
@@ -228,17 +290,21 @@ public final class ProtobufSchema implements ParsedSchema {
     }
 
     /** No indexes mean the first message. */
-    private @Nullable Descriptor find(List<Integer> indexes) {
+    private static @Nullable Descriptor find(FileDescriptor file, List<Integer> indexes) {
         Descriptor message = null;
         for (int index : indexes.isEmpty() ? List.of(0) : indexes) {
             List<Descriptor> level = message == null ? file.getMessageTypes() : message.getNestedTypes();
             if (index >= 0
                     && index < level.size()
                     && level.get(index).getOptions().getMapEntry()) {
-                // No record is the entry of a map. The Node client does not count these.
+                // No record is the entry of a map. The producer has counted the entries in another way.
                 level = level.stream()
                         .filter(nested -> !nested.getOptions().getMapEntry())
                         .toList();
+                if (level.size() == 1) {
+                    message = level.getFirst();
+                    continue;
+                }
             }
             if (index < 0 || index >= level.size()) {
                 return null;

@@ -32,6 +32,21 @@ public interface ParsedSchema {
         return this;
     }
 
+    /** This schema with the message indexes of a serializer that never counts map entries. */
+    default ParsedSchema withoutEntryIndexes() throws InvalidSchemaException {
+        return this;
+    }
+
+    /** Describes a risk of a valid schema, for the person who registers it. */
+    default Optional<String> warning() {
+        return Optional.empty();
+    }
+
+    /** Names a message whose indexes in this schema do not select it in an equivalent one. */
+    default Optional<String> messageMisreadBy(ParsedSchema reader) {
+        return Optional.empty();
+    }
+
     /**
      * Compares as {@link #normalized} does, and also ignores differences that generated code introduces: Avro types in place of references,
      * and the positions of Protobuf's map entries.

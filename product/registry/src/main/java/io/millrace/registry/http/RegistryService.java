@@ -114,6 +114,9 @@ public final class RegistryService {
 
     private RegistryResponse submit(HttpCall call, String path, ClientAccess user) throws IOException {
         String query = call.exchange().getRequestURI().getRawQuery();
+        if (call.method().equals("POST") && isNodeClient(call)) {
+            query = (query == null ? "" : query + '&') + "skipMapEntries=true";
+        }
         String target = '/' + path.replaceFirst("^/+", "") + (query == null ? "" : '?' + query);
         boolean isMeasured = parts.quotas().measuresTime();
         long startNanos = isMeasured ? cpuNanos() : 0;
@@ -126,6 +129,15 @@ public final class RegistryService {
                 RegistryRouter.charge(parts.quotas(), user, cpuNanos() - startNanos);
             }
         }
+    }
+
+    /** Confluent's Node client sends the same descriptors as others, but does not count map entries. It uses axios for HTTP. */
+    private static boolean isNodeClient(HttpCall call) {
+        var headers = call.exchange().getRequestHeaders();
+        String client = headers.getFirst("Confluent-Client-Version");
+        return client == null
+                ? String.valueOf(headers.getFirst("User-Agent")).startsWith("axios/")
+                : client.startsWith("javascript/");
     }
 
     private static long cpuNanos() {

@@ -32,6 +32,7 @@ final class Candidate {
     private final String subject;
     private final SubmittedSchema submitted;
     private final boolean normalize;
+    private final boolean skipsMapEntries;
     private @Nullable ParsedSchema parsed;
 
     /** A fault that only a new schema must not have. */
@@ -45,13 +46,14 @@ final class Candidate {
         this.submitted = SubmittedSchema.read(fields, state);
         this.normalize = call.target().flag("normalize")
                 || state.settings().config(subject).normalizes();
+        this.skipsMapEntries = call.target().flag("skipMapEntries");
     }
 
     /** The newest version of the subject whose id a registration of this schema gets. */
     Optional<SubjectVersion> find(boolean deleted) {
-        // With normalize=true, a text with explicit map entries has other message indexes than the same stored text.
-        boolean needsParsing =
-                call.target().flag("normalize") && submitted.text().contains("option map_entry");
+        // With these parameters, a text with explicit map entries has other message indexes than the same stored text.
+        boolean needsParsing = (skipsMapEntries || call.target().flag("normalize"))
+                && submitted.text().contains("option map_entry");
         return (needsParsing ? Optional.<SubjectVersion>empty() : findText(submitted.text(), deleted))
                 .or(() -> findText(parsed().canonical(), deleted))
                 .or(() -> parsed().formerText(false).flatMap(text -> findText(text, deleted)))
@@ -88,7 +90,9 @@ final class Candidate {
             SchemaContent content = stored.content();
             if (content.type() == submitted.type() && eligible.test(content) && submitted.accepts(content)) {
                 deadline.check(versions, "send the schema in its registered form");
-                if (isEquivalentTo(stored)) {
+                ParsedSchema equivalent = parseIfEquivalent(stored);
+                if (equivalent != null) {
+                    requireSameIndexes(version, equivalent);
                     return Optional.of(version);
                 }
             }
@@ -96,11 +100,24 @@ final class Candidate {
         return Optional.empty();
     }
 
-    private boolean isEquivalentTo(StoredSchema stored) {
+    private @Nullable ParsedSchema parseIfEquivalent(StoredSchema stored) {
         try {
-            return parsed().isEquivalentTo(parsers.parse(state, stored));
+            ParsedSchema schema = parsers.parse(state, stored);
+            return parsed().isEquivalentTo(schema) ? schema : null;
         } catch (InvalidSchemaException unparsableImport) {
-            return false; // the submitted schema can be parsed, so it is another one
+            return null; // the submitted schema can be parsed, so it is another one
+        }
+    }
+
+    /** A serializer takes only the id from a look-up, and writes its own message indexes. */
+    private void requireSameIndexes(SubjectVersion version, ParsedSchema stored) {
+        Optional<String> misread = parsed().messageMisreadBy(stored);
+        if (misread.isPresent()) {
+            throw new RegistryException(
+                    ErrorCode.SCHEMA_NOT_FOUND,
+                    "Schema not found: " + version.label() + " counts map entries differently, so consumers would read "
+                            + misread.get() + " as another message. Let this client register the schema once"
+                            + " (auto.register.schemas=true), or declare nested messages before maps in the .proto file.");
         }
     }
 
@@ -136,6 +153,9 @@ final class Candidate {
             SchemaText text = text();
             try {
                 ParsedSchema schema = SchemaParser.parseNew(text);
+                if (skipsMapEntries) {
+                    return schema.withoutEntryIndexes();
+                }
                 return call.target().flag("normalize") ? schema.forNormalizingClient() : schema;
             } catch (InvalidSchemaException e) {
                 fault = e;

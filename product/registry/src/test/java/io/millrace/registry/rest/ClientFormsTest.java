@@ -4,11 +4,13 @@ import static io.millrace.registry.rest.RandomProtoFile.blockIndexes;
 import static io.millrace.registry.rest.RandomProtoFile.descriptorIndexes;
 import static io.millrace.registry.rest.Rest.quoted;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.formats.parser.SchemaParser;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaText;
 import io.millrace.formats.schema.SchemaType;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -45,6 +47,7 @@ class ClientFormsTest {
                 new Form(file.generated(), "", withEntries),
                 new Form(file.generated(), NORMALIZE, withoutEntries),
                 new Form(file.descriptor(), "", withEntries),
+                new Form(file.descriptor(), "?skipMapEntries=true", withoutEntries),
                 new Form(file.descriptor(), NORMALIZE, withEntries)));
         Collections.shuffle(forms, random);
         return forms;
@@ -98,14 +101,29 @@ class ClientFormsTest {
     }
 
     @Test
-    void everyFormOfAProtobufSchemaFindsIt() {
+    void everyFormOfAProtobufSchemaFindsItUnlessItsRecordsWouldBeMisread() throws Exception {
         for (int i = 0; i < ROUNDS; i++) {
             String subject = "s" + i;
             var file = new RandomProtoFile(random, subject);
             List<Form> forms = forms(file);
             int id = post(subject + "/versions", forms.getFirst());
 
-            forms.forEach(form -> assertThat(post(subject, form)).isEqualTo(id));
+            ParsedSchema stored = parse(served("" + id));
+            for (Form form : forms) {
+                Rest.Reply reply = rest.post("/subjects/" + subject + form.query(), form.text(), PROTOBUF);
+                if (reply.status() == 200) {
+                    assertThat(reply.id()).isEqualTo(id);
+                    form.indexes()
+                            .forEach((name, indexes) -> assertThat(
+                                            stored.recordName(indexes).orElseThrow())
+                                    .as("seed %d: %s", SEED, form)
+                                    .endsWith(name));
+                } else {
+                    reply.fails(40403);
+                    assertThat(reply.toString()).contains("counts map entries differently");
+                    assertThat(form.indexes()).isNotEqualTo(forms.getFirst().indexes());
+                }
+            }
             rest.post("/subjects/" + subject, file.source() + " message More {}", PROTOBUF)
                     .fails(40403);
         }
@@ -150,7 +168,21 @@ class ClientFormsTest {
 
         assertIndexes(1, Map.of("Order", List.of(0), "Paid", List.of(0, 1), "Refunded", List.of(0, 2)));
         assertIndexes(2, blocks);
+        ParsedSchema imported = parse(served("2"));
+        assertThat(imported.decode(ByteBuffer.allocate(0), List.of(0, 0))).isEqualTo(Map.of());
+        assertThatThrownBy(() -> imported.decode(ByteBuffer.allocate(0), List.of(0, 1)))
+                .hasMessageContainingAll("Order.Paid", "Order.Refunded");
         assertIndexes(rest.register("new", released, PROTOBUF).id(), blocks);
+    }
+
+    @Test
+    void generatedCodeFindsAFileWithOneNestedMessageAfterAMap() throws Exception {
+        String source = "syntax = \"proto3\"; message Order { map<string, string> labels = 1; message Paid {} }";
+        String descriptor = parse(parse(source).formerText(false).orElseThrow()).serialized();
+        int id = rest.register("s", source, PROTOBUF).id();
+
+        assertThat(rest.post("/subjects/s", descriptor, PROTOBUF).id()).isEqualTo(id);
+        assertThat(parse(served("" + id)).recordName(List.of(0, 1))).contains("Order.Paid");
     }
 
     private void store(int id, String text) {

@@ -76,6 +76,25 @@ class RegistryBrokerTest {
     }
 
     @Test
+    void storesTheMessageIndexesOfTheNodeClient(@TempDir Path data) throws Exception {
+        String body = "{'schemaType':'PROTOBUF','schema':'message Order { repeated LabelsEntry labels = 1;"
+                + " message LabelsEntry { option map_entry = true; optional string key = 1; optional string value = 2; }"
+                + " message Paid {} }'}";
+        try (BrokerServer fresh = RegistryCalls.startBroker(data, Map.of())) {
+            RegistryCalls calls = RegistryCalls.of(HTTP, fresh);
+            RegistryCalls node = calls.with("Confluent-Client-Version", "javascript/1.10.1");
+
+            assertThat(calls.send("POST", "/subjects/s/versions", body)).startsWith("200 {'id':1");
+            assertThat(node.send("POST", "/subjects/s", body)).contains("40403", "Order.Paid");
+            assertThat(node.send("POST", "/subjects/s/versions?normalize=false", body))
+                    .startsWith("200 {'id':2");
+            assertThat(calls.with("User-Agent", "axios/1.7.3").send("POST", "/subjects/s", body))
+                    .contains("'id':2");
+            assertThat(calls.get("/schemas/ids/2")).containsSubsequence("message Paid", "map<");
+        }
+    }
+
+    @Test
     void createsItsTopicAtTheFirstValidWriteAndKeepsSchemasAcrossRestart(@TempDir Path data) throws Exception {
         try (BrokerServer fresh = RegistryCalls.startBroker(data, Map.of());
                 Admin admin = admin(fresh)) {

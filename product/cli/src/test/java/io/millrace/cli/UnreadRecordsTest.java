@@ -57,6 +57,51 @@ class UnreadRecordsTest {
         }
     }
 
+    @Test
+    void describesAGroupWithAPartitionWithoutLeader(@TempDir Path data) throws Exception {
+        try (var first = InProcessCommands.broker(
+                        data.resolve("a"),
+                        Map.of("offsets.topic.num.partitions", "1", "offsets.topic.replication.factor", "1"));
+                Admin admin = Admin.create(Map.of("bootstrap.servers", InProcessCommands.address(first)))) {
+            InProcessCommands commands = InProcessCommands.of(first);
+            commands.run("topic create t --partitions 1");
+            admin.alterConsumerGroupOffsets("g", Map.of(PARTITIONS.getFirst(), new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+            Map<String, String> join = Map.of("join", InProcessCommands.address(first));
+            try (var _ = InProcessCommands.broker(data.resolve("b"), join)) {
+                try (var third = InProcessCommands.broker(data.resolve("c"), join)) {
+                    await().atMost(Duration.ofSeconds(60))
+                            .ignoreExceptions()
+                            .until(() -> admin.describeMetadataQuorum()
+                                            .quorumInfo()
+                                            .get()
+                                            .voters()
+                                            .size()
+                                    == 3);
+                    admin.createTopics(List.of(new NewTopic("u", Map.of(0, List.of(third.brokerId())))))
+                            .all()
+                            .get();
+                    await().atMost(Duration.ofSeconds(60))
+                            .ignoreExceptions()
+                            .untilAsserted(() -> admin.alterConsumerGroupOffsets(
+                                            "g", Map.of(new TopicPartition("u", 0), new OffsetAndMetadata(0)))
+                                    .all()
+                                    .get());
+                }
+                await().atMost(Duration.ofSeconds(60))
+                        .ignoreExceptions()
+                        .until(() -> admin.describeCluster().nodes().get().size() == 2);
+
+                await().atMost(Duration.ofSeconds(150))
+                        .untilAsserted(() -> assertThat(commands.run("group describe g"))
+                                .contains("without a leader: [u-0]")
+                                .containsPattern("t +0 +0 +0 +0 ")
+                                .containsPattern("u +0 +0 +- +- "));
+            }
+        }
+    }
+
     private static void check(InProcessCommands commands, Admin admin, KafkaProducer<String, String> producer)
             throws Exception {
         String doctor = "doctor --group flink --observe 1";

@@ -25,14 +25,7 @@ public final class CommandErrors {
             case CliException explained -> explained;
             case MigrationException e -> failure(exitCode(e.kind()), e, String.valueOf(e.getMessage()));
             case RegistryUnavailableException e -> failure(ExitCode.UNREACHABLE, e, String.valueOf(e.getMessage()));
-            case TimeoutException e ->
-                failure(
-                        ExitCode.UNREACHABLE,
-                        e,
-                        "No response from the broker: " + message
-                                + ". Check that the broker is running, that this machine can reach the address it"
-                                + " advertises, and that security.protocol and login (--client-config) match its"
-                                + " listener. --timeout SECONDS waits longer.");
+            case TimeoutException e -> failure(ExitCode.UNREACHABLE, e, timeout(message));
             case DisconnectException e ->
                 failure(
                         ExitCode.UNREACHABLE,
@@ -109,6 +102,17 @@ public final class CommandErrors {
     private static Throwable rootCause(Throwable failure) {
         Throwable cause = failure.getCause();
         return cause == null ? failure : rootCause(cause);
+    }
+
+    private static String timeout(String message) {
+        if (message.contains("listOffsets(api=METADATA)")) {
+            return "Cannot find the leader of a partition: " + message
+                    + ". Run 'millrace doctor' to see which brokers are down.";
+        }
+        return "No response from the broker: " + message
+                + ". Check that the broker is running, that this machine can reach the address it"
+                + " advertises, and that security.protocol and login (--client-config) match its"
+                + " listener. --timeout SECONDS waits longer.";
     }
 
     private static CliException failure(int exitCode, Throwable cause, String message) {

@@ -8,6 +8,7 @@ import io.millrace.cli.report.ReportedLag;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +22,11 @@ import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ShareGroupDescription;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
@@ -108,15 +112,16 @@ final class GroupDescribeCommand extends AdminCommand {
         Set<TopicPartition> partitions = new TreeSet<>(ORDER);
         partitions.addAll(committed.keySet());
         partitions.addAll(owners.keySet());
+        Set<TopicPartition> led = withLeader(admin, partitions);
         ListOffsetsResult starts = admin.listOffsets(
-                partitions.stream().collect(Collectors.toMap(Function.identity(), _ -> OffsetSpec.earliest())));
+                led.stream().collect(Collectors.toMap(Function.identity(), _ -> OffsetSpec.earliest())));
         ListOffsetsResult ends = admin.listOffsets(
-                partitions.stream().collect(Collectors.toMap(Function.identity(), _ -> OffsetSpec.latest())));
+                led.stream().collect(Collectors.toMap(Function.identity(), _ -> OffsetSpec.latest())));
         Map<TopicPartition, Progress> progress = new LinkedHashMap<>();
         for (TopicPartition partition : partitions) {
             OffsetAndMetadata offset = committed.get(partition);
-            Long start = offset(starts, partition);
-            Long end = offset(ends, partition);
+            Long start = led.contains(partition) ? offset(starts, partition) : null;
+            Long end = led.contains(partition) ? offset(ends, partition) : null;
             Long lag = offset == null || start == null || end == null
                     ? null
                     : reported.records(partition, offset.offset(), start, end);
@@ -124,6 +129,34 @@ final class GroupDescribeCommand extends AdminCommand {
                     partition, new Progress(offset == null ? null : offset.offset(), end, lag, owners.get(partition)));
         }
         return progress;
+    }
+
+    /** The client would ask for the offsets of the other partitions until its timeout. */
+    private Set<TopicPartition> withLeader(Admin admin, Set<TopicPartition> partitions) {
+        Set<TopicPartition> led = new HashSet<>();
+        Set<TopicPartition> offline = new TreeSet<>(ORDER);
+        Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        admin.describeTopics(topics).topicNameValues().forEach((name, topic) -> {
+            for (TopicPartitionInfo each : partitionsOf(topic)) {
+                (each.leader() == null || each.leader().isEmpty() ? offline : led)
+                        .add(new TopicPartition(name, each.partition()));
+            }
+        });
+        led.retainAll(partitions);
+        offline.retainAll(partitions);
+        if (!offline.isEmpty()) {
+            err().println("millrace: The lag is unknown in partitions without a leader: " + offline
+                    + ". Run 'millrace doctor'.");
+        }
+        return led;
+    }
+
+    private static List<TopicPartitionInfo> partitionsOf(KafkaFuture<TopicDescription> topic) {
+        try {
+            return await(topic).partitions();
+        } catch (UnknownTopicOrPartitionException deleted) {
+            return List.of();
+        }
     }
 
     /** Null if the topic was deleted after the group committed offsets. */

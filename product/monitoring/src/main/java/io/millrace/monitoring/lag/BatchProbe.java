@@ -10,6 +10,7 @@ sealed interface BatchProbe {
     /**
      * The header of a batch.
      *
+     * @param baseOffset the offset of its first record if there were no gaps between its records and its end. Compaction leaves such gaps
      * @param isSkipped whether it has nothing for an application: it is a transaction marker, aborted, or emptied by compaction
      */
     record Batch(long baseOffset, long lastOffset, long writtenMs, boolean isSkipped, boolean isTransactional)
@@ -37,7 +38,7 @@ sealed interface BatchProbe {
         boolean hasCreateTime =
                 !RecordBatchFormat.isLogAppendTime(header, at) && !RecordBatchFormat.hasDeleteHorizon(header, at);
         return new Batch(
-                RecordBatchFormat.baseOffset(header, at),
+                lastOffset + 1 - RecordBatchFormat.recordCount(header, at),
                 lastOffset,
                 hasCreateTime
                         ? RecordBatchFormat.baseTimestamp(header, at)

@@ -32,11 +32,14 @@ public final class ConsumerLag {
     private static final List<Step> READS = List.of(Step.READ_COMMITTED, Step.READ_UNCOMMITTED, Step.DOWNLOAD);
 
     private static final int PARTITIONS_PER_READ_MAX = 500;
+    private static final long RECHECK_INTERVAL_MS = 120_000;
 
     private final LeaderLogs logs;
     private final Duration searchTime;
     /** The searches of the last computation. Most groups have not moved when the next one runs. */
     private volatile Map<Position, UnreadSearch> known = Map.of();
+
+    private volatile long recheckedMs;
 
     /** @param searchTime time for finding the oldest unread records. The age of the remaining ones is {@link #UNKNOWN} */
     public ConsumerLag(LeaderLogs logs, Duration searchTime) {
@@ -90,7 +93,11 @@ public final class ConsumerLag {
                 }
             });
         }
-        Map<Position, UnreadSearch> searches = search(behind, ranges);
+        boolean checksAgain = Math.abs(nowMs - recheckedMs) >= RECHECK_INTERVAL_MS;
+        if (checksAgain) {
+            recheckedMs = nowMs;
+        }
+        Map<Position, UnreadSearch> searches = search(behind, ranges, checksAgain);
         Map<String, List<PartitionLag>> lags = new HashMap<>();
         positions.forEach((group, offsets) -> {
             List<PartitionLag> ofGroup = new ArrayList<>();
@@ -117,7 +124,8 @@ public final class ConsumerLag {
     }
 
     /** Groups that have not moved come first, so that busy ones cannot hide a stuck one. */
-    private Map<Position, UnreadSearch> search(Set<Position> positions, Map<TopicPartition, Range> ranges) {
+    private Map<Position, UnreadSearch> search(
+            Set<Position> positions, Map<TopicPartition, Range> ranges, boolean checksAgain) {
         long deadlineNanos = System.nanoTime() + searchTime.toNanos();
         Map<Position, UnreadSearch> before = known;
         Map<Position, UnreadSearch> searches = new HashMap<>();
@@ -135,7 +143,7 @@ public final class ConsumerLag {
                 .forEach(position -> update.accept(
                         position,
                         before.getOrDefault(position, UnreadSearch.from(position.offset()))
-                                .resumed()));
+                                .resumed(checksAgain)));
         while (true) {
             int remainingMs = (int) TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
             Step step = READS.stream()

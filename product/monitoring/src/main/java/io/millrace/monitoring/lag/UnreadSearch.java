@@ -7,7 +7,7 @@ import io.millrace.monitoring.lag.BatchProbe.Missing;
  * The state of the search for the first record that a group has not read in a partition. Consumers need not commit past transaction markers
  * and aborted records, so the search skips them.
  *
- * @param offset the group has nothing to read before it
+ * @param offset the lag counts from here
  * @param writtenMs timestamp of the batch at that offset; negative while it is unknown
  */
 record UnreadSearch(long offset, long writtenMs, Step step) {
@@ -25,9 +25,16 @@ record UnreadSearch(long offset, long writtenMs, Step step) {
         return new UnreadSearch(offset, ConsumerLag.UNKNOWN, Step.READ_COMMITTED);
     }
 
-    /** Continues in a later computation. */
-    UnreadSearch resumed() {
-        return step == Step.FOUND ? this : from(offset);
+    /**
+     * Continues in a later computation.
+     *
+     * @param checksAgain reads a found batch again, because compaction may have removed its records
+     */
+    UnreadSearch resumed(boolean checksAgain) {
+        if (step != Step.FOUND) {
+            return from(offset);
+        }
+        return checksAgain ? next(Step.READ_COMMITTED) : this;
     }
 
     UnreadSearch after(BatchProbe probe) {
@@ -39,7 +46,12 @@ record UnreadSearch(long offset, long writtenMs, Step step) {
                         batch.writtenMs(),
                         step == Step.READ_UNCOMMITTED && batch.isTransactional() ? Step.RETRY_LATER : Step.FOUND);
             case Missing.NO_BATCH -> next(step == Step.READ_COMMITTED ? Step.READ_UNCOMMITTED : Step.RETRY_LATER);
-            case Missing.REMOTE -> next(step == Step.DOWNLOAD ? Step.RETRY_LATER : Step.DOWNLOAD);
+            case Missing.REMOTE -> {
+                if (writtenMs >= 0) {
+                    yield next(Step.FOUND); // remote batches do not change
+                }
+                yield next(step == Step.DOWNLOAD ? Step.RETRY_LATER : Step.DOWNLOAD);
+            }
             case Missing.FAILED -> next(Step.RETRY_LATER);
         };
     }

@@ -7,6 +7,7 @@ import io.millrace.broker.api.BrokerFixture;
 import io.millrace.broker.api.TestCluster;
 import io.millrace.protocol.BrokerRequests;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicR
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,7 @@ class RemoteRecordLagTest implements BrokerRequests {
     private final LeaderLogs logs;
     private boolean isOlderLeader;
     private boolean isRemote = true;
+    private MemoryRecords batch = MemoryRecords.readableRecords(BrokerFixture.batch(Compression.NONE, 1_000, "a"));
 
     RemoteRecordLagTest(@TempDir Path directory) throws IOException {
         broker = new BrokerFixture(directory);
@@ -67,6 +70,28 @@ class RemoteRecordLagTest implements BrokerRequests {
         }
 
         assertThat(fetches).containsExactly("[0, 1] at once", "[0] with a wait");
+    }
+
+    @Test
+    void noticesCompactionOfTheOldestUnreadBatchWithoutAnotherDownload() {
+        Map<TopicPartition, GroupPosition> positions = new LinkedHashMap<>();
+        positions.put(new TopicPartition("t", 0), GroupPosition.committed(3));
+        positions.put(new TopicPartition("t", 1), GroupPosition.committed(3));
+        ConsumerLag lag = new ConsumerLag(logs, Duration.ofMinutes(1));
+        assertThat(lag.of(Map.of("g", positions), 5_000).get("g"))
+                .extracting(ConsumerLag.PartitionLag::records)
+                .containsExactly(7L, 7L);
+
+        try (var compacted =
+                MemoryRecords.builder(ByteBuffer.allocate(256), Compression.NONE, TimestampType.CREATE_TIME, 0)) {
+            compacted.appendWithOffset(8, 2_000, new byte[1], new byte[1]);
+            batch = compacted.build();
+        }
+
+        assertThat(lag.of(Map.of("g", positions), 200_000).get("g"))
+                .extracting(ConsumerLag.PartitionLag::records)
+                .containsExactly(7L, 2L);
+        assertThat(fetches).containsOnlyOnce("[0] with a wait");
     }
 
     @Test
@@ -127,7 +152,7 @@ class RemoteRecordLagTest implements BrokerRequests {
             if (isRemote && partition == 0 && fetch.maxWaitMs() == 0) {
                 data.setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code());
             } else if (!isOlderLeader || topic.partitions().isEmpty()) {
-                data.setRecords(MemoryRecords.readableRecords(BrokerFixture.batch(Compression.NONE, 1_000, "a")));
+                data.setRecords(batch);
             }
             topic.partitions().add(data);
         }

@@ -1,0 +1,16 @@
+package io.millrace.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.apache.kafka.common.errors.TimeoutException;
+import org.junit.jupiter.api.Test;
+
+class CommandErrorsTest {
+    @Test
+    void tellsAMissingLeaderFromAnUnreachableBroker() {
+        assertThat(CommandErrors.explain(new TimeoutException("Call(callName=listOffsets(api=METADATA)) timed out")))
+                .hasMessageStartingWith("Cannot find the leader");
+        assertThat(CommandErrors.explain(new TimeoutException("Call(callName=listTopics) timed out")))
+                .hasMessageStartingWith("No response from the broker");
+    }
+}

@@ -66,6 +66,20 @@ class ProductionSetupTest {
     }
 
     @Test
+    void replacedFileKeepsTheAddressesThatTheBrokerUpdates() throws IOException {
+        String address = InProcessCommands.address(broker);
+        Path file = Files.writeString(
+                folder.resolve("ops.properties"),
+                Files.readString(adminFile)
+                        .replace("\"admin\"", "\"ops\"")
+                        .replace(address, address + ",stopped:9092"));
+
+        admin.run("user create ops --random-password --write-client-config " + file);
+
+        assertThat(file).content().contains("the broker updates the next line", address + ",stopped:9092");
+    }
+
+    @Test
     void copiesCertificatesOfTrustStoresAndNoSecrets() throws Exception {
         Files.copy(folder.resolve("data/meta/ca.pem"), folder.resolve("PEM"));
         KeyStore store = KeyStore.getInstance("PKCS12");

@@ -9,7 +9,9 @@ import io.millrace.security.ClientFile;
 import io.millrace.security.OwnerOnlyFile;
 import io.millrace.security.sasl.SaslExchange;
 import io.millrace.security.tls.TrustStoreFile;
+import io.millrace.server.settings.ClientFileUpdates;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -65,11 +67,13 @@ record UserFile(Path file, String user, ClientOptions client) {
     }
 
     void prepare(Admin admin, String password) {
-        String bootstrap = ClientFile.bootstrapLine(
-                AdminCommand.await(admin.describeCluster().nodes()).stream()
-                        .sorted(Comparator.comparingInt(Node::id))
-                        .map(node -> Utils.formatAddress(node.host(), node.port())));
+        List<String> running = AdminCommand.await(admin.describeCluster().nodes()).stream()
+                .sorted(Comparator.comparingInt(Node::id))
+                .map(node -> Utils.formatAddress(node.host(), node.port()))
+                .toList();
         try {
+            String old = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+            String bootstrap = ClientFileUpdates.bootstrapReplacing(old, running);
             OwnerOnlyFile.write(pending(), contents(password).text(bootstrap));
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, "Cannot write " + file + ": " + e + ". Nothing was changed.", e);

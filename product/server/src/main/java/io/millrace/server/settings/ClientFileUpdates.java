@@ -10,7 +10,9 @@ import io.millrace.security.OwnerOnlyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,7 +29,7 @@ public final class ClientFileUpdates implements MetadataLog.ImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(ClientFileUpdates.class);
     private static final String MARK =
             "# In its data directory, the broker updates the next line. Remove this comment to set your own addresses.\n";
-    private static final Pattern MARKED = Pattern.compile(Pattern.quote(MARK) + "bootstrap\\.servers=.*");
+    private static final Pattern MARKED = Pattern.compile(Pattern.quote(MARK) + "bootstrap\\.servers=(.*)");
 
     private final Path file;
     private final Endpoint own;
@@ -51,6 +53,17 @@ public final class ClientFileUpdates implements MetadataLog.ImageListener {
                 + ClientFile.bootstrapLine(Stream.concat(Stream.of(own), all)
                         .map(each -> Utils.formatAddress(each.host(), each.port()))
                         .distinct());
+    }
+
+    /** The addresses for a file that replaces another. If the broker has updated that one for the same listener, it continues to do so. */
+    public static String bootstrapReplacing(String oldText, List<String> running) {
+        Matcher marked = MARKED.matcher(oldText);
+        List<String> known = marked.find() ? List.of(marked.group(1).split(",", -1)) : List.of();
+        return Collections.disjoint(known, running)
+                ? ClientFile.bootstrapLine(running.stream())
+                : MARK
+                        + ClientFile.bootstrapLine(
+                                Stream.concat(running.stream(), known.stream()).distinct());
     }
 
     @Override

@@ -69,6 +69,7 @@ interface StoredRecord {
 }
 interface Acl {
   principal: string; host: string; operation: string; permission: string; type: string; name: string; pattern: string; subject: string | null;
+  warning: string | null;
 }
 interface Quota { entity: Record<string, string | null>; key: string; value: number }
 interface Plan extends Rows<{ partition: string; before: number[]; after: number[]; reason: string; bytes: number }> { bytes: number; elections?: number; remaining?: string[]; staying?: number }
@@ -119,11 +120,12 @@ interface Reads {
 
 type PlainChange = 'logout' | 'create-topic' | 'add-partitions' | 'configure-topic' | 'purge-topic' | 'delete-topic'
   | 'configure-group' | 'delete-group' | 'configure-broker' | 'uncordon' | 'cancel-moves' | 'set-user'
-  | 'delete-user' | 'add-acl' | 'remove-acl' | 'set-quota';
+  | 'delete-user' | 'remove-acl' | 'set-quota';
 
 /** The answers to POST /api/NAME. */
 interface Changes extends Record<PlainChange, object> {
   login: { token: string };
+  'add-acl': { warning: string | null };
   produce: { partition: number; offset: number };
   'send-again': { sent: number; failure?: string; throttled?: boolean };
   'reset-offsets': { partitions: { partition: number; before: number | null; after: number; lag: number }[] };

@@ -4,6 +4,7 @@ import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
+import io.millrace.security.acl.Principals;
 import io.millrace.security.acl.SubjectAcls;
 import java.io.IOException;
 import java.util.Comparator;
@@ -41,6 +42,7 @@ public record AclsPage(ConsoleView view) {
     private static JsonObject json(AclBinding acl) {
         return new JsonObject()
                 .put("principal", acl.entry().principal())
+                .put("warning", Principals.warning(acl.entry().principal()).orElse(null))
                 .put("host", acl.entry().host())
                 .put("operation", acl.entry().operation())
                 .put("permission", acl.entry().permissionType())
@@ -61,7 +63,8 @@ public record AclsPage(ConsoleView view) {
                 .results()
                 .getFirst();
         ConsoleException.requireNoError(result.errorCode(), result.errorMessage());
-        return new JsonObject();
+        return new JsonObject()
+                .put("warning", Principals.warning(request.text("principal")).orElse(null));
     }
 
     public JsonObject remove(ConsoleRequest request) throws ConsoleException, IOException {

@@ -1,6 +1,6 @@
 import { IDENTITY } from './activity.js';
 import { get, post } from './api.js';
-import { h, button, card, heading, note, report, tag } from './dom.js';
+import { h, button, card, heading, note, report, show, tag } from './dom.js';
 import { duration, number, rate, words } from './format.js';
 import { ask, confirmChange, field, input, searchBox, select } from './forms.js';
 import { live } from './live.js';
@@ -59,7 +59,7 @@ function resource({ type, name, pattern, subject }) {
 async function acls(search) {
   const found = await get('acls', { search });
   return report(found, {
-    Principal: acl => acl.principal,
+    Principal: acl => acl.warning ? [acl.principal, h('div', { class: 'wrap' }, note(acl.warning))] : acl.principal,
     Operation: acl => [tag(words(acl.permission), acl.permission === 'DENY' ? 'error' : ''), ' ', words(acl.operation)],
     Resource: acl => h('div', { class: 'wrap' }, resource(acl)),
     Host: acl => acl.host,
@@ -79,7 +79,11 @@ function addAcl() {
       choice('Resource type', 'type', RESOURCES), choice('Pattern', 'pattern', ['LITERAL', 'PREFIXED'])),
     input('Resource name', 'name', { placeholder: '* for all; empty for the cluster' }),
     note('The first ACL of a cluster makes you a super user, and restricts all other users to their ACLs.'),
-  ], 'Add', ({ user, ...values }) => post('add-acl', { ...values, principal: `User:${user.replace(/^User:/, '')}` }));
+  ], 'Add', async ({ user, ...values }, status) => {
+    const { warning } = await post('add-acl', { ...values, principal: `User:${user.replace(/^User:/, '')}` });
+    if (warning) show(status, h('p', {}, h('strong', {}, `The ACL was added, but ${warning} Name each user instead.`)));
+    return !warning;
+  });
 }
 
 /** @param {Quota} quota */

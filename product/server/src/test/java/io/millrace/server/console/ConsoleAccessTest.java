@@ -227,6 +227,16 @@ class ConsoleAccessTest {
                 .anyMatch(line -> line.contains(client + ",'operation':'read','resource':'topic hidden'"));
     }
 
+    @Test
+    void warnsOfAclsForGroups() throws Exception {
+        String acl = "{'principal':'%s','type':'TOPIC','name':'payments','operation':'READ'}";
+
+        assertThat(admin.send("add-acl", acl.formatted("User:payer"))).doesNotContain("matches");
+        assertThat(admin.send("add-acl", acl.formatted("User:Group:payments"))).contains("matches only a user");
+        assertThat(admin.send("add-acl", acl.formatted("Group:payments"))).contains("matches no client");
+        assertThat(admin.get("acls?search=payments")).contains("matches no client");
+    }
+
     /** A user with all permissions on the topics whose names start with the user's. */
     private static ConsoleClient limitedUser(String name, String quota, String rate) throws Exception {
         ConsoleClient user = newUser(name);

@@ -23,7 +23,12 @@ public final class JsonArrayReader implements InputReader {
     private InputPlace place = InputPlace.ofLine(1);
     private long elements;
 
-    public JsonArrayReader(InputStream in, int maxElementBytes) {
+    JsonArrayReader(InputStream in, int maxElementBytes) {
+        this(in, maxElementBytes, false);
+    }
+
+    /** @param allowsNan passes NaN and Infinity on to a schema or parser that checks them */
+    public JsonArrayReader(InputStream in, int maxElementBytes, boolean allowsNan) {
         this.in = in;
         this.maxElementBytes = maxElementBytes;
         this.factory = JsonFactory.builder()
@@ -31,6 +36,7 @@ public final class JsonArrayReader implements InputReader {
                         .maxStringLength(maxElementBytes)
                         .build())
                 .enable(JsonReadFeature.ALLOW_TRAILING_COMMA, JsonReadFeature.ALLOW_JAVA_COMMENTS)
+                .configure(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS, allowsNan)
                 .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
                 .build();
     }

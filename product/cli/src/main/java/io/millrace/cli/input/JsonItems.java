@@ -4,14 +4,18 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.formats.schema.ExactNumbers;
+import io.millrace.formats.schema.UnpairedSurrogates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Takes keys and values from JSON. A string is sent without its quotes, and null as null. */
@@ -26,6 +30,9 @@ public final class JsonItems {
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
 
+    private static final ObjectReader STRICT = MAPPER.readerFor(JsonNode.class);
+    private static final ObjectReader WITH_NAN = STRICT.with(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS);
+
     private JsonItems() {}
 
     /**
@@ -39,7 +46,7 @@ public final class JsonItems {
 
     /** @param name of a field of the object, or a path like {@code customer.id} */
     public static byte @Nullable [] field(byte[] json, String name) {
-        JsonNode object = parse(json);
+        JsonNode object = parse(WITH_NAN, json);
         JsonNode field = object.path(name);
         if (field.isMissingNode()) {
             field = object;
@@ -50,12 +57,19 @@ public final class JsonItems {
         if (field.isMissingNode()) {
             throw new RecordFormatException("it has no field '" + name + "' for the key");
         }
+        if (field.isDouble() && !Double.isFinite(field.doubleValue())) {
+            throw new RecordFormatException("its key '" + name + "' is " + field.asText() + ". Fill it in");
+        }
         return bytes(field, false);
     }
 
     static JsonNode parse(byte[] json) {
-        try (JsonParser parser = new ExactNumbers(MAPPER.createParser(json))) {
-            return MAPPER.readValue(parser, JsonNode.class);
+        return parse(STRICT, json);
+    }
+
+    private static JsonNode parse(ObjectReader reader, byte[] json) {
+        try (JsonParser parser = new ExactNumbers(reader.createParser(json))) {
+            return reader.readValue(parser);
         } catch (JsonProcessingException e) {
             throw RecordFormatException.invalidJson(e);
         } catch (IOException e) {
@@ -67,6 +81,18 @@ public final class JsonItems {
         if (json.isNull()) {
             return null;
         }
-        return (json.isTextual() && !staysJson ? json.textValue() : json.toString()).getBytes(StandardCharsets.UTF_8);
+        String text = json.isTextual() && !staysJson
+                ? storable(json.textValue())
+                : UnpairedSurrogates.escapeIn(json.toString());
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Returns the content of a JSON string, and rejects one that UTF-8 cannot hold. */
+    public static String storable(String text) {
+        Optional<String> problem = UnpairedSurrogates.problem(text);
+        if (problem.isPresent()) {
+            throw new RecordFormatException("it " + problem.get());
+        }
+        return text;
     }
 }

@@ -36,7 +36,8 @@ public final class LinesOrArrayReader implements InputReader {
             }
 
             in.reset();
-            chosen = first == '[' ? new JsonArrayReader(in, maxItemBytes) : new LineReader(in, maxItemBytes, true);
+            chosen =
+                    first == '[' ? new JsonArrayReader(in, maxItemBytes, true) : new LineReader(in, maxItemBytes, true);
         }
         byte[] item = chosen.next();
         while (item != null && isBlankOrComment(item)) {

@@ -3,6 +3,7 @@ package io.millrace.cli.record;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.millrace.cli.input.JsonItems;
 import io.millrace.cli.input.RecordFormatException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +64,7 @@ final class DownloadedBytes {
         }
         byte[] bytes = text == null
                 ? hex(Objects.requireNonNull(fields.get("hex")), name)
-                : text.getBytes(StandardCharsets.UTF_8);
+                : JsonItems.storable(text).getBytes(StandardCharsets.UTF_8);
         if (!size.equals(Integer.toString(bytes.length))) {
             throw new RecordFormatException(name + " has " + bytes.length + " bytes, but its 'size' is " + size
                     + ". If you have edited it, correct 'size' or replace the object with a string");

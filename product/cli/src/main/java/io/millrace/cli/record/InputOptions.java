@@ -173,7 +173,7 @@ final class InputOptions {
                 new Source(new LinesOrArrayReader(in, maxRecordBytes), new JsonRecordParser(defaults, schemas));
             case array ->
                 new Source(
-                        new JsonArrayReader(in, maxRecordBytes),
+                        new JsonArrayReader(in, maxRecordBytes, value != null),
                         element -> defaults.toRecord(
                                 keyField == null ? null : present(JsonItems.field(element, keyField), defaults),
                                 JsonItems.value(element, schemas.encodes(RecordPart.VALUE))));

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.millrace.cli.input.JsonItems;
 import io.millrace.cli.input.RecordFormatException;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.registry.RecordEncoding;
@@ -58,7 +59,7 @@ public final class JsonRecordParser implements RecordParser {
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE) // the length of lines is limited
                     .build())
-            .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
+            .enable(JsonReadFeature.ALLOW_TRAILING_COMMA, JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
             .build();
 
     private static final long NO_TIMESTAMP = ConsumerRecord.NO_TIMESTAMP;
@@ -87,7 +88,7 @@ public final class JsonRecordParser implements RecordParser {
             if (json.nextToken() != JsonToken.START_OBJECT) {
                 throw new RecordFormatException("it is not a JSON object");
             }
-            var fields = new Fields();
+            var fields = new Fields(encoding);
             while (json.nextToken() != JsonToken.END_OBJECT) {
                 String name = json.currentName();
                 json.nextToken();
@@ -100,7 +101,7 @@ public final class JsonRecordParser implements RecordParser {
             for (Map.Entry<RecordPart, String> message : fields.messages.entrySet()) {
                 chosen = chosen.forMessage(message.getKey(), message.getValue());
             }
-            return chosen.encode(fields.toRecord(defaults, encoding));
+            return chosen.encode(fields.toRecord(defaults));
         } catch (SchemaMismatchException e) {
             throw new RecordFormatException(String.valueOf(e.getMessage()));
         } catch (JsonProcessingException e) {
@@ -150,12 +151,17 @@ public final class JsonRecordParser implements RecordParser {
         private final Map<RecordPart, String> messages = new LinkedHashMap<>();
         private final Set<RecordPart> decoded = EnumSet.noneOf(RecordPart.class);
         private final List<HeaderField> headers = new ArrayList<>();
+        private final RecordEncoding encoding;
+
+        Fields(RecordEncoding encoding) {
+            this.encoding = encoding;
+        }
 
         void read(String name, JsonParser json) throws IOException {
             switch (name) {
-                case "key" -> key = content(json);
+                case "key" -> key = content(json, encoding.encodes(RecordPart.KEY));
                 case "keyBase64" -> key = base64(json);
-                case "value" -> value = content(json);
+                case "value" -> value = content(json, encoding.encodes(RecordPart.VALUE));
                 case "valueBase64" -> value = base64(json);
                 case "headers" -> readHeaders(json, headers);
                 case "timestamp" -> timestamp = timestamp(json);
@@ -181,7 +187,7 @@ public final class JsonRecordParser implements RecordParser {
             }
         }
 
-        ProducerRecord<byte[], byte[]> toRecord(RecordDefaults defaults, RecordEncoding encoding) throws IOException {
+        ProducerRecord<byte[], byte[]> toRecord(RecordDefaults defaults) throws IOException {
             List<Header> all = new ArrayList<>(defaults.headers());
             for (HeaderField header : headers) {
                 all.add(new RecordHeader(
@@ -194,12 +200,12 @@ public final class JsonRecordParser implements RecordParser {
                             ? null
                             : timestampMs(
                                     timestamp, hasOffset, encoding.notation().times()),
-                    defaults.keyOr(bytes(RecordPart.KEY, key, encoding)),
-                    bytes(RecordPart.VALUE, value, encoding),
+                    defaults.keyOr(bytes(RecordPart.KEY, key)),
+                    bytes(RecordPart.VALUE, value),
                     all);
         }
 
-        private byte @Nullable [] bytes(RecordPart part, Content content, RecordEncoding encoding) throws IOException {
+        private byte @Nullable [] bytes(RecordPart part, Content content) throws IOException {
             if (!decoded.contains(part)) {
                 return content.resolve(hasOffset, "the " + part.label());
             }
@@ -212,19 +218,22 @@ public final class JsonRecordParser implements RecordParser {
         }
     }
 
-    private static Content content(JsonParser json) throws IOException {
+    private static Content content(JsonParser json, boolean hasSchema) throws IOException {
         JsonToken token = json.currentToken();
         if (token == JsonToken.VALUE_NULL) {
             return Content.NULL;
         }
-        String text = token == JsonToken.VALUE_STRING ? json.getText() : jsonText(json);
+        String text = token == JsonToken.VALUE_STRING ? JsonItems.storable(json.getText()) : jsonText(json, hasSchema);
         return new Content(text.getBytes(StandardCharsets.UTF_8), token);
     }
 
-    private static String jsonText(JsonParser json) throws IOException {
+    private static String jsonText(JsonParser json, boolean hasSchema) throws IOException {
         var text = new StringWriter();
         try (JsonGenerator copy = FACTORY.createGenerator(text)) {
-            ExactNumbers.copy(json, copy);
+            if (!ExactNumbers.copy(json, copy) && !hasSchema) {
+                throw new RecordFormatException(
+                        "it is not valid JSON: NaN and Infinity need an Avro or Protobuf schema");
+            }
         }
         return text.toString();
     }
@@ -232,6 +241,9 @@ public final class JsonRecordParser implements RecordParser {
     private static Content base64(JsonParser json) throws IOException {
         if (json.currentToken() == JsonToken.VALUE_NULL) {
             return Content.NULL;
+        }
+        if (json.currentToken() != JsonToken.VALUE_STRING) {
+            throw new RecordFormatException("'" + json.currentName() + "' is not base64 in quotes");
         }
         try {
             return new Content(Base64.getDecoder().decode(json.getText()), JsonToken.VALUE_EMBEDDED_OBJECT);
@@ -292,7 +304,7 @@ public final class JsonRecordParser implements RecordParser {
                 while (json.nextToken() != JsonToken.END_OBJECT) {
                     String name = json.currentName();
                     json.nextToken();
-                    headers.add(new HeaderField(name, content(json)));
+                    headers.add(new HeaderField(name, content(json, false)));
                 }
             }
             case START_ARRAY -> {
@@ -314,8 +326,8 @@ public final class JsonRecordParser implements RecordParser {
             String field = json.currentName();
             json.nextToken();
             switch (field) {
-                case "key" -> name = json.getText();
-                case "value" -> value = content(json);
+                case "key" -> name = JsonItems.storable(json.getText());
+                case "value" -> value = content(json, false);
                 case "valueBase64" -> value = base64(json);
                 default -> throw new RecordFormatException("a header has the unknown field '" + field + "'");
             }

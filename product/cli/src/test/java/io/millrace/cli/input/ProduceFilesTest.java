@@ -55,6 +55,8 @@ class ProduceFilesTest {
             described | --format json                      | [{"key": "k", "value": {"n": 1}}]      | k={"n":1}
             lines     | --key-field id                     | {"id": "k"}                            | k={"id": "k"}
             spaced    | --format json                      | {"key": "k", "value": "v", "timestamp": "2026-01-31 12:00:00+0100"} | k=v
+            half      | --format json                      | {"key": "k", "value": ["\\ud83db"]}    | k=["\\ud83db"]
+            halves    | --format array --key k             | [{"a": "\\uD83Db\\uDE00"}]             | k={"a":"\\uD83Db\\uDE00"}
             unchanged | --key k                            | [1, 2]                                 | k=[1, 2]
             """)
     void sendsJson(String topic, String options, String json, String expected) throws IOException {
@@ -137,6 +139,71 @@ class ProduceFilesTest {
         }
         assertThat(cluster.run(command + " --key k")).contains("Line 2 is the header");
         assertThat(consumed("times", " --decode")).containsExactly("k={\"n\":1,\"at\":\"2026-02-03T12:00:00Z\"}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --format json  | {"value": "\\ud83d"}          | unpaired surrogate \\ud83d
+            --format json  | {"headers": {"\\ude00": "x"}} | surrogate
+            --format array | ["\\ud83dx"]                  | unpaired surrogate
+            --key-field id | {"id": "\\ud83d"}             | unpaired surrogate
+            --key-field id | {"id": NaN}                   | is NaN
+            --format json  | [{"value": {"x": NaN}}]       | not valid JSON
+            --format json  | {"valueBase64": NaN}          | not base64
+            """)
+    void rejectsValuesThatItCannotStore(String options, String json, String reason) throws IOException {
+        assertThat(cluster.run(ExitCode.USAGE, "produce refused " + options + " --file " + write("refused", json)))
+                .contains(reason, "Nothing was sent.");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            f.avsc  | {"type":"record","name":"R","fields":[{"name":"x","type":["null","long","double"]},{"name":"s","type":"string","default":""}]}
+            f.proto | syntax = "proto3"; message R { float x = 1; string s = 2; }
+            """)
+    void storesNanAndInfinityOnlyInFloatingPointFields(String name, String schema) throws IOException {
+        cluster.run("schema register " + name + " " + write(name, schema));
+        String produce = "produce " + name + " --key k --schema " + name + " --file ";
+
+        cluster.run(produce + write("f", "{\"x\":NaN}"));
+        cluster.run(produce + write("f", "[{\"x\":Infinity,\"s\":\"\"}]") + " --format array --key-field s");
+        cluster.run(produce + write("f", "[{\"value\":{\"x\":-Infinity}}]") + " --format json");
+
+        assertThat(String.join("", consumed(name, " --decode")))
+                .containsSubsequence("\"NaN\"", "\"Infinity\"", "\"-Infinity\"");
+        assertThat(cluster.run(ExitCode.USAGE, produce + write("f", "{\"x\":1e999}")))
+                .contains("'x'");
+        assertThat(cluster.run(ExitCode.USAGE, produce + write("f", "{\"x\":1,\"s\":NaN}")))
+                .contains("'s'");
+        assertThat(cluster.run(ExitCode.USAGE, produce + write("f", "{\"x\":1,\"s\":\"\\ud83d\"}")))
+                .contains("Field 's' has the unpaired surrogate");
+    }
+
+    @Test
+    void warnsOfNestedMessagesAfterAMap() throws IOException {
+        String file = "syntax = \"proto3\"; message Order { %s %s }";
+        String map = "map<string, string> labels = 1;";
+        String nested = "message Paid {} message Refunded {}";
+
+        assertThat(cluster.run("schema register after " + write("o.proto", file.formatted(map, nested))))
+                .contains("Declare nested messages before maps");
+        assertThat(cluster.run("schema register before " + write("o.proto", file.formatted(nested, map))))
+                .doesNotContain("Declare");
+    }
+
+    @Test
+    void decodedJsonKeepsAnUnpairedSurrogate() throws IOException {
+        cluster.run("produce cut --key k --file " + write("cut", "[\"a\\ud83d\"]"));
+
+        assertThat(consumed("cut", " --decode")).containsExactly("k=[\"a\\ud83d\"]");
+    }
+
+    @Test
+    void rejectsNanForJsonSchema() throws IOException {
+        cluster.run("schema register open " + write("open.json", "{\"type\":\"object\",\"properties\":{}}"));
+
+        assertThat(cluster.run(ExitCode.USAGE, "produce open --schema open --file " + write("f", "{\"x\":[NaN]}")))
+                .contains("Field 'x[]' is NaN");
     }
 
     private Path write(String name, String text) throws IOException {

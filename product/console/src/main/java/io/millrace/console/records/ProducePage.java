@@ -10,6 +10,7 @@ import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.SchemaEncoder;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.SchemaMismatchException;
+import io.millrace.formats.schema.UnpairedSurrogates;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.TopicImage;
 import io.millrace.monitoring.lag.LeaderLogs.Range;
@@ -211,12 +212,22 @@ public record ProducePage(ConsoleView view) {
         return headers.toArray(Header[]::new);
     }
 
-    private static byte @Nullable [] utf8(@Nullable Object value) throws IOException {
-        return value == null ? null : text(value).getBytes(StandardCharsets.UTF_8);
+    private static byte @Nullable [] utf8(@Nullable Object value) throws ConsoleException, IOException {
+        if (value == null) {
+            return null;
+        }
+        String text = text(value);
+        Optional<String> problem = UnpairedSurrogates.problem(text);
+        if (problem.isPresent()) {
+            throw new ConsoleException("The record " + problem.get());
+        }
+        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     /** A string without its quotes, and any other value as JSON. */
     private static String text(Object value) throws IOException {
-        return value instanceof String text ? text : JsonObject.writer().writeValueAsString(value);
+        return value instanceof String text
+                ? text
+                : UnpairedSurrogates.escapeIn(JsonObject.writer().writeValueAsString(value));
     }
 }

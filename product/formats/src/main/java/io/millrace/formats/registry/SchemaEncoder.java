@@ -20,10 +20,13 @@ import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
 import io.millrace.formats.schema.SchemaType;
+import io.millrace.formats.schema.UnpairedSurrogates;
+import io.millrace.formats.schema.ValuePath;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +37,7 @@ public final class SchemaEncoder {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
+            .enable(JsonReadFeature.ALLOW_TRAILING_COMMA, JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
             .build();
 
     private final VersionedSchema version;
@@ -92,6 +95,7 @@ public final class SchemaEncoder {
         if (notation.options().ignoresUnknownFields() && !fields.isEmpty() && json instanceof ObjectNode object) {
             object.retain(fields);
         }
+        requireStorable(json, ValuePath.ROOT);
         try {
             return FramedBytes.withPrefix(version.id(), messageIndexes, schema.encode(json, messageIndexes, notation));
         } catch (SchemaMismatchException e) {
@@ -105,6 +109,30 @@ public final class SchemaEncoder {
             throw new SchemaMismatchException(
                     reason + notation.advice("To leave out fields that the schema lacks, add --ignore-unknown-fields"),
                     e);
+        }
+    }
+
+    /** Rejects the values that the format would replace by others. */
+    private void requireStorable(JsonNode json, ValuePath path) throws SchemaMismatchException {
+        if (json.isTextual()) {
+            requireUtf8(json.textValue(), path);
+        } else if (json.isDouble() && !Double.isFinite(json.doubleValue()) && schema.type() == SchemaType.JSON) {
+            throw new SchemaMismatchException(
+                    path.subject() + " is " + json.asText() + ", which JSON cannot hold. Use a number or null");
+        }
+        for (int i = 0; json.isArray() && i < json.size(); i++) {
+            requireStorable(json.get(i), path.then("[]"));
+        }
+        for (Map.Entry<String, JsonNode> field : json.properties()) {
+            requireUtf8(field.getKey(), path);
+            requireStorable(field.getValue(), path.then(field.getKey()));
+        }
+    }
+
+    private static void requireUtf8(String text, ValuePath path) throws SchemaMismatchException {
+        Optional<String> problem = UnpairedSurrogates.problem(text);
+        if (problem.isPresent()) {
+            throw new SchemaMismatchException(path.subject() + " " + problem.get());
         }
     }
 

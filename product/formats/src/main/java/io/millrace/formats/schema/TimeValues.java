@@ -31,6 +31,7 @@ public final class TimeValues {
     private static final Pattern COMPACT =
             Pattern.compile(DIGITS_DATE + "(?:T?([0-2]\\d)([0-5]\\d)([0-5]\\d)(Z|[+-][\\d:]+)?)?");
     private static final Pattern COMPACT_MINUTES = Pattern.compile("(?=19|20)" + DIGITS_DATE + "[0-2]\\d[0-5]\\d");
+    private static final Pattern COMPACT_SHORT_YEAR = Pattern.compile("\\d\\d(0[1-9]|1[0-2])[0-3]\\d");
     private static final Pattern YEAR_FIRST = Pattern.compile("([+-]\\d{4,9}|\\d{4})[-/.](\\d\\d?)[-/.](\\d\\d?)");
     private static final Pattern YEAR_LAST = Pattern.compile("(\\d\\d?)([-/.])(\\d\\d?)\\2(\\d{4})");
     private static final List<Pattern> WITH_MONTH_NAME = List.of(
@@ -54,6 +55,11 @@ public final class TimeValues {
     private static final LocalDate SPREADSHEET_EPOCH = LocalDate.of(1899, 12, 30);
     /** Spreadsheets disagree about the days before March 1900. */
     private static final int SPREADSHEET_DAY_MIN = 61;
+    /** The years 2000 to 2029 in a spreadsheet. Counted from 1970, these days are in 2070 to 2099. */
+    private static final int SPREADSHEET_RECENT_MIN = 36_526;
+
+    private static final int SPREADSHEET_RECENT_MAX = 47_481;
+    private static final long DAY_MAX = LocalDate.of(9999, 12, 31).toEpochDay();
 
     private final InputNotation.Options options;
     private final boolean offersOptions;
@@ -67,16 +73,17 @@ public final class TimeValues {
         this.order = options.dateOrder();
     }
 
-    /** @param storesDays whether the field holds days since 1970, which a JSON number then is */
+    /** @param storesDays whether the field holds days since 1970, which a plausible JSON number then is */
     public LocalDate date(JsonNode json, boolean storesDays) throws AmbiguousValueException {
         String text = text(json);
         if (NUMBER.matcher(text).matches() && options.unit() != Unit.spreadsheet) {
             boolean isCompact = COMPACT.matcher(text).matches();
-            if (options.unit() == Unit.days || (storesDays && json.isNumber() && !isCompact)) {
+            if (options.unit() == Unit.days || (storesDays && json.isNumber() && !isCompact && isPlausibleDay(text))) {
                 return LocalDate.ofEpochDay(number(text).longValueExact());
             }
             if (!isCompact) {
-                throw ambiguous(text, "may count from 1970 or from 1900", "--time-unit days or spreadsheet");
+                throw ambiguous(
+                        text, "may count from 1970 or from 1900, or not be days", "--time-unit days or spreadsheet");
             }
         }
         Written written = written(text);
@@ -128,15 +135,23 @@ public final class TimeValues {
         return LocalTime.ofNanoOfDay(seconds(text, unit).movePointRight(9).longValueExact());
     }
 
+    /** Doubts Unix times, dates like 260131, and the numbers that spreadsheets give to recent days. */
+    private static boolean isPlausibleDay(String text) {
+        double days = number(text).doubleValue();
+        return Math.abs(days) <= DAY_MAX
+                && !COMPACT_SHORT_YEAR.matcher(text).matches()
+                && (days < SPREADSHEET_RECENT_MIN || days >= SPREADSHEET_RECENT_MAX);
+    }
+
     private @Nullable Unit givenUnit() {
         return options.unit() != null && FRACTION_DIGITS.containsKey(options.unit()) ? options.unit() : null;
     }
 
-    /** A JSON number is the format's own notation, so it is doubted only if it is a recent time in another unit. */
+    /** A JSON number is the format's own notation, so it is doubted only if it is a recent time in another unit or notation. */
     private static boolean isPlausible(String text, Unit stored, boolean isJsonNumber) {
         double seconds = Math.abs(seconds(text, stored).doubleValue());
         if (seconds == 0 || (seconds >= PLAUSIBLE_MIN && seconds < PLAUSIBLE_MAX)) {
-            return isJsonNumber || !COMPACT_MINUTES.matcher(text).matches();
+            return !COMPACT_MINUTES.matcher(text).matches();
         }
         return isJsonNumber
                 && FRACTION_DIGITS.keySet().stream()

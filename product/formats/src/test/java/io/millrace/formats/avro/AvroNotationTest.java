@@ -22,6 +22,11 @@ class AvroNotationTest {
             date             | '20260131'                | | | '2026-01-31'
             date             | 20260131                  | | | '2026-01-31'
             date             | 20484                     | | | '2026-01-31'
+            date             | 46053                     | | | --time-unit days or spreadsheet
+            date             | 46053                     | days | | '2096-02-02'
+            date             | 1769860800                | | | --time-unit
+            date             | 260131                    | | | --time-unit
+            date             | 2932896                   | | | '9999-12-31'
             date             | 'January 31, 2026'        | | | '2026-01-31'
             date             | '46053'                   | | | --time-unit days or spreadsheet
             date             | '46053'                   | spreadsheet | | '2026-01-31'
@@ -35,6 +40,7 @@ class AvroNotationTest {
             timestamp-millis | '1769860800'              | | | Field 'a': '1769860800' has no clear unit
             timestamp-millis | 1769860800                | | | --time-unit
             timestamp-micros | 1769860800000             | | | --time-unit
+            timestamp-millis | 202601311200              | | | --time-unit
             timestamp-millis | '202601311200'            | | | --time-unit
             timestamp-millis | 1769860800.5              | seconds | | '2026-01-31T12:00:00.500Z'
             timestamp-millis | '1769860800000'           | | | '2026-01-31T12:00:00Z'

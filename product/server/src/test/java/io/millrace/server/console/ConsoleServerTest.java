@@ -77,6 +77,15 @@ class ConsoleServerTest {
     }
 
     @Test
+    void rejectsTextThatUtf8CannotHold() throws Exception {
+        console.createTopic("halves", 1);
+        assertThat(console.send("produce", "{'topic':'halves','value':'\\ud83d'}"))
+                .contains("unpaired surrogate");
+        assertThat(console.send("produce", "{'topic':'halves','headers':{'h':'\\ud83d'}}"))
+                .contains("unpaired surrogate");
+    }
+
+    @Test
     void findsProducedRecord() throws Exception {
         console.createTopic("orders", 3);
         console.post("produce", "{'topic':'orders','key':'k','value':'other'}");

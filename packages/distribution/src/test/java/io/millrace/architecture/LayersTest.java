@@ -138,7 +138,7 @@ class LayersTest {
                 "protocol\\.(RecordBatchFormat|ShareCountsField|records\\..*)",
                 "metadata\\.(TopicImage|PartitionImage|BrokerRegistration|InternalTopics|config\\.UrlSecrets|balance\\.).*",
                 "broker\\.api\\.RequestStats",
-                "security\\.(sasl\\.Passwords|acl\\.SubjectAcls)",
+                "security\\.(sasl\\.Passwords|acl\\.(SubjectAcls|Principals))",
                 "monitoring\\.activity\\.(ActivityRows\\$.*|ActivityQuery.*|ActivityReport|DamageRow|RepairRow|RowJson)",
                 "monitoring\\.lag\\.(LeaderLogs\\$Range|ConsumerLag\\$PartitionLag|LagTotal|GroupPosition|CoordinatedGroups)",
                 "monitoring\\.tiering\\.(StoreFinding|StoreRow|TieredRow|TieredTotals)",

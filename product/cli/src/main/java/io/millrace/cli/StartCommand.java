@@ -85,10 +85,12 @@ final class StartCommand {
         try {
             BrokerServer broker = BrokerServer.start(config);
             AuditLogging.start(config.auditLog());
-            out.println(readyLine(config, broker));
-            broker.clientProperties()
-                    .ifPresent(file -> out.println("Clients log in with --client-config " + file
-                            + ". Copy the file to use it on other machines."));
+            // One write, because scripts continue as soon as they see the first line.
+            out.println(readyLine(config, broker)
+                    + broker.clientProperties()
+                            .map(file -> "\nClients log in with --client-config " + file
+                                    + ". Copy the file to use it on other machines.")
+                            .orElse(""));
             out.flush();
             var _ = broker.consoleAddress()
                     .thenAccept(console -> console.ifPresent(

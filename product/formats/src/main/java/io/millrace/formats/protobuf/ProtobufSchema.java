@@ -3,6 +3,7 @@ package io.millrace.formats.protobuf;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.millrace.formats.protobuf.SourcePrinter.Style;
 import io.millrace.formats.schema.FieldKind;
@@ -21,6 +22,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One Protobuf file with its imports. */
@@ -136,7 +139,7 @@ public final class ProtobufSchema implements ParsedSchema {
         FileDescriptor read = ((ProtobufSchema) reader).file;
         // The Java client would decode a record as an entry that the text has as a block.
         boolean hasEntryBlocks = MapEntries.shiftIndexes(read);
-        for (Descriptor message : declaredMessages()) {
+        for (Descriptor message : likelyRecords()) {
             List<Integer> indexes = indexesOf(message);
             Descriptor found = find(read, indexes);
             if (found == null
@@ -156,6 +159,18 @@ public final class ProtobufSchema implements ParsedSchema {
                 .map(message -> message.getFullName()
                         + " has a map before a nested message. Clients number such messages differently, and can"
                         + " mistake one for another. Declare nested messages before maps.");
+    }
+
+    /** Leaves out the types of fields. They are nearly always parts of a record, so their indexes are never written. */
+    private List<Descriptor> likelyRecords() {
+        Set<Descriptor> parts = Names.messages(file).stream()
+                .flatMap(message -> message.getFields().stream())
+                .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
+                .map(FieldDescriptor::getMessageType)
+                .collect(Collectors.toSet());
+        return declaredMessages().stream()
+                .filter(message -> !parts.contains(message))
+                .toList();
     }
 
     private List<Descriptor> declaredMessages() {

@@ -42,7 +42,7 @@ public interface ParsedSchema {
         return Optional.empty();
     }
 
-    /** Names a message whose indexes in this schema do not select it in an equivalent one. */
+    /** Names a message that no field uses, and whose indexes in this schema do not select it in an equivalent one. */
     default Optional<String> messageMisreadBy(ParsedSchema reader) {
         return Optional.empty();
     }

@@ -185,6 +185,23 @@ class ClientFormsTest {
         assertThat(parse(served("" + id)).recordName(List.of(0, 1))).contains("Order.Paid");
     }
 
+    @Test
+    void generatedCodeFindsAFileWhoseNestedMessagesAreTypesOfFields() throws Exception {
+        String source = """
+        syntax = "proto3";
+        message Order {
+          map<string, Item> items = 1;
+          message Item {}
+          message Address {}
+          Address address = 2;
+        }
+        """;
+        String descriptor = parse(parse(source).formerText(false).orElseThrow()).serialized();
+        int id = rest.register("s", source, PROTOBUF).id();
+
+        assertThat(rest.post("/subjects/s", descriptor, PROTOBUF).id()).isEqualTo(id);
+    }
+
     private void store(int id, String text) {
         rest.importPage(quoted("{'versions':[")
                         + Rest.body(text, PROTOBUF, "'subject':'s" + id + "'", "'id':" + id, "'version':1") + "]}")

@@ -81,8 +81,8 @@ final class StoreRequests {
         String message = "Cannot read " + log.partition().topicPartition() + " from tiered storage at offset " + offset
                 + ": " + reason + (reason.endsWith(".") ? " " : ". ")
                 + (isLost
-                        ? "Put the object back from an earlier version or a copy of the bucket. Without one, move the"
-                                + " consumers past its records, or delete the records up to there"
+                        ? "Run 'millrace cluster verify', which rebuilds the object if possible, and otherwise names the"
+                                + " lost offsets. Or put the object back from an earlier version or a copy of the bucket"
                         : "Readers of remote records wait until this is solved");
         if (count(isLost ? reason : WHOLE_STORE, message)) {
             if (!(cause instanceof IOException)) {

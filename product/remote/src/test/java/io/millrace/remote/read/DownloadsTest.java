@@ -283,7 +283,9 @@ class DownloadsTest {
         logs.waiting(log, 0);
         tier.run();
 
-        assertThat(logs.waiting(log, 0).failure()).contains(key, "is missing", "Put the object back");
+        assertThat(logs.waiting(log, 0).failure())
+                .contains(key, "is missing", "millrace cluster verify", "put the object back")
+                .doesNotContain("delete the records");
         assertThat(logs.reads.status().lastFailure().orElseThrow().message()).contains(key);
 
         tier.objects.put(key, bytes);

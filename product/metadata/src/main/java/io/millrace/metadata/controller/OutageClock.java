@@ -79,15 +79,19 @@ final class OutageClock {
         return areTooManyAbsent ? Optional.of(State.TOO_MANY_ABSENT) : Optional.empty();
     }
 
-    /** The outages that have lasted for at least this long and are not held. */
+    /** The outages that have lasted for at least this long, or whose broker was removed, and are not held. */
     SortedSet<Unavailable> olderThan(long nanos) {
         SortedSet<Unavailable> found = new TreeSet<>();
         elapsed.forEach((outage, time) -> {
-            if (time >= nanos && hold(outage).isEmpty()) {
+            if ((time >= nanos || isRemoved(outage.brokerId())) && hold(outage).isEmpty()) {
                 found.add(outage);
             }
         });
         return found;
+    }
+
+    private boolean isRemoved(int brokerId) {
+        return !image.brokers().containsKey(brokerId) && !image.members().containsKey(brokerId);
     }
 
     /**

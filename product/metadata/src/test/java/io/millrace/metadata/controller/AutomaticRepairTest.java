@@ -19,6 +19,7 @@ import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.MetadataCommand.SetMaintenance;
+import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.config.EffectiveConfig;
@@ -75,6 +76,16 @@ class AutomaticRepairTest {
         long version = cluster.image.version();
         cluster.passDelay();
         assertThat(cluster.image.version()).isEqualTo(version);
+    }
+
+    @Test
+    void rebuildsTheReplicasOfRemovedBrokersWithoutTheDelay() {
+        cluster.stop(1, 2);
+        cluster.apply(new UnregisterBroker(1));
+        cluster.apply(new UnregisterBroker(2));
+        cluster.run(2);
+
+        assertThat(target()).hasSize(3).contains(0).doesNotContain(1, 2);
     }
 
     @Test

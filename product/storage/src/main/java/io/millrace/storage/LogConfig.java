@@ -23,11 +23,15 @@ public record LogConfig(
         Tiering tiering) {
 
     public LogConfig with(Tiering changed) {
-        return changed.equals(tiering)
+        return with(cleanup, changed);
+    }
+
+    private LogConfig with(Cleanup newCleanup, Tiering newTiering) {
+        return newCleanup.equals(cleanup) && newTiering.equals(tiering)
                 ? this
                 : new LogConfig(
                         durability,
-                        cleanup,
+                        newCleanup,
                         segmentBytes,
                         segmentMs,
                         segmentJitterMs,
@@ -38,12 +42,20 @@ public record LogConfig(
                         fileDeleteDelayMs,
                         maxMessageBytes,
                         timestampType,
-                        changed);
+                        newTiering);
     }
 
     /** Returns this configuration for a partition with these remote records. */
     public LogConfig with(RemoteRange remote) {
         return with(tiering.with(remote));
+    }
+
+    /** Returns this configuration for a log in which no further tombstones and transaction markers begin to expire. */
+    public LogConfig keepingTombstones() {
+        Compaction old = cleanup.compaction();
+        return with(
+                cleanup.with(new Compaction(old.minLagMs(), old.maxLagMs(), old.minDirtyRatio(), Long.MAX_VALUE)),
+                tiering);
     }
 
     /** Defines when an append is durable. */

@@ -60,17 +60,35 @@ public record TopicSettings(
         return log.cleanup().compacts();
     }
 
-    /** Returns the settings of one partition: its log gets the remote range that an image has. */
+    /**
+     * Returns the settings of one partition. A tiered log gets the remote range that an image has. A compacted log keeps its tombstones
+     * and transaction markers while a replica is out of sync, which may have the records that they refer to.
+     */
     public TopicSettings ofPartition(ClusterImage image, Uuid topicId, int index) {
         if (!log.tiering().enabled()) {
-            return this;
+            return compacted() && hasReplicaOutOfSync(image, topicId, index) ? with(log.keepingTombstones()) : this;
         }
         RemoteRange range = image.remote()
                 .log(topicId, index)
                 .map(remote -> new RemoteRange(remote.startOffset(), remote.endOffset(), remote.lastLeaderEpoch()))
                 .orElse(RemoteRange.NONE);
+        return with(log.with(range));
+    }
+
+    /** Ignores the replicas of brokers that have left the cluster, as after the recovery of a quorum. */
+    private static boolean hasReplicaOutOfSync(ClusterImage image, Uuid topicId, int index) {
+        return image.topic(topicId)
+                .filter(topic -> index < topic.partitions().size())
+                .map(topic -> topic.partitions().get(index))
+                .filter(partition -> partition.replicas().stream()
+                        .anyMatch(id -> !partition.inSync().contains(id)
+                                && image.brokers().containsKey(id)))
+                .isPresent();
+    }
+
+    private TopicSettings with(LogConfig changed) {
         return new TopicSettings(
-                log.with(range),
+                changed,
                 minInSyncReplicas,
                 timestampBeforeMaxMs,
                 timestampAfterMaxMs,

@@ -113,7 +113,8 @@ final class RecordRetention {
             return present.getAsLong();
         }
         boolean needed = newlyObsoleteMarker || (hasTombstone && !RecordBatchFormat.isControl(batch, 0));
-        return needed ? times.nowMs + times.deleteRetentionMs : -1;
+        boolean expires = times.deleteRetentionMs < Long.MAX_VALUE - times.nowMs;
+        return needed && expires ? times.nowMs + times.deleteRetentionMs : -1;
     }
 
     private static OptionalLong deleteHorizonMs(ByteBuffer batch) {

@@ -116,8 +116,9 @@ public final class SegmentedLog {
     public void reconfigure(LogConfig config) {
         LogConfig before = state.config();
         state.reconfigure(config);
-        // An upload must not cause a flush.
-        if (before.tiering().equals(config.tiering()) || before.durability() != config.durability()) {
+        // An upload or a change of the in-sync replicas must not cause a flush.
+        if ((before.tiering().equals(config.tiering()) && before.cleanup().equals(config.cleanup()))
+                || before.durability() != config.durability()) {
             requestFlush();
         }
     }

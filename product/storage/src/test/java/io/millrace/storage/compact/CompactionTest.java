@@ -169,6 +169,25 @@ class CompactionTest {
     }
 
     @Test
+    void startsTheRetentionTimeOfKeptTombstonesWhenTheyAreReleased() throws IOException {
+        var config = CompactionStore.compacted(1_000, EAGER);
+        CompactionStore store = new CompactionStore(1, CompactionStore.CLEANER, config);
+        PartitionLog log = store.log(0);
+        store.put(log, "a", "value");
+        store.put(log, "a", null);
+        for (var next : List.of(config.keepingTombstones(), config.keepingTombstones(), config)) {
+            log.reconfigure(next);
+            store.settle(log);
+            store.clean();
+            assertThat(store.lines(log)).containsExactly("a=null");
+            store.nowMs += 11_000;
+        }
+        store.settle(log);
+        store.clean();
+        assertThat(store.lines(log)).isEmpty();
+    }
+
+    @Test
     void readsAllRecordsWhileSegmentsAreReplaced() throws IOException {
         CompactionStore store = new CompactionStore();
         PartitionLog log = store.log(0);

@@ -131,6 +131,7 @@ final class LocalLogDirs implements LogDirStatus {
             repeatLostUndeletions();
         }
         replicas.unknownLogs().setAside(metadata.image());
+        setAsideCompactedLogs();
         setAsideStrays();
         recordDirectories(isMember);
     }
@@ -162,8 +163,29 @@ final class LocalLogDirs implements LogDirStatus {
             return;
         }
         Set<TopicIdPartition> strays = replicas.strays(metadata.image());
+        putAside(
+                strays,
+                "This broker or one of its data directories has returned with logs that the cluster does not assign to it");
+        if (failed.isEmpty()) {
+            RejoinedFile.delete(config.metadataDirectory());
+        }
+    }
+
+    /**
+     * Lets a broker that has joined again fetch its compacted logs anew. The others may have removed tombstones and transaction markers that
+     * it lacks, so it would keep deleted keys.
+     */
+    private void setAsideCompactedLogs() throws IOException {
+        if (RejoinedFile.exists(config.metadataDirectory())) {
+            putAside(
+                    replicas.replaceableCompactedLogs(metadata.image()),
+                    "This broker fetches its compacted logs again, because they may have keys that were deleted since");
+        }
+    }
+
+    private void putAside(Set<TopicIdPartition> unused, String reason) throws IOException {
         try {
-            CompletableFuture.allOf(strays.stream().map(logs::putAside).toArray(CompletableFuture[]::new))
+            CompletableFuture.allOf(unused.stream().map(logs::putAside).toArray(CompletableFuture[]::new))
                     .get(SET_ASIDE_MINUTES_MAX, TimeUnit.MINUTES);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("Cannot move unused logs to 'returned'", e);
@@ -171,15 +193,12 @@ final class LocalLogDirs implements LogDirStatus {
             Thread.currentThread().interrupt();
             throw new IOException("Interrupted during startup", e);
         }
-        if (!strays.isEmpty()) {
+        if (!unused.isEmpty()) {
             LOG.warn(
-                    "This broker or one of its data directories has returned with logs that the cluster does"
-                            + " not assign to it: {}. They have been moved to the directory 'returned' of their data directories."
+                    "{}: {}. They have been moved to the directory 'returned' of their data directories."
                             + " Delete them there when they are no longer needed",
-                    strays);
-        }
-        if (failed.isEmpty()) {
-            RejoinedFile.delete(config.metadataDirectory());
+                    reason,
+                    unused);
         }
     }
 

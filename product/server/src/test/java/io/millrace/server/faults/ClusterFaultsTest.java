@@ -10,6 +10,9 @@ import io.millrace.metadata.local.CleanShutdownFile;
 import io.millrace.metadata.ratis.QuorumRecovery;
 import io.millrace.server.BrokerConfig;
 import io.millrace.server.BrokerServer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class ClusterFaultsTest {
     private static final List<Integer> IDS = List.of(0, 1, 2);
+    private static final String DELETED_KEY = "deleted key";
     private static final Map<Integer, String> ADDRESSES = new ConcurrentHashMap<>();
 
     @TempDir
@@ -54,6 +59,8 @@ class ClusterFaultsTest {
             Map<String, String> options = new HashMap<>(Map.of(
                     "listen",
                     ADDRESSES.getOrDefault(id, "127.0.0.1:0"),
+                    "log.cleaner.backoff.ms",
+                    "200",
                     "data.dir",
                     root.resolve(Integer.toString(id)).toString()));
             if (!ADDRESSES.isEmpty()) {
@@ -150,6 +157,76 @@ class ClusterFaultsTest {
     @Test
     void healsAnOlderCopyOfAWholeDirectory() throws Exception {
         check(killed.with("0/", older));
+    }
+
+    @Test
+    void olderCopyBringsNoDeletedKeyBack() throws Exception {
+        DiskState beforeDeletion = deleteKeyAndItsTombstone();
+        DiskState.of(root).with("0/", beforeDeletion).without("0/meta/").writeTo(root);
+        assertThat(hasDeletedKey("0/topics")).isTrue();
+        try (Cluster cluster = new Cluster()) {
+            cluster.start(1);
+            cluster.start(2);
+            BrokerServer intact = cluster.broker(1);
+            BrokerServer _ = cluster.broker(2);
+            await().atMost(Ledger.TIMEOUT)
+                    .untilAsserted(() -> assertThat(intact.image()
+                                    .topic("state")
+                                    .orElseThrow()
+                                    .partitions()
+                                    .getFirst()
+                                    .inSync())
+                            .containsOnly(1, 2));
+            cluster.start(0);
+            cluster.assertHealed();
+        }
+        assertThat(hasDeletedKey("0/topics")).isFalse();
+        assertThat(hasDeletedKey("0/returned")).isTrue();
+    }
+
+    /** Returns the files from before the deletion. */
+    private static DiskState deleteKeyAndItsTombstone() throws Exception {
+        stopped.writeTo(root);
+        try (Cluster cluster = new Cluster()) {
+            IDS.forEach(cluster::start);
+            cluster.awaitWhole();
+            try (Ledger ledger = new Ledger(cluster.broker(0))) {
+                var compacted = Map.of(
+                        "cleanup.policy",
+                        "compact",
+                        "delete.retention.ms",
+                        "0",
+                        "segment.ms",
+                        "1",
+                        "min.cleanable.dirty.ratio",
+                        "0");
+                ledger.admin()
+                        .createTopics(List.of(new NewTopic("state", 1, (short) 3).configs(compacted)))
+                        .all()
+                        .get();
+                ledger.put("state", DELETED_KEY, "value");
+                await().atMost(Ledger.TIMEOUT).ignoreExceptions().until(() -> hasDeletedKey("0/topics"));
+                DiskState before = DiskState.of(root);
+                ledger.put("state", DELETED_KEY, null);
+                await().atMost(Ledger.TIMEOUT).ignoreExceptions().until(() -> {
+                    ledger.put("state", "other", "value");
+                    return !hasDeletedKey("1/topics") && !hasDeletedKey("2/topics");
+                });
+                return before;
+            }
+        }
+    }
+
+    private static boolean hasDeletedKey(String directory) throws IOException {
+        try (Stream<Path> files = Files.walk(root.resolve(directory))) {
+            for (Path segment :
+                    files.filter(file -> file.toString().endsWith(".log")).toList()) {
+                if (Files.readString(segment, StandardCharsets.ISO_8859_1).contains(DELETED_KEY)) {
+                    return true;
+                }
+            }
+            return false;
+        }
     }
 
     @Test

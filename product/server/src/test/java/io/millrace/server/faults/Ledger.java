@@ -29,6 +29,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
 
 /** Clients that write a known history in two parts, and check it. */
 final class Ledger implements AutoCloseable {
@@ -130,6 +131,16 @@ final class Ledger implements AutoCloseable {
                 producer.send(new ProducerRecord<>(partition.topic(), partition.partition(), "key", "record " + number))
                         .get();
             }
+        } finally {
+            producer.close(Duration.ZERO);
+        }
+    }
+
+    /** A null value is a tombstone. */
+    void put(String topic, String key, @Nullable String value) throws Exception {
+        var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+        try {
+            producer.send(new ProducerRecord<>(topic, key, value)).get();
         } finally {
             producer.close(Duration.ZERO);
         }

@@ -130,8 +130,8 @@ final class FileFaults {
     private static List<Path> files(Path directory) throws IOException {
         try (Stream<Path> all = Files.walk(directory)) {
             return all.filter(Files::isRegularFile)
-                    .filter(file ->
-                            !file.toString().matches(".*(/lost\\+found/.*|/remote-cache/.*|\\.damaged|/pulse|lock)"))
+                    .filter(file -> !file.toString()
+                            .matches(".*(/lost\\+found/.*|/remote-cache/.*|/returned/.*|\\.damaged|/pulse|lock)"))
                     .sorted()
                     .toList();
         }

@@ -77,6 +77,9 @@ public final class TimeValues {
     public LocalDate date(JsonNode json, boolean storesDays) throws AmbiguousValueException {
         String text = text(json);
         if (NUMBER.matcher(text).matches() && options.unit() != Unit.spreadsheet) {
+            if (options.unit() == Unit.days && Math.abs(number(text).doubleValue()) > DAY_MAX) {
+                throw unlikely(text, Unit.days);
+            }
             boolean isCompact = COMPACT.matcher(text).matches();
             if (options.unit() == Unit.days || (storesDays && json.isNumber() && !isCompact && isPlausibleDay(text))) {
                 return LocalDate.ofEpochDay(number(text).longValueExact());
@@ -102,6 +105,11 @@ public final class TimeValues {
         if (NUMBER.matcher(text).matches() && options.unit() != Unit.spreadsheet) {
             Unit given = givenUnit();
             if (given != null) {
+                // The option covers all fields, but may be meant for only one. Naming the field's own unit confirms any
+                // number.
+                if (given != stored && (COMPACT.matcher(text).matches() || !isPlausible(text, given, true))) {
+                    throw unlikely(text, given);
+                }
                 return instant(text, given);
             }
             if (!COMPACT.matcher(text).matches()) {
@@ -147,13 +155,13 @@ public final class TimeValues {
         return options.unit() != null && FRACTION_DIGITS.containsKey(options.unit()) ? options.unit() : null;
     }
 
-    /** A JSON number is the format's own notation, so it is doubted only if it is a recent time in another unit or notation. */
-    private static boolean isPlausible(String text, Unit stored, boolean isJsonNumber) {
-        double seconds = Math.abs(seconds(text, stored).doubleValue());
+    /** A JSON number or an option declares the unit. Such a number is doubted only if it is a recent time in another unit or notation. */
+    private static boolean isPlausible(String text, Unit assumed, boolean isDeclared) {
+        double seconds = Math.abs(seconds(text, assumed).doubleValue());
         if (seconds == 0 || (seconds >= PLAUSIBLE_MIN && seconds < PLAUSIBLE_MAX)) {
             return !COMPACT_MINUTES.matcher(text).matches();
         }
-        return isJsonNumber
+        return isDeclared
                 && FRACTION_DIGITS.keySet().stream()
                         .mapToDouble(unit -> seconds(text, unit).doubleValue())
                         .noneMatch(other -> other >= RECENT_MIN && other < RECENT_MAX);
@@ -293,6 +301,11 @@ public final class TimeValues {
 
     private static int group(Matcher parts, int index) {
         return Integer.parseInt(parts.group(index));
+    }
+
+    private static AmbiguousValueException unlikely(String text, Unit unit) {
+        return new AmbiguousValueException("'" + text + "' is unlikely in " + unit
+                + ", which --time-unit sets for the whole input. Write it in that unit or in full ISO 8601");
     }
 
     private AmbiguousValueException unknownUnit(String text) {

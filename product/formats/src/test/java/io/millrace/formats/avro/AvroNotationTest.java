@@ -24,6 +24,8 @@ class AvroNotationTest {
             date             | 20484                     | | | '2026-01-31'
             date             | 46053                     | | | --time-unit days or spreadsheet
             date             | 46053                     | days | | '2096-02-02'
+            date             | '20484','20260131'        | days | | '20260131' is unlikely in days
+            date             | 1769860800                | days | | is unlikely in days
             date             | 1769860800                | | | --time-unit
             date             | 260131                    | | | --time-unit
             date             | 2932896                   | | | '9999-12-31'
@@ -43,6 +45,11 @@ class AvroNotationTest {
             timestamp-millis | 202601311200              | | | --time-unit
             timestamp-millis | '202601311200'            | | | --time-unit
             timestamp-millis | 1769860800.5              | seconds | | '2026-01-31T12:00:00.500Z'
+            timestamp-millis | 1769860800,1769860800000  | seconds | | '1769860800000' is unlikely in seconds
+            timestamp-millis | '1769860800000'           | micros | | is unlikely in micros
+            timestamp-millis | '20260131'                | seconds | | is unlikely in seconds
+            timestamp-millis | '0','-1','86400'          | seconds | | '1970-01-02T00:00:00Z'
+            timestamp-millis | 1769860800                | millis | | '1970-01-21T11:37:40.800Z'
             timestamp-millis | '1769860800000'           | | | '2026-01-31T12:00:00Z'
             timestamp-millis | '20260131120000'          | | | --time-zone
             timestamp-millis | '20260131120000'          | | Europe/Paris | '2026-01-31T11:00:00Z'

@@ -63,6 +63,9 @@ final class CsvTitle {
     }
 
     private int count() throws IOException {
+        if (hasRow(0) && startsWithTitleAsWideAsHeader()) {
+            return rows.get(1).start();
+        }
         if (!hasRow(0) || startsWithHeader()) {
             return 0;
         }
@@ -72,6 +75,22 @@ final class CsvTitle {
             }
         }
         return 0;
+    }
+
+    /** A title with a comma looks like a header. Without a schema, only its place and the values two rows below tell them apart. */
+    private boolean startsWithTitleAsWideAsHeader() throws IOException {
+        Row title = rows.getFirst();
+        if (isField != null || !title.hasOnlyNames() || !hasRow(1)) {
+            return false;
+        }
+        Row header = rows.get(1);
+        return (title.cells().getFirst().startsWith("# ") || title.end() < header.start())
+                && !header.isComment()
+                && header.hasOnlyNames()
+                && header.filled() == title.cells().size()
+                && hasRow(2)
+                && rows.get(2).start() == header.end()
+                && rows.get(2).hasValue();
     }
 
     /** Decides from two rows, so that an ordinary stream is not delayed. */
@@ -106,8 +125,10 @@ final class CsvTitle {
                 || 2 * row.filled() <= row.cells().size()) {
             return false;
         }
-        // Without a gap or a value, the rows may be text with separators in a single column.
-        return followsGap || above.isEmpty() || (2 * widest <= row.filled() && next.hasValue());
+        // Without a value, or a gap after a short title, the rows may be text with separators in a single column.
+        return (followsGap && (above.size() <= 2 || next.hasValue()))
+                || above.isEmpty()
+                || (2 * widest <= row.filled() && next.hasValue());
     }
 
     private boolean namesFields(Row row) {

@@ -89,7 +89,14 @@ class CsvObjectReaderTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"Report\n", "Report;\r\n;\r\n", "# Exported: 2026-01-31\n# By: a, b, c\n", "\"Two\nlines\"\n\n"})
+            strings = {
+                "Report\n",
+                "Orders, January\n\n",
+                "# Exported, by a script\n",
+                "Report;\r\n;\r\n",
+                "# Exported: 2026-01-31\n# By: a, b, c\n",
+                "\"Two\nlines\"\n\n"
+            })
     void findsTheHeaderBelowATitle(String title) throws IOException {
         String csv = title + "name;count\ntea;2\n";
         assertThat(read(csv, DEFAULTS, KINDS)).containsExactly("{\"name\":\"tea\",\"count\":2}");
@@ -108,6 +115,13 @@ class CsvObjectReaderTest {
         assertThat(read(("name\tprice/" + prices).replace("/", "\nx\t"), DEFAULTS, KINDS)
                         .getLast())
                 .contains(expected);
+    }
+
+    @Test
+    void takesNoRowAfterABlankLineForTheHeader() throws IOException {
+        assertThat(read("name\ntea\nmilk\n\nsalt, fine\nrice, long\n", DEFAULTS, Map.of()))
+                .startsWith("{\"name\":\"tea\"}", "{\"name\":\"milk\"}");
+        assertThat(read("a,b\n\nx,y\n\n1,2\n", DEFAULTS, Map.of())).startsWith("{\"a\":\"x\",\"b\":\"y\"}");
     }
 
     @Test

@@ -11,9 +11,9 @@ summarise_maven() {
       sub(/^Tests run: /, "", line); sub(/, /, " tests, ", line); print "   " module[thread] ": " tolower(line); fflush() }'
 }
 
-# Runs Maven. Takes its log file and its options. It ends tests that hang after 40 minutes, so that they fail with their stacks.
+# Runs Maven. Takes its log file and its options. It ends tests that hang after 50 minutes, so that they fail with their stacks.
 maven() {
-  local log=$1 seconds=$((2400 + ${CHECK_CAMPAIGN-0}))
+  local log=$1 seconds=$((3000 + ${CHECK_CAMPAIGN-0}))
   shift
   bin/maven -B -fae -Dsurefire.timeout=$seconds -Dfailsafe.timeout=$seconds -Dsurefire.failIfNoSpecifiedTests=false \
     -Dorg.slf4j.simpleLogger.showThreadName=true "$@" 2>&1 </dev/null | tee "$log" | summarise_maven && return

@@ -1,5 +1,5 @@
 apiVersion: v2
 name: millrace
 description: An event-streaming broker that speaks the Apache Kafka protocol
-version: 0.1.0-SNAPSHOT
-appVersion: 0.1.0-SNAPSHOT
+version: 1.0.0
+appVersion: 1.0.0

@@ -15,6 +15,7 @@ import io.millrace.replication.Replication;
 import io.millrace.replication.follower.ReplicationConfig;
 import io.millrace.replication.follower.ReplicationEnvironment;
 import io.millrace.replication.partition.TopicSettings;
+import io.millrace.security.acl.ClientAccess;
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogConfig;
@@ -106,6 +107,26 @@ final class SingleBroker implements AutoCloseable {
         @Override
         public InetAddress clientAddress() {
             return InetAddress.getLoopbackAddress();
+        }
+
+        @Override
+        public ClientAccess access() {
+            return ClientAccess.UNRESTRICTED;
+        }
+
+        @Override
+        public boolean mayBeBroker() {
+            return true;
+        }
+
+        @Override
+        public int fetchBytesMax() {
+            return Integer.MAX_VALUE;
+        }
+
+        @Override
+        public boolean mayChangePartitions(int count, boolean strict) {
+            return true;
         }
 
         @Override

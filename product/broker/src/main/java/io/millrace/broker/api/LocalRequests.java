@@ -27,7 +27,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.BaseRecords;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -170,11 +169,6 @@ public final class LocalRequests implements BrokerRequests {
         @Override
         public ClientAccess access() {
             return user == null ? ClientAccess.UNRESTRICTED : user.access();
-        }
-
-        @Override
-        public KafkaPrincipal principal() {
-            return access().principal();
         }
 
         @Override

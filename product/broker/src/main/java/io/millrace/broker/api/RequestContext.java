@@ -8,7 +8,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
-/** What a handler knows about a request besides its body. */
+/** What a handler knows about a request besides its body. Permissions and quotas have no default, so that no implementation grants them by omission. */
 public interface RequestContext {
     short apiVersion();
 
@@ -37,13 +37,11 @@ public interface RequestContext {
 
     /** The authenticated principal; {@code User:ANONYMOUS} if the listener has no authentication. */
     default KafkaPrincipal principal() {
-        return KafkaPrincipal.ANONYMOUS;
+        return access().principal();
     }
 
     /** What the client may do. */
-    default ClientAccess access() {
-        return ClientAccess.UNRESTRICTED;
-    }
+    ClientAccess access();
 
     /** SASL authentication of this connection; null if the listener does not use SASL. */
     default @Nullable SaslSession login() {
@@ -54,17 +52,13 @@ public interface RequestContext {
      * True if the client may send requests that are reserved for brokers of this cluster: it has proven to be one, or
      * the brokers use neither TLS nor SASL and ACLs do not forbid it.
      */
-    default boolean mayBeBroker() {
-        return true;
-    }
+    boolean mayBeBroker();
 
     /** Reports that a follower fetches over this connection. Called on the event loop. */
     default void markFollower() {}
 
     /** The largest response that the client's quota allows for a fetch. Called on the event loop. */
-    default int fetchBytesMax() {
-        return Integer.MAX_VALUE;
-    }
+    int fetchBytesMax();
 
     /**
      * Counts partitions that the request is about to create or delete against the client's quota. Any thread may call
@@ -73,9 +67,7 @@ public interface RequestContext {
      * @param strict whether the change has to be refused if the quota is exceeded. Otherwise the client waits after it
      * @return false if the change is refused, with THROTTLING_QUOTA_EXCEEDED
      */
-    default boolean mayChangePartitions(int count, boolean strict) {
-        return true;
-    }
+    boolean mayChangePartitions(int count, boolean strict);
 
     /**
      * Counts an acknowledged batch for the client. Any thread may call this.

@@ -1,5 +1,6 @@
 package io.millrace.broker.api;
 
+import io.millrace.security.acl.ClientAccess;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -47,6 +48,21 @@ public final class CountingRequestContext implements RequestContext {
     @Override
     public InetAddress clientAddress() {
         return InetAddress.getLoopbackAddress();
+    }
+
+    @Override
+    public ClientAccess access() {
+        return ClientAccess.UNRESTRICTED;
+    }
+
+    @Override
+    public int fetchBytesMax() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public boolean mayChangePartitions(int count, boolean strict) {
+        return true;
     }
 
     @Override

@@ -24,6 +24,21 @@ record TestRequestContext(short apiVersion, KafkaPrincipal principal, ClientAcce
     }
 
     @Override
+    public boolean mayBeBroker() {
+        return true;
+    }
+
+    @Override
+    public int fetchBytesMax() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public boolean mayChangePartitions(int count, boolean strict) {
+        return true;
+    }
+
+    @Override
     public String listenerName() {
         return TestCluster.LISTENER;
     }

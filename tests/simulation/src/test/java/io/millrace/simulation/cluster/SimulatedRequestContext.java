@@ -2,6 +2,7 @@ package io.millrace.simulation.cluster;
 
 import io.millrace.broker.api.RequestContext;
 import io.millrace.protocol.RequestHeader;
+import io.millrace.security.acl.ClientAccess;
 import io.millrace.simulation.runtime.Pipe;
 import io.millrace.simulation.runtime.SimulatedEventLoop;
 import java.net.InetAddress;
@@ -24,6 +25,26 @@ record SimulatedRequestContext(Broker broker, SimulatedEventLoop eventLoop, Pipe
     @Override
     public InetAddress clientAddress() {
         return InetAddress.getLoopbackAddress();
+    }
+
+    @Override
+    public ClientAccess access() {
+        return ClientAccess.UNRESTRICTED;
+    }
+
+    @Override
+    public boolean mayBeBroker() {
+        return true;
+    }
+
+    @Override
+    public int fetchBytesMax() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public boolean mayChangePartitions(int count, boolean strict) {
+        return true;
     }
 
     @Override

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>millrace-broker</artifactId>
   <name>Millrace broker</name>
-  <description>One handler per API key, access control, quotas and cluster membership.</description>
+  <description>One handler per API key, access control, quotas, cluster membership and reports.</description>
 
   <dependencies>
     <dependency>
@@ -29,6 +29,10 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>millrace-monitoring</artifactId>
   <name>Millrace monitoring</name>
-  <description>Metrics, health, activity reports, consumer lag and the metrics of clients.</description>
+  <description>Metrics, health pages and the metrics of clients.</description>
 
   <dependencies>
     <dependency>
@@ -21,10 +21,6 @@
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-http</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>

@@ -139,10 +139,9 @@ class LayersTest {
                 "metadata\\.(TopicImage|PartitionImage|BrokerRegistration|InternalTopics|config\\.UrlSecrets|balance\\.).*",
                 "broker\\.api\\.RequestStats",
                 "security\\.(sasl\\.Passwords|acl\\.(SubjectAcls|Principals))",
-                "monitoring\\.activity\\.(ActivityRows\\$.*|ActivityQuery.*|ActivityReport|DamageRow|RepairRow|RowJson)",
-                "monitoring\\.lag\\.(LeaderLogs\\$Range|ConsumerLag\\$PartitionLag|LagTotal|GroupPosition|CoordinatedGroups)",
-                "monitoring\\.tiering\\.(StoreFinding|StoreRow|TieredRow|TieredTotals)",
-                "monitoring\\.metrics\\.PartitionStates");
+                "broker\\.activity\\.(PartitionStates|ActivityRows\\$.*|ActivityQuery.*|ActivityReport|DamageRow|RepairRow|RowJson)",
+                "broker\\.lag\\.(LeaderLogs\\$Range|ConsumerLag\\$PartitionLag|LagTotal|GroupPosition|CoordinatedGroups)",
+                "broker\\.tiering\\.(StoreFinding|StoreRow|TieredRow|TieredTotals)");
         noClasses()
                 .that(resideInAnyPackage("io.millrace.console.*..")
                         .and(resideOutsideOfPackages("io.millrace.console.gateway"))

@@ -1,5 +1,9 @@
 package io.millrace.console;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityRows.ChangeRow;
+import io.millrace.broker.activity.ActivityRows.ClientRow;
+import io.millrace.broker.activity.ActivityRows.WriterRow;
 import io.millrace.console.access.AclsPage;
 import io.millrace.console.access.QuotasPage;
 import io.millrace.console.access.UsersPage;
@@ -19,10 +23,6 @@ import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityRows.ChangeRow;
-import io.millrace.monitoring.activity.ActivityRows.ClientRow;
-import io.millrace.monitoring.activity.ActivityRows.WriterRow;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

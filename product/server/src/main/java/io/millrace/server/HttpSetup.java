@@ -1,12 +1,12 @@
 package io.millrace.server;
 
+import io.millrace.broker.activity.ClusterActivity;
 import io.millrace.broker.api.RequestDispatcher;
+import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.console.ConsoleServer;
 import io.millrace.console.gateway.ConsoleSources;
 import io.millrace.http.HttpPort;
 import io.millrace.metadata.config.EffectiveConfig;
-import io.millrace.monitoring.activity.ClusterActivity;
-import io.millrace.monitoring.lag.LeaderLogs;
 import io.millrace.server.StartupStages.Brokers;
 import io.millrace.server.StartupStages.Metadata;
 import io.millrace.server.StartupStages.Network;

@@ -1,21 +1,24 @@
 package io.millrace.server;
 
+import io.millrace.broker.activity.ActivityRows;
+import io.millrace.broker.activity.ActivityRows.BrokerRow;
+import io.millrace.broker.activity.BrokerActivity;
+import io.millrace.broker.activity.BrokerTraffic;
+import io.millrace.broker.activity.ClusterActivity;
+import io.millrace.broker.activity.MemoryRow;
 import io.millrace.broker.cluster.ClusterNode;
 import io.millrace.broker.cluster.LogDirStatus;
+import io.millrace.broker.lag.ConsumerLag;
+import io.millrace.broker.lag.CoordinatedGroups;
+import io.millrace.broker.lag.GroupPositionReader;
+import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.broker.memory.BrokerMemory;
+import io.millrace.broker.tiering.BrokerTiering;
+import io.millrace.broker.tiering.TieringSources;
 import io.millrace.broker.topics.DeletedTopicRetention;
 import io.millrace.metadata.config.KeysWithoutEffect;
 import io.millrace.metadata.config.ListenerKeys;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
-import io.millrace.monitoring.activity.ActivityRows;
-import io.millrace.monitoring.activity.ActivityRows.BrokerRow;
-import io.millrace.monitoring.activity.BrokerActivity;
-import io.millrace.monitoring.activity.ClusterActivity;
-import io.millrace.monitoring.activity.MemoryRow;
-import io.millrace.monitoring.lag.ConsumerLag;
-import io.millrace.monitoring.lag.CoordinatedGroups;
-import io.millrace.monitoring.lag.GroupPositionReader;
-import io.millrace.monitoring.lag.LeaderLogs;
 import io.millrace.monitoring.metrics.BrokerHealth;
 import io.millrace.monitoring.metrics.BrokerMetrics;
 import io.millrace.monitoring.metrics.MetricFamilies;
@@ -24,8 +27,6 @@ import io.millrace.monitoring.metrics.export.MetricsServer;
 import io.millrace.monitoring.metrics.export.OtlpExporter;
 import io.millrace.monitoring.metrics.export.OtlpSettings;
 import io.millrace.monitoring.telemetry.PushedMetrics;
-import io.millrace.monitoring.tiering.BrokerTiering;
-import io.millrace.monitoring.tiering.TieringSources;
 import io.millrace.network.NetworkServer;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.registry.route.RegistryMetrics;
@@ -78,7 +79,12 @@ final class MonitoringSetup {
                 broker.metadata(),
                 broker.logs(),
                 broker.replicas(),
-                network,
+                new BrokerTraffic(
+                        broker.replicas().brokerId(),
+                        network.requestStats(),
+                        network::connectionCount,
+                        network.traffic()::receivedBytes,
+                        network.traffic()::sentBytes),
                 groups,
                 config.directories(),
                 new BrokerActivity.ProcessRows(

@@ -1,5 +1,7 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.RepairRow;
 import io.millrace.cli.cluster.ClusterDescription.Broker;
 import io.millrace.cli.cluster.ClusterDescription.QuorumRole;
 import io.millrace.cli.command.AdminCommand;
@@ -7,8 +9,6 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.migration.admin.SuperUsers;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.RepairRow;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

@@ -1,16 +1,16 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.DamageRow;
+import io.millrace.broker.activity.RowJson;
+import io.millrace.broker.activity.VerifyRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.Amounts;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.DamageRow;
-import io.millrace.monitoring.activity.RowJson;
-import io.millrace.monitoring.activity.VerifyRow;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

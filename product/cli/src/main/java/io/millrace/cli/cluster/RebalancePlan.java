@@ -1,5 +1,9 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.ActivityRows.BalanceRow;
+import io.millrace.broker.activity.BalanceRows;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.metadata.balance.BalancePlan;
 import io.millrace.metadata.balance.BalancePlanner;
@@ -8,10 +12,6 @@ import io.millrace.metadata.balance.MeasuredPartition;
 import io.millrace.metadata.balance.PlacedPartition;
 import io.millrace.metadata.balance.ReplicaMove;
 import io.millrace.metadata.load.DiskSpace;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.ActivityRows.BalanceRow;
-import io.millrace.monitoring.activity.BalanceRows;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;

@@ -1,15 +1,15 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.VerifyRow;
+import io.millrace.broker.tiering.StoreRow;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.Amounts;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.VerifyRow;
-import io.millrace.monitoring.tiering.StoreRow;
 import io.millrace.remote.verify.ObjectLoss;
 import java.util.List;
 import java.util.Map;

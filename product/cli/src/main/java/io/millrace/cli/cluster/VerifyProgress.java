@@ -1,8 +1,8 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.VerifyRow;
 import io.millrace.cli.output.Amounts;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.VerifyRow;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.millrace.cli.doctor;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.ActivityRows;
+import io.millrace.broker.activity.ActivityRows.BrokerRow;
+import io.millrace.broker.activity.ActivityRows.DiskRow;
+import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.cli.doctor.Diagnosis.Level;
 import io.millrace.cli.output.Amounts;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.ActivityRows;
-import io.millrace.monitoring.activity.ActivityRows.BrokerRow;
-import io.millrace.monitoring.activity.ActivityRows.DiskRow;
-import io.millrace.monitoring.activity.ActivityRows.LagRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.millrace.cli.doctor;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.ActivityRows.BrokerRow;
+import io.millrace.broker.activity.DamageRow;
+import io.millrace.broker.activity.LogFileRow;
 import io.millrace.cli.doctor.Diagnosis.Level;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.ActivityRows.BrokerRow;
-import io.millrace.monitoring.activity.DamageRow;
-import io.millrace.monitoring.activity.LogFileRow;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntPredicate;

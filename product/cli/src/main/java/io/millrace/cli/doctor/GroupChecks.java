@@ -2,12 +2,12 @@ package io.millrace.cli.doctor;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityRows.ClientRow;
+import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.cli.doctor.Diagnosis.Level;
 import io.millrace.cli.doctor.ExaminedGroup.Member;
 import io.millrace.cli.report.ReportedLag;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityRows.ClientRow;
-import io.millrace.monitoring.activity.ActivityRows.LagRow;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;

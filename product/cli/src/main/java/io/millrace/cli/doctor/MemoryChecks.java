@@ -1,10 +1,10 @@
 package io.millrace.cli.doctor;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.ActivityRows;
+import io.millrace.broker.activity.MemoryRow;
 import io.millrace.cli.output.Amounts;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.ActivityRows;
-import io.millrace.monitoring.activity.MemoryRow;
 import io.millrace.protocol.state.StateKind;
 import java.time.Duration;
 import java.util.List;

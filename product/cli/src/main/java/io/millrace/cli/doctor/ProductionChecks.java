@@ -2,15 +2,15 @@ package io.millrace.cli.doctor;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.ActivityRows.BrokerRow;
 import io.millrace.cli.command.DescribedMinInSync;
 import io.millrace.cli.doctor.Diagnosis.Level;
 import io.millrace.cli.output.Amounts;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.migration.admin.SuperUsers;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.ActivityRows.BrokerRow;
 import io.millrace.security.acl.Principals;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.millrace.cli.doctor;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.RepairRow;
 import io.millrace.cli.doctor.Diagnosis.Level;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.RepairRow;
 import java.util.function.IntPredicate;
 import org.apache.kafka.clients.admin.Admin;
 

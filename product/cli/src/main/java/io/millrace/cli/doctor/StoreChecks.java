@@ -1,12 +1,12 @@
 package io.millrace.cli.doctor;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.tiering.StoreFinding;
+import io.millrace.broker.tiering.StoreRow;
 import io.millrace.cli.doctor.Diagnosis.Level;
 import io.millrace.cli.output.Amounts;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.tiering.StoreFinding;
-import io.millrace.monitoring.tiering.StoreRow;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

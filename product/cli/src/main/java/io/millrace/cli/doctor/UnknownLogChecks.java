@@ -1,8 +1,8 @@
 package io.millrace.cli.doctor;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.UnknownLogRow;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.UnknownLogRow;
 import java.util.function.IntPredicate;
 import org.apache.kafka.clients.admin.Admin;
 

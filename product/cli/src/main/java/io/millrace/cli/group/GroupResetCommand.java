@@ -1,12 +1,12 @@
 package io.millrace.cli.group;
 
+import io.millrace.broker.activity.OffsetChanges;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.record.StartPoint;
-import io.millrace.monitoring.activity.OffsetChanges;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,10 +1,10 @@
 package io.millrace.cli.group;
 
+import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ReportedLag;
-import io.millrace.monitoring.activity.ActivityRows.LagRow;
 import io.millrace.protocol.ShareCountsField;
 import java.util.Comparator;
 import java.util.List;

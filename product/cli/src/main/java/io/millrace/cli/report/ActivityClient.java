@@ -1,11 +1,11 @@
 package io.millrace.cli.report;
 
+import io.millrace.broker.activity.ActivityQuery;
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.monitoring.activity.ActivityQuery;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

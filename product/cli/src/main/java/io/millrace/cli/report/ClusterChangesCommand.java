@@ -1,13 +1,13 @@
 package io.millrace.cli.report;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.ActivityRows.ChangeRow;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.Amounts;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.record.StartPoint;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.ActivityRows.ChangeRow;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.millrace.cli.report;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.ActivityRows;
+import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.Amounts;
 import io.millrace.cli.output.Table;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.ActivityRows;
-import io.millrace.monitoring.activity.ActivityRows.LagRow;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.millrace.cli.report;
 
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.RowJson;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StopSignal;
 import io.millrace.cli.output.Amounts;
 import io.millrace.cli.output.Table;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.RowJson;
 import java.io.Console;
 import java.time.Duration;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.millrace.cli.report;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.DeletedTopicRow;
 import io.millrace.cli.output.Amounts;
 import io.millrace.cli.output.Table;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.DeletedTopicRow;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;

@@ -1,11 +1,11 @@
 package io.millrace.cli.report;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.ActivityRows.WriterRow;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.Amounts;
 import io.millrace.cli.output.Table;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.ActivityRows.WriterRow;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;

@@ -1,13 +1,13 @@
 package io.millrace.cli.topic;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.DeletedTopicRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.metadata.FeatureLevel;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.DeletedTopicRow;
 import io.millrace.protocol.DeletedTopicAction;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.millrace.cli.topic;
 
+import io.millrace.broker.activity.RowJson;
+import io.millrace.broker.tiering.TieredRow;
+import io.millrace.broker.tiering.TieredTotals;
 import io.millrace.cli.output.Amounts;
 import io.millrace.cli.output.Table;
-import io.millrace.monitoring.activity.RowJson;
-import io.millrace.monitoring.tiering.TieredRow;
-import io.millrace.monitoring.tiering.TieredTotals;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

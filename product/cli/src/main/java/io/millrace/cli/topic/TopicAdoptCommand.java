@@ -1,8 +1,8 @@
 package io.millrace.cli.topic;
 
+import io.millrace.broker.activity.UnknownLogRow;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.monitoring.activity.UnknownLogRow;
 import io.millrace.monitoring.api.UnknownTopicHandler;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;

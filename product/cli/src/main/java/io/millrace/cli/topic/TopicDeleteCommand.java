@@ -1,11 +1,11 @@
 package io.millrace.cli.topic;
 
+import io.millrace.broker.activity.DeletedTopicRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Terminal;
 import io.millrace.cli.output.Amounts;
-import io.millrace.monitoring.activity.DeletedTopicRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,10 @@
 package io.millrace.cli.topic;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityRows.PinRow;
+import io.millrace.broker.activity.ActivityRows.TopicRow;
+import io.millrace.broker.activity.RowJson;
+import io.millrace.broker.tiering.TieredRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.Amounts;
@@ -7,11 +12,6 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.metadata.config.PinnedReplicas;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityRows.PinRow;
-import io.millrace.monitoring.activity.ActivityRows.TopicRow;
-import io.millrace.monitoring.activity.RowJson;
-import io.millrace.monitoring.tiering.TieredRow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.millrace.cli.topic;
 
+import io.millrace.broker.activity.UnknownLogRow;
 import io.millrace.cli.output.Amounts;
-import io.millrace.monitoring.activity.UnknownLogRow;
 import io.millrace.monitoring.api.UnknownTopicHandler;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;

@@ -1,10 +1,10 @@
 package io.millrace.cli.topic;
 
+import io.millrace.broker.activity.DeletedTopicRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.Amounts;
-import io.millrace.monitoring.activity.DeletedTopicRow;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;

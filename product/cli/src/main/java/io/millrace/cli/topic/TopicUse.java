@@ -1,12 +1,12 @@
 package io.millrace.cli.topic;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.ActivityRows.LagRow;
+import io.millrace.broker.activity.ActivityRows.WriterRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.Amounts;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.ActivityRows.LagRow;
-import io.millrace.monitoring.activity.ActivityRows.WriterRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

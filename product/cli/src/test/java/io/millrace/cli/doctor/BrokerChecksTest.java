@@ -2,8 +2,8 @@ package io.millrace.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.monitoring.activity.ActivityRows.BrokerRow;
-import io.millrace.monitoring.activity.ActivityRows.DiskRow;
+import io.millrace.broker.activity.ActivityRows.BrokerRow;
+import io.millrace.broker.activity.ActivityRows.DiskRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -2,7 +2,7 @@ package io.millrace.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.monitoring.activity.MemoryRow;
+import io.millrace.broker.activity.MemoryRow;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

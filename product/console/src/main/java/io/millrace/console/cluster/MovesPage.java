@@ -1,5 +1,7 @@
 package io.millrace.console.cluster;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityRows.BalanceRow;
 import io.millrace.console.view.ConfigEdit;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
@@ -13,8 +15,6 @@ import io.millrace.metadata.balance.PlacedPartition;
 import io.millrace.metadata.balance.ReplicaMove;
 import io.millrace.metadata.balance.UsableBroker;
 import io.millrace.metadata.config.keys.BrokerConfigs;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityRows.BalanceRow;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,17 +1,17 @@
 package io.millrace.console.cluster;
 
+import io.millrace.broker.activity.ActivityRows.DiskRow;
+import io.millrace.broker.activity.DamageRow;
+import io.millrace.broker.activity.PartitionStates;
+import io.millrace.broker.activity.RepairRow;
+import io.millrace.broker.tiering.StoreFinding;
+import io.millrace.broker.tiering.StoreRow;
 import io.millrace.console.view.JsonObject;
 import io.millrace.console.view.ProblemNote;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.monitoring.activity.ActivityRows.DiskRow;
-import io.millrace.monitoring.activity.DamageRow;
-import io.millrace.monitoring.activity.RepairRow;
-import io.millrace.monitoring.metrics.PartitionStates;
-import io.millrace.monitoring.tiering.StoreFinding;
-import io.millrace.monitoring.tiering.StoreRow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

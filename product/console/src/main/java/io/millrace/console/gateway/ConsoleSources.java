@@ -1,10 +1,10 @@
 package io.millrace.console.gateway;
 
+import io.millrace.broker.activity.ClusterActivity;
 import io.millrace.broker.api.RequestDispatcher;
+import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.metadata.MetadataLog;
-import io.millrace.monitoring.activity.ClusterActivity;
-import io.millrace.monitoring.lag.LeaderLogs;
 import io.millrace.network.NetworkServer;
 import io.millrace.network.peer.BrokerConnections;
 import io.millrace.registry.route.RegistryRouter;

@@ -1,13 +1,13 @@
 package io.millrace.console.gateway;
 
+import io.millrace.broker.lag.Await;
+import io.millrace.broker.lag.ConsumerLag.PartitionLag;
+import io.millrace.broker.lag.GroupPosition;
+import io.millrace.broker.lag.GroupPositionReader;
 import io.millrace.console.view.ConsoleView.Group;
 import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.monitoring.lag.Await;
-import io.millrace.monitoring.lag.ConsumerLag.PartitionLag;
-import io.millrace.monitoring.lag.GroupPosition;
-import io.millrace.monitoring.lag.GroupPositionReader;
 import io.millrace.security.acl.ClientAccess;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.millrace.console.gateway;
 
+import io.millrace.broker.lag.MemberPartitions;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleView.Group;
 import io.millrace.console.view.ConsoleView.GroupMember;
-import io.millrace.monitoring.lag.MemberPartitions;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;

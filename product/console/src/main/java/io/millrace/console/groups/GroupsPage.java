@@ -1,5 +1,8 @@
 package io.millrace.console.groups;
 
+import io.millrace.broker.lag.ConsumerLag.PartitionLag;
+import io.millrace.broker.lag.GroupPosition;
+import io.millrace.broker.lag.LagTotal;
 import io.millrace.console.view.ConfigEdit;
 import io.millrace.console.view.ConfigListing;
 import io.millrace.console.view.ConsoleException;
@@ -9,9 +12,6 @@ import io.millrace.console.view.ConsoleView.Group;
 import io.millrace.console.view.ConsoleView.GroupMember;
 import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.console.view.JsonObject;
-import io.millrace.monitoring.lag.ConsumerLag.PartitionLag;
-import io.millrace.monitoring.lag.GroupPosition;
-import io.millrace.monitoring.lag.LagTotal;
 import io.millrace.protocol.ShareCountsField;
 import java.io.IOException;
 import java.util.ArrayList;

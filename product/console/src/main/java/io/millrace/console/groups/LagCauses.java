@@ -1,13 +1,13 @@
 package io.millrace.console.groups;
 
+import io.millrace.broker.lag.ConsumerLag.PartitionLag;
+import io.millrace.broker.lag.LagTotal;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ConsoleView.Group;
 import io.millrace.console.view.ConsoleView.GroupMember;
 import io.millrace.console.view.JsonObject;
 import io.millrace.console.view.ProblemNote;
 import io.millrace.metadata.TopicImage;
-import io.millrace.monitoring.lag.ConsumerLag.PartitionLag;
-import io.millrace.monitoring.lag.LagTotal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.millrace.console.groups;
 
+import io.millrace.broker.lag.CoordinatedGroups;
+import io.millrace.broker.lag.GroupPosition;
+import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ConsoleView.Group;
 import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.console.view.JsonObject;
-import io.millrace.monitoring.lag.CoordinatedGroups;
-import io.millrace.monitoring.lag.GroupPosition;
-import io.millrace.monitoring.lag.LeaderLogs.Range;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

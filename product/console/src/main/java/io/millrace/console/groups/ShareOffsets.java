@@ -1,10 +1,10 @@
 package io.millrace.console.groups;
 
+import io.millrace.broker.lag.ConsumerLag.PartitionLag;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.monitoring.lag.ConsumerLag.PartitionLag;
 import io.millrace.protocol.ShareCountsField;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.millrace.console.records;
 
+import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.console.records.NewestMatches.Position;
 import io.millrace.console.records.NewestMatches.Step;
 import io.millrace.console.records.RecordQuery.Match;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ThrottledException;
-import io.millrace.monitoring.lag.LeaderLogs.Range;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,5 +1,6 @@
 package io.millrace.console.records;
 
+import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
@@ -13,7 +14,6 @@ import io.millrace.formats.schema.SchemaMismatchException;
 import io.millrace.formats.schema.UnpairedSurrogates;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.TopicImage;
-import io.millrace.monitoring.lag.LeaderLogs.Range;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.millrace.console.records;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.DamageRow;
+import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ThrottledException;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.DamageRow;
-import io.millrace.monitoring.lag.LeaderLogs.Range;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.records.BatchMemory;
 import io.millrace.protocol.records.LoadedBatch;

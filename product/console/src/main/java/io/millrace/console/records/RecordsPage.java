@@ -1,11 +1,11 @@
 package io.millrace.console.records;
 
+import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.console.records.NewestMatches.Position;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
-import io.millrace.monitoring.lag.LeaderLogs.Range;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -1,5 +1,12 @@
 package io.millrace.console.topics;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.ActivityRows.TopicRow;
+import io.millrace.broker.activity.PartitionStates;
+import io.millrace.broker.lag.LeaderLogs.Range;
+import io.millrace.broker.tiering.TieredRow;
+import io.millrace.broker.tiering.TieredTotals;
 import io.millrace.console.groups.GroupOffsets;
 import io.millrace.console.view.ConfigListing;
 import io.millrace.console.view.ConsoleException;
@@ -10,13 +17,6 @@ import io.millrace.console.view.JsonObject;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.ActivityRows.TopicRow;
-import io.millrace.monitoring.lag.LeaderLogs.Range;
-import io.millrace.monitoring.metrics.PartitionStates;
-import io.millrace.monitoring.tiering.TieredRow;
-import io.millrace.monitoring.tiering.TieredTotals;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

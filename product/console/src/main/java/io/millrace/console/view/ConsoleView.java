@@ -1,14 +1,14 @@
 package io.millrace.console.view;
 
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.lag.ConsumerLag.PartitionLag;
+import io.millrace.broker.lag.GroupPosition;
+import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.monitoring.activity.ActivityQuery.Subject;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.lag.ConsumerLag.PartitionLag;
-import io.millrace.monitoring.lag.GroupPosition;
-import io.millrace.monitoring.lag.LeaderLogs.Range;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;

@@ -1,11 +1,11 @@
 package io.millrace.monitoring.api;
 
+import io.millrace.broker.activity.ActivityQuery;
+import io.millrace.broker.activity.ClusterActivity;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.ForwardingHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.monitoring.activity.ActivityQuery;
-import io.millrace.monitoring.activity.ClusterActivity;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.util.ArrayList;

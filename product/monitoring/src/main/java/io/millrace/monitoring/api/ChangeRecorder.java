@@ -1,12 +1,12 @@
 package io.millrace.monitoring.api;
 
+import io.millrace.broker.activity.ActivityRows.ChangeRow;
+import io.millrace.broker.activity.ChangeHistory;
+import io.millrace.broker.activity.OffsetChanges;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.ForwardingHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.monitoring.activity.ActivityRows.ChangeRow;
-import io.millrace.monitoring.activity.ChangeHistory;
-import io.millrace.monitoring.activity.OffsetChanges;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

@@ -1,12 +1,12 @@
 package io.millrace.monitoring.api;
 
+import io.millrace.broker.activity.ActivityQuery;
+import io.millrace.broker.activity.ActivityRows.ChangeRow;
+import io.millrace.broker.activity.ChangeHistory;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.ForwardingHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.audit.AuditedChanges;
-import io.millrace.monitoring.activity.ActivityQuery;
-import io.millrace.monitoring.activity.ActivityRows.ChangeRow;
-import io.millrace.monitoring.activity.ChangeHistory;
 import io.millrace.replication.Replication;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogRepairs;

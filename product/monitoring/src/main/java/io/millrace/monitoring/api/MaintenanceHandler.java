@@ -1,5 +1,8 @@
 package io.millrace.monitoring.api;
 
+import io.millrace.broker.activity.ActivityQuery;
+import io.millrace.broker.activity.ActivityRows.ChangeRow;
+import io.millrace.broker.activity.ChangeHistory;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.ForwardingHandler;
@@ -9,9 +12,6 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.SetMaintenance;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.RefusedCommandException;
-import io.millrace.monitoring.activity.ActivityQuery;
-import io.millrace.monitoring.activity.ActivityRows.ChangeRow;
-import io.millrace.monitoring.activity.ChangeHistory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

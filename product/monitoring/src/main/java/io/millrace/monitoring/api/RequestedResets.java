@@ -1,7 +1,7 @@
 package io.millrace.monitoring.api;
 
+import io.millrace.broker.activity.OffsetChanges;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.monitoring.activity.OffsetChanges;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,13 +1,13 @@
 package io.millrace.monitoring.metrics;
 
+import io.millrace.broker.activity.BrokerActivity;
+import io.millrace.broker.lag.ConsumerLag;
+import io.millrace.broker.lag.CoordinatedGroups;
 import io.millrace.broker.share.SharePartitions;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.controller.QuorumState;
-import io.millrace.monitoring.activity.BrokerActivity;
-import io.millrace.monitoring.lag.ConsumerLag;
-import io.millrace.monitoring.lag.CoordinatedGroups;
 import io.millrace.monitoring.telemetry.PushedMetrics;
 import io.millrace.network.NetworkServer;
 import io.millrace.replication.Replicas;

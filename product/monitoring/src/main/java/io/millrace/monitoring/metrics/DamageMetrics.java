@@ -1,7 +1,7 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.monitoring.activity.BrokerDamage;
-import io.millrace.monitoring.activity.DamageRow;
+import io.millrace.broker.activity.BrokerDamage;
+import io.millrace.broker.activity.DamageRow;
 import io.millrace.replication.repair.RepairEvents;
 import io.millrace.storage.LogChecks;
 import java.util.List;

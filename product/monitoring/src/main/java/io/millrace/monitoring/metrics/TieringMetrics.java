@@ -1,10 +1,10 @@
 package io.millrace.monitoring.metrics;
 
 import io.millrace.broker.restore.RestorePointStatus;
+import io.millrace.broker.tiering.BrokerTiering;
+import io.millrace.broker.tiering.TieredRow;
+import io.millrace.broker.tiering.TieringSources;
 import io.millrace.metadata.remote.RestorePoints.KeptPoint;
-import io.millrace.monitoring.tiering.BrokerTiering;
-import io.millrace.monitoring.tiering.TieredRow;
-import io.millrace.monitoring.tiering.TieringSources;
 import io.millrace.remote.cluster.CountingStore.Requests;
 import io.millrace.remote.read.ReadStatus;
 import io.millrace.remote.upload.UploadStatus;

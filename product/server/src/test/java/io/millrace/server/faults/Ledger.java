@@ -3,11 +3,11 @@ package io.millrace.server.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.millrace.monitoring.activity.ActivityQuery;
-import io.millrace.monitoring.activity.ActivityReport;
-import io.millrace.monitoring.activity.DamageRow;
-import io.millrace.monitoring.activity.UnknownLogRow;
-import io.millrace.monitoring.activity.VerifyRow;
+import io.millrace.broker.activity.ActivityQuery;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.DamageRow;
+import io.millrace.broker.activity.UnknownLogRow;
+import io.millrace.broker.activity.VerifyRow;
 import io.millrace.monitoring.api.UnknownTopicHandler;
 import io.millrace.server.BrokerServer;
 import java.time.Duration;

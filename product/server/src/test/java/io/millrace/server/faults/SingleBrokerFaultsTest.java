@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.millrace.broker.activity.ActivityQuery;
+import io.millrace.broker.activity.ActivityRows.DiskRow;
+import io.millrace.broker.activity.UnknownLogRow;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.metadata.MetadataCommand.KeepDeletedTopic;
 import io.millrace.metadata.local.LocalMetadataLog;
 import io.millrace.metadata.witness.StandaloneRecovery;
-import io.millrace.monitoring.activity.ActivityQuery;
-import io.millrace.monitoring.activity.ActivityRows.DiskRow;
-import io.millrace.monitoring.activity.UnknownLogRow;
 import io.millrace.monitoring.api.UnknownTopicHandler;
 import io.millrace.server.BrokerConfig;
 import io.millrace.server.BrokerServer;

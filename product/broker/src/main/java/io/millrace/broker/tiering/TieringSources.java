@@ -1,0 +1,23 @@
+package io.millrace.broker.tiering;
+
+import io.millrace.broker.restore.RestorePointStatus;
+import io.millrace.remote.RemoteSettings;
+import io.millrace.remote.cluster.CountingStore;
+import io.millrace.remote.cluster.StoreCheck;
+import io.millrace.remote.upload.UploadStatus;
+import io.millrace.remote.verify.ObjectChecks;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The parts of a broker with an object store that report their state.
+ *
+ * @param restorePoints empty until the broker serves requests
+ */
+public record TieringSources(
+        CountingStore store,
+        StoreCheck check,
+        ObjectChecks objects,
+        Supplier<RemoteSettings> settings,
+        Supplier<UploadStatus> uploads,
+        Supplier<Optional<RestorePointStatus>> restorePoints) {}

@@ -1,0 +1,58 @@
+package io.millrace.broker.activity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand.CreateCluster;
+import io.millrace.metadata.command.CommandProcessor;
+import io.millrace.metadata.controller.AutomationSettings;
+import io.millrace.metadata.repair.Outage;
+import io.millrace.metadata.repair.RepairImage;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+
+class RepairRowTest {
+    private static final long DELAY_NANOS = TimeUnit.MINUTES.toNanos(15);
+
+    private static ClusterImage created(int level) {
+        return CommandProcessor.apply(ClusterImage.EMPTY, new CreateCluster(Uuid.ONE_UUID, level))
+                .image();
+    }
+
+    @Test
+    void suggestsWhatAnExistingClusterHasNotTurnedOn() {
+        assertThat(RepairRow.of(created(FeatureLevel.ACCESS), AutomationSettings.OFF))
+                .extracting(RepairRow::action)
+                .singleElement()
+                .asString()
+                .contains("cluster upgrade --execute", "config set auto.repair.enable=true auto.balance.enable=true");
+
+        ClusterImage raised = created(FeatureLevel.SELF_REPAIR).withRepair(RepairImage.EMPTY);
+        assertThat(RepairRow.of(raised, new AutomationSettings(true, DELAY_NANOS, false))
+                        .getFirst()
+                        .action())
+                .endsWith("run 'millrace config set auto.balance.enable=true'.");
+        assertThat(RepairRow.of(raised, new AutomationSettings(true, DELAY_NANOS, true)))
+                .isEmpty();
+        assertThat(RepairRow.of(created(FeatureLevel.SELF_REPAIR), AutomationSettings.OFF))
+                .as("turned off in a new cluster")
+                .isEmpty();
+    }
+
+    @Test
+    void tellsWhyRepairsWait() {
+        List<Outage> outages = List.of(
+                new Outage(3, Outage.Cause.ABSENT_BROKER, 200_000, Outage.State.DELAY),
+                new Outage(4, Outage.Cause.FAILED_DISK, 900_000, Outage.State.NO_SPACE));
+        ClusterImage image =
+                created(FeatureLevel.SELF_REPAIR).withRepair(RepairImage.OF_NEW_CLUSTER.withOutages(outages));
+        assertThat(RepairRow.of(image, new AutomationSettings(true, DELAY_NANOS, true)))
+                .extracting(RepairRow::finding)
+                .containsExactly(
+                        "The replicas of the absent broker 3 will be rebuilt within 12 min, unless they return",
+                        "The replicas on the failed disk of broker 4 cannot be rebuilt, because no other broker has the space");
+    }
+}

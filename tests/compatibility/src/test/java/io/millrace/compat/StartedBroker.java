@@ -42,6 +42,7 @@ public final class StartedBroker implements AutoCloseable {
     private final Map<String, String> settings;
     private final List<Pattern> expectedFailures = new ArrayList<>();
     private boolean closed;
+    private String logBeforeClose = "";
     /** The parts of the log that are not checked: the end position by the start position. */
     private final Map<Long, Long> uncheckedLog = new HashMap<>();
 
@@ -193,6 +194,9 @@ public final class StartedBroker implements AutoCloseable {
 
     /** Returns the latest lines of the log, without the frequent ones about replicas. */
     String recentLog() {
+        if (closed) {
+            return logBeforeClose;
+        }
         var lines = log().lines()
                 .filter(line -> !line.contains("requesting the in-sync set") && !line.contains("Evicting the records"))
                 .toList();
@@ -387,6 +391,7 @@ public final class StartedBroker implements AutoCloseable {
     /** Stops the broker, checks its log and deletes its files. The files are kept if the check fails. */
     @Override
     public void close() {
+        logBeforeClose = recentLog();
         if (program instanceof ApacheKafkaProgram) {
             killIfAlive(); // its shutdown is not under test, and flushes every partition
         } else if (isAlive()) {

@@ -1,14 +1,18 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.ratis.QuorumMembership;
+import io.millrace.metadata.ratis.RatisSettings;
 import io.millrace.metadata.ratis.state.QuorumMember;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +29,9 @@ final class ControlledShutdown {
 
     /** A new voter has to start Ratis first. */
     private static final Duration VOTER_CHANGE_MAX = Duration.ofSeconds(10);
+
+    /** If one of two voters stops too early, the cluster cannot change until it returns. */
+    private static final Duration LEAVE_QUORUM_MAX = Duration.ofSeconds(30);
 
     private static final Duration CONTROLLER_MAX = Duration.ofSeconds(5);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
@@ -44,8 +51,12 @@ final class ControlledShutdown {
     void run() {
         try {
             transferPartitions();
-            transferControllerAfterChangeOfVoters();
-            awaitSingleVoter();
+            if (QuorumVoters.hasTwoBrokers(metadata.image())) {
+                leaveQuorumOfTwo();
+            } else {
+                transferControllerAfterChangeOfVoters();
+                awaitChangeOfVoters();
+            }
         } catch (IOException e) {
             LOG.info("This broker stops before others have taken over everything that it leads: {}", e.getMessage());
         }
@@ -101,14 +112,49 @@ final class ControlledShutdown {
         }
     }
 
-    /** Of two voters, the other one makes itself the only one, and needs this broker's vote until that is committed. */
-    private void awaitSingleVoter() throws IOException {
+    private void awaitChangeOfVoters() throws IOException {
         long startNanos = System.nanoTime();
         while ((isOneOfTwoVoters() || membership.isChanging())
                 && !successors().isEmpty()
                 && System.nanoTime() - startNanos < CONTROLLER_MAX.toNanos()) {
             StartupWait.sleep(CHECK_INTERVAL.toMillis());
         }
+    }
+
+    /** The other broker makes itself the only voter, and needs this broker's vote until that is committed. */
+    private void leaveQuorumOfTwo() throws IOException {
+        long startNanos = System.nanoTime();
+        while (isNeededByOtherBroker()) {
+            if (System.nanoTime() - startNanos > LEAVE_QUORUM_MAX.toNanos()) {
+                LOG.warn(
+                        "The other broker has not become the only voter in time. Until this broker runs again, the cluster may be unable to change its metadata");
+                return;
+            }
+            try {
+                if (!membership.isChanging()) {
+                    transferController();
+                }
+            } catch (IOException e) {
+                LOG.debug("The other broker has not become the controller, will retry", e);
+            }
+            StartupWait.sleep(CHECK_INTERVAL.toMillis());
+        }
+    }
+
+    /** As long as its image shows this broker as unfenced, it may not have heard that it is being made a voter. */
+    private boolean isNeededByOtherBroker() throws IOException {
+        ClusterImage image = metadata.image();
+        boolean otherRuns = image.members().values().stream()
+                .filter(other -> other.id() != brokerId && isActive(image, other.id()))
+                .anyMatch(other -> membership
+                        .refusedSince(RatisSettings.peerId(other.id(), other.directory()))
+                        .isEmpty());
+        return otherRuns && (isActive(image, brokerId) || membership.mayHaveSeveralVoters());
+    }
+
+    private static boolean isActive(ClusterImage image, int id) {
+        @Nullable BrokerRegistration broker = image.brokers().get(id);
+        return broker != null && broker.active();
     }
 
     private boolean isOneOfTwoVoters() throws IOException {

@@ -157,15 +157,17 @@ final class QuorumVoters {
                 : Availability.UNREACHABLE;
     }
 
-    /**
-     * Of two brokers, one that stops is replaced immediately: the other one cannot commit anything without it. A broker
-     * that has never registered does not count.
-     */
+    /** A broker that has never registered does not count. */
+    static boolean hasTwoBrokers(ClusterImage image) {
+        return image.members().keySet().stream()
+                        .filter(image.brokers()::containsKey)
+                        .count()
+                == 2;
+    }
+
+    /** Of two brokers, one that stops is replaced immediately: the other one cannot commit anything without it. */
     private boolean isToBeReplaced(int brokerId, ClusterImage image, long nowNanos) {
-        long registered = image.members().keySet().stream()
-                .filter(image.brokers()::containsKey)
-                .count();
-        if (registered == 2) {
+        if (hasTwoBrokers(image)) {
             @Nullable BrokerRegistration broker = image.brokers().get(brokerId);
             return broker == null || !broker.active();
         }

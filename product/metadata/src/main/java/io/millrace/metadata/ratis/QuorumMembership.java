@@ -3,6 +3,7 @@ package io.millrace.metadata.ratis;
 import io.millrace.metadata.controller.QuorumState;
 import io.millrace.metadata.ratis.listener.ListenerPlan;
 import io.millrace.metadata.ratis.state.QuorumMember;
+import io.millrace.metadata.ratis.state.QuorumView;
 import io.millrace.metadata.ratis.state.VoterPlan;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +42,13 @@ public final class QuorumMembership {
     /** Whether a change of the members is not committed yet. {@link #members()} shows its result already, but the earlier voters must agree. */
     public boolean isChanging() {
         return node.view().changing();
+    }
+
+    /** False if one voter decides alone, and no change is under way. */
+    public boolean mayHaveSeveralVoters() {
+        QuorumView view = node.view();
+        return view.changing()
+                || view.members().stream().filter(QuorumMember::isVoter).count() != 1;
     }
 
     /** Returns the members after the next change that these brokers need, or empty if they need none. */

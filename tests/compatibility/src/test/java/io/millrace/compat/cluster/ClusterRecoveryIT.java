@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -60,9 +61,23 @@ class ClusterRecoveryIT {
         }
         second.startAgain();
         assertThat(new JavaClients(second.bootstrap()).readAll("only", 1)).hasSize(1);
-        second.stop();
+        stopWhileOtherIsSlow(second, first);
+        produceRecord(first, "created-alone");
         second.startAgain();
         assertThat(new JavaClients(first.bootstrap()).readAll("only", 1)).hasSize(1);
+    }
+
+    private static void stopWhileOtherIsSlow(StartedBroker stopping, StartedBroker other) {
+        other.pause();
+        var stopped = CompletableFuture.runAsync(stopping::stop);
+        try {
+            await("the broker to wait for the other voter")
+                    .during(Duration.ofSeconds(10))
+                    .until(() -> !stopped.isDone());
+        } finally {
+            other.resume();
+        }
+        stopped.join();
     }
 
     @Test

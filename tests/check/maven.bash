@@ -37,6 +37,12 @@ sum() {
     awk -v name="$1" 'match($0, " " name "=\"[0-9]+\"") { total += substr($0, RSTART + length(name) + 3) } END { print total + 0 }'
 }
 
+# Prints the slowest first.
+seconds_by_test_class() {
+  find . -path '*/target/*-reports/TEST-*.xml' -exec grep -h -m1 '<testsuite ' {} + |
+    sed -E 's/.* name="[^"]*\.([^"]*)" time="([0-9]+).*/\2 \1/' | sort -rn
+}
+
 # A long assertion error says at its end what was expected.
 first_and_last_lines() {
   awk -v n=60 '{ line[NR] = $0 } END { for (i = 1; i <= NR; i++) if (i <= n || i > NR - n) print line[i]; else if (i == n + 1) print "..." }'

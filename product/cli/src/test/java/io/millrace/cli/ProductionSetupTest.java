@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the manual on a broker that has been changed to TLS. */
 @Timeout(180)
+@Tag("system")
 class ProductionSetupTest {
     private static final String PASSWORD = "a \"secret\" with \\ and ä€";
 

@@ -18,12 +18,14 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the lag that the commands show. Each of two brokers leads two partitions, so that both local and remote logs are read. */
 @Timeout(300)
+@Tag("system")
 class UnreadRecordsTest {
     private static final List<TopicPartition> PARTITIONS = IntStream.range(0, 4)
             .mapToObj(index -> new TopicPartition("t", index))

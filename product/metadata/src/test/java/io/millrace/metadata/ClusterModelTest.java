@@ -9,9 +9,11 @@ import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests random histories of a cluster. A failure names the seed of its history; {@code -Dseed=N} repeats only this one. {@code -Dhistories=N} runs more of them. */
+@Tag("system")
 class ClusterModelTest {
     private static final int HISTORIES = 30;
     private static final int STEPS = 300;

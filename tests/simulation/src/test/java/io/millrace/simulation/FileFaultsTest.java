@@ -9,12 +9,14 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs each {@link FileCase} on three brokers. {@code -Dcase=REGEX} selects cases, and {@code -Drounds=N} runs each with N seeds.
  * {@code -Dseed=N} repeats one run and prints its trace.
  */
+@Tag("system")
 class FileFaultsTest {
     private static final int ROUNDS = Integer.getInteger("rounds", 1);
     private static final Pattern SELECTED = Pattern.compile(System.getProperty("case", ""));

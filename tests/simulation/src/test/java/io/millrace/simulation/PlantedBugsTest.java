@@ -7,10 +7,12 @@ import io.millrace.simulation.check.Violation;
 import io.millrace.simulation.cluster.PlantedBug;
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the simulation itself: it must find each classic bug within a few seeds. */
+@Tag("system")
 class PlantedBugsTest {
     private static final int SEEDS = 200;
 

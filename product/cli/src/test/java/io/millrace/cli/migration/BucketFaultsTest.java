@@ -36,12 +36,14 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applies each fault to each kind of object in a bucket. The broker has all records of the topic "kept", and has evicted "evicted". */
 @Timeout(600)
+@Tag("system")
 class BucketFaultsTest {
     /** Enough segments for two pages. */
     private static final int RECORDS = 131;

@@ -53,12 +53,14 @@ import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Takes restore points of brokers in this JVM, and restores them from a directory. */
 @Timeout(300)
+@Tag("system")
 class PointRestoreTest {
     private static final TopicPartition EVENTS = new TopicPartition("events", 0);
     private static final String TIERED = " --config remote.storage.enable=true --config internal.segment.bytes=1024";

@@ -55,12 +55,14 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Copies schemas between brokers in this JVM: with backups, restore points and migrations. */
 @Timeout(300)
+@Tag("system")
 class SchemaTransferTest {
     private static final String MONEY = """
         {"type":"record","name":"Money","fields":[{"name":"cents","type":"long"}]}""";

@@ -9,10 +9,12 @@ import io.millrace.formats.schema.ParsedSchema;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("system")
 class JsonCompatibilityTest {
     /** The columns are the reader, the writer and the first problem. OPEN and CLOSED start an object with that content model. */
     @ParameterizedTest

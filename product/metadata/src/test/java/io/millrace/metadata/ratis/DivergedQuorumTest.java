@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.metadata.FeatureLevel;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
+@Tag("system")
 class DivergedQuorumTest {
     @Test
     void failsWhenALeaderElectedByAnOlderCopyContradictsCommittedEntries(@TempDir Path directory) throws Exception {

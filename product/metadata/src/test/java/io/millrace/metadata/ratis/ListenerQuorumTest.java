@@ -14,12 +14,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A quorum below feature level 7, whose brokers without a vote are listeners, and its upgrade. */
 @Timeout(300)
+@Tag("system")
 class ListenerQuorumTest {
     @TempDir
     private Path directory;

@@ -36,12 +36,14 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers outside the Raft group, and their changes to voters and back. */
 @Timeout(300)
+@Tag("system")
 class ObserverTest {
     @TempDir
     private Path directory;

@@ -28,12 +28,14 @@ import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A quorum of several brokers: joining, elections, partitions, and changes of its members. */
 @Timeout(300)
+@Tag("system")
 class QuorumTest {
     private static final Timing SLOW = new Timing(
             Duration.ofMillis(600),

@@ -17,12 +17,14 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random commands on all brokers, while brokers are killed or isolated, and leadership is transferred. {@code -Dcommands=N} runs longer. */
 @Timeout(300)
+@Tag("system")
 class RandomQuorumTest {
     private static final int COMMANDS = Integer.getInteger("commands", 400);
     private static final int DISTURBANCE_INTERVAL = 100;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Promotions and demotions of listeners and of observers, each interrupted by an election and by kills. {@code -Dchanges=N} runs more of them. */
 @Timeout(300)
+@Tag("system")
 class RandomRoleChangeTest {
     private static final int CHANGES = Integer.getInteger("changes", 3);
     private static final int BROKERS = 3;

@@ -32,12 +32,14 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The upgrade of a stand-alone broker to a cluster member. */
 @Timeout(300)
+@Tag("system")
 class UpgradableMetadataLogTest {
     /** An id that the random commands do not use. */
     private static final int NEW = 100;

@@ -32,12 +32,14 @@ import org.jose4j.keys.EllipticCurves;
 import org.jose4j.lang.JoseException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Gives the same tokens and keys to Millrace and to the validator of Apache Kafka's brokers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("system")
 class BearerTokensAgainstKafkaTest {
     private final RsaJsonWebKey rsa = named("ab/cd+ef=", RsaJwkGenerator.generateJwk(2048));
     private final RsaJsonWebKey weak = named("weak", RsaJwkGenerator.generateJwk(1024));

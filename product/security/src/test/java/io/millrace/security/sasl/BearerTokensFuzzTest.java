@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pcollections.HashTreePMap;
 
 /** Damaged and forged messages of OAUTHBEARER clients. {@code -Dseed=N} repeats a run. */
+@Tag("system")
 class BearerTokensFuzzTest {
     private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 40) * 10;
     private static final String START = "n,,\u0001auth=Bearer ";

@@ -48,6 +48,7 @@ import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,7 @@ import org.slf4j.LoggerFactory;
 
 /** The registry of three brokers with TLS, users and ACLs. Users reach a broker that does not lead it. */
 @Timeout(240)
+@Tag("system")
 class RegistryClusterTest {
     private static final String PASSWORD = "pässword: of the test";
     private static final String STORE_PASSWORD = "store-password";

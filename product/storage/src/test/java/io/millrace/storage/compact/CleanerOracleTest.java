@@ -38,6 +38,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Appends the same batches to a Millrace log and a Kafka log, compacts both at the same times, and compares the segments byte for
  * byte.
  */
+@Tag("system")
 class CleanerOracleTest {
     private static final int ROUNDS = 6;
     private static final int BATCHES = 60;

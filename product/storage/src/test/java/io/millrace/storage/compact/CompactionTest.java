@@ -33,11 +33,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the effects of compaction on a log. {@link CleanerOracleTest} compares the result with Kafka's cleaner. */
+@Tag("system")
 class CompactionTest {
     private static final Compaction EAGER = new Compaction(0, Long.MAX_VALUE, 0, 10_000);
 

@@ -3,12 +3,14 @@ package io.millrace.storage.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Repeats a short run with a crash at each change of the disk. {@code -Dseeds=N} sets the number of seeds, {@code -Dseed=S} runs
  * a single one, and {@code -DcrashAt=K} has a single crash.
  */
+@Tag("system")
 class CrashAtEveryChangeTest {
     private static final int ACTIONS = 60;
     private static final int SEEDS = Integer.getInteger("seeds", 2);

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.millrace.storage.sim.SimulatedCrash;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Compares a store with models of its logs through random {@link ModelAction}s. {@code -Dseeds=N} sets the number of seeds,
  * {@code -Dfirst=F} the first one, and {@code -Dseed=S} runs a single one.
  */
+@Tag("system")
 class LogStoreModelTest {
     private static final long FIRST_SEED = Long.getLong("first", 1);
     private static final int SEEDS = Integer.getInteger("seeds", 300);

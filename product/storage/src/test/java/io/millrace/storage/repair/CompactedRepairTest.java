@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicas get the same random records, and are compacted at different times. */
+@Tag("system")
 class CompactedRepairTest {
     private static final LogConfig CONFIG =
             CompactionStore.compacted(600, new Compaction(0, Long.MAX_VALUE, 0.0, 1_000));

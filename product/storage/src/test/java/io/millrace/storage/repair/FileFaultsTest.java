@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Gives each file of a log directory each fault. The log has to serve the right records or name the offsets, keep the records of all
  * other files, and equal an intact replica after the repair.
  */
+@Tag("system")
 class FileFaultsTest {
     private static final int SECTOR_BYTES = 512;
 

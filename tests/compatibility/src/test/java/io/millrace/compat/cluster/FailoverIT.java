@@ -90,8 +90,8 @@ class FailoverIT {
                         failures.add(failure);
                     }
                 });
-                if (i % 10 == 0) {
-                    Thread.sleep(5);
+                if (i % 30 == 0) {
+                    Thread.sleep(30);
                 }
             }
         } catch (InterruptedException e) {

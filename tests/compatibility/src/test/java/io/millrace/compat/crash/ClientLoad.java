@@ -107,7 +107,7 @@ final class ClientLoad implements AutoCloseable {
                 "linger.ms",
                 producer,
                 "batch.size",
-                4_000,
+                Math.max(4_000, burst * VALUE_SIZE_MAX / partitions),
                 "delivery.timeout.ms",
                 600_000,
                 "request.timeout.ms",

@@ -45,7 +45,7 @@ final class LogDirMoveIT {
         var topic = clients.createTopic("move", PARTITIONS, Map.of("segment.bytes", "1048576"));
         var verifier = new LogVerifier(clients, topic, PARTITIONS);
         try (var load = new ClientLoad(clients, topic, PARTITIONS, BrokerUnderTest.unique("move"))) {
-            load.start(random);
+            load.start(random, TimeUnit.MILLISECONDS.toNanos(1), 20);
             for (int round = 0; round < ROUNDS; round++) {
                 killWhileMoving(broker, clients, topic);
                 verifier.verifyNewRecords(load.acknowledged());

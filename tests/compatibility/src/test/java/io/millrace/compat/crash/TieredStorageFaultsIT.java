@@ -115,11 +115,20 @@ final class TieredStorageFaultsIT {
     private static void withCluster(StartedMinio minio, String name, Consumer<StartedCluster> work) {
         var settings = new HashMap<>(minio.settings());
         settings.putAll(Map.of(
-                "group.initial.rebalance.delay.ms", "0",
-                "log.retention.check.interval.ms", "500",
-                "remote.log.manager.task.interval.ms", "500",
-                "remote.storage.restore.point.interval.ms", "2000",
-                "remote.storage.delete.delay.ms", "5000"));
+                "group.initial.rebalance.delay.ms",
+                "0",
+                "offsets.topic.num.partitions",
+                "3",
+                "transaction.state.log.num.partitions",
+                "3",
+                "log.retention.check.interval.ms",
+                "500",
+                "remote.log.manager.task.interval.ms",
+                "500",
+                "remote.storage.restore.point.interval.ms",
+                "2000",
+                "remote.storage.delete.delay.ms",
+                "5000"));
         var cluster = StartedCluster.start(name, Collections.nCopies(3, minio.host()), settings);
         try {
             work.accept(cluster);
@@ -134,7 +143,7 @@ final class TieredStorageFaultsIT {
     private void produceDuringFaults(StartedCluster cluster, StartedMinio minio) {
         try (var load = new ClientLoad(cluster.clients(), records, PARTITIONS, BrokerUnderTest.unique("commits"));
                 var admin = cluster.clients().admin()) {
-            load.start(random);
+            load.start(random, TimeUnit.MILLISECONDS.toNanos(1), 200);
             awaitUploads(admin);
             killAndStart(cluster, load);
 

@@ -43,9 +43,14 @@ final class ClusterContents {
 
     static List<String> read(JavaClients clients) {
         Map<String, Object> committedOnly = Map.of(
-                ConsumerConfig.GROUP_ID_CONFIG, GROUP,
-                ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed",
-                ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
+                ConsumerConfig.GROUP_ID_CONFIG,
+                GROUP,
+                ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG,
+                20,
+                ConsumerConfig.ISOLATION_LEVEL_CONFIG,
+                "read_committed",
+                ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
+                "none");
         try (var admin = clients.admin();
                 var consumer = clients.consumer(committedOnly)) {
             var contents = new ClusterContents(admin, consumer);

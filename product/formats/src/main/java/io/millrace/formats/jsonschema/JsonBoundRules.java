@@ -41,9 +41,13 @@ final class JsonBoundRules {
         if (read.has("enum")) {
             rules.reasons.add("the reader allows only the values of an enum, but the writer has none");
         }
-        rules.compareSize(JsonKind.STRING, "Length");
-        rules.compareSize(JsonKind.ARRAY, "Items");
-        rules.compareSize(JsonKind.OBJECT, "Properties");
+        rules.compareSize(JsonKind.STRING, "Length", 0, Integer.MAX_VALUE);
+        rules.compareSize(JsonKind.ARRAY, "Items", 0, written.itemsMax());
+        rules.compareSize(
+                JsonKind.OBJECT,
+                "Properties",
+                read.has("minProperties") ? written.required().size() : 0,
+                written.closedProperties().map(JsonNode::size).orElse(Integer.MAX_VALUE));
         if (written.kinds().contains(JsonKind.INTEGER) || written.kinds().contains(JsonKind.FRACTION)) {
             boolean integers = !written.kinds().contains(JsonKind.FRACTION);
             rules.compareBound(List.of("minimum", "exclusiveMinimum"), integers);
@@ -52,6 +56,7 @@ final class JsonBoundRules {
         }
         if (written.kinds().contains(JsonKind.ARRAY)
                 && read.path("uniqueItems").booleanValue()
+                && written.itemsMax() > 1
                 && !written.all("uniqueItems").contains(BooleanNode.TRUE)) {
             rules.reasons.add("the reader has \"uniqueItems\", but the writer does not");
         }
@@ -79,12 +84,15 @@ final class JsonBoundRules {
         return order > 0 || (order == 0 && (lower.get().exclusive || upper.get().exclusive));
     }
 
-    private void compareSize(JsonKind kind, String suffix) {
+    /** The writer's structure keeps the size between {@code least} and {@code most}, even without a limit. */
+    private void compareSize(JsonKind kind, String suffix, int least, int most) {
         if (written.kinds().contains(kind)) {
-            if (read.path("min" + suffix).intValue() > 0) {
+            if (read.path("min" + suffix).intValue() > least) {
                 compareBound(List.of("min" + suffix), true);
             }
-            compareBound(List.of("max" + suffix), true);
+            if (read.path("max" + suffix).intValue() < most) {
+                compareBound(List.of("max" + suffix), true);
+            }
         }
     }
 

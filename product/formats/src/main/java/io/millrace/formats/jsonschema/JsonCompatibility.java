@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks that the reader's schema accepts every value that the writer's accepts. What cannot be shown counts as a problem. Two exceptions
- * follow the rules that Confluent documents: the reader's {@code oneOf} counts as {@code anyOf} unless it replaces one, and a required
+ * follow the rules that Confluent documents: the reader's {@code oneOf} counts as {@code anyOf} if the writer has one too, and a required
  * field may be missing if the reader has a default for it.
  */
 final class JsonCompatibility {
@@ -49,7 +49,7 @@ final class JsonCompatibility {
         this.readerSchema = UnevaluatedKeywords.simplified(reader.schema(), budget);
         this.writerSchema = UnevaluatedKeywords.simplified(writer.schema(), budget);
         this.equivalence = new JsonEquivalence(readerSchema, writerSchema, budget);
-        this.overlaps = new JsonOverlap(readerSchema, budget);
+        this.overlaps = new JsonOverlap(readerSchema, writerSchema, budget);
         this.structure = new JsonStructureRules(readerSchema, writerSchema, budget, this::compare);
     }
 
@@ -168,10 +168,7 @@ final class JsonCompatibility {
                 problems.addAll(compareBranches(keyword, read.path(keyword), written.only(kind), path));
             }
         }
-        if (problems.isEmpty()
-                && read.has("oneOf")
-                && written.all("oneOf").isEmpty()
-                && written.all("anyOf").stream().anyMatch(branches -> branches.size() > 1)) {
+        if (problems.isEmpty() && read.has("oneOf") && written.all("oneOf").isEmpty()) {
             overlap(read.path("oneOf"), written).ifPresent(reason -> problems.add(path.subject() + ": " + reason));
         }
         return problems;
@@ -179,10 +176,11 @@ final class JsonCompatibility {
 
     /** The reader rejects a value that matches two branches of its {@code oneOf}. */
     private Optional<String> overlap(JsonNode branches, WrittenValues written) {
-        return overlaps.find(branches, written.kinds())
+        boolean replacesAnyOf = written.all("anyOf").stream().anyMatch(any -> any.size() > 1);
+        return (replacesAnyOf ? overlaps.find(branches, written.kinds()) : overlaps.findLikely(branches, written))
                 .map(
-                        pair -> "the writer's anyOf may allow a value that matches the branches " + pair
-                                + " of the reader's oneOf, which rejects it. Keep anyOf, or give each branch a required field with its own const");
+                        pair -> "the writer may allow a value that matches the branches " + pair
+                                + " of the reader's oneOf, which rejects it. Use anyOf, or give each branch a required field with its own const");
     }
 
     /** One branch has to accept all the values. If none does, the problems are those of the closest branch of the same type. */

@@ -1,6 +1,7 @@
 package io.millrace.formats.jsonschema;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -8,18 +9,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds branches that may match the same value. Types, enums, bounds and required fields can show that two do not. */
 final class JsonOverlap {
     /** A field that tells branches apart is near the top, and recursive schemas have no end. */
     private static final int DEPTH_MAX = 3;
 
+    private static final List<String> UNJUDGED =
+            List.of("pattern", "format", "not", "if", "contains", "anyOf", "oneOf");
+
     private final LinkedSchema schema;
+    private final LinkedSchema writer;
     private final StepBudget budget;
     private final IdentityHashMap<JsonNode, Map<Set<JsonKind>, Optional<String>>> known = new IdentityHashMap<>();
 
-    JsonOverlap(LinkedSchema schema, StepBudget budget) {
+    JsonOverlap(LinkedSchema schema, LinkedSchema writer, StepBudget budget) {
+        this.writer = writer;
         this.schema = schema;
         this.budget = budget;
     }
@@ -27,19 +35,62 @@ final class JsonOverlap {
     /** The numbers of the first two branches that may share a value of these kinds, such as "1 and 3". */
     Optional<String> find(JsonNode branches, Set<JsonKind> kinds) {
         return known.computeIfAbsent(branches, _ -> new HashMap<>())
-                .computeIfAbsent(kinds, _ -> search(branches, kinds));
+                .computeIfAbsent(kinds, _ -> search(branches, kinds, values -> isEmpty(values, 0)));
     }
 
-    private Optional<String> search(JsonNode branches, Set<JsonKind> kinds) {
-        var values = new WrittenValues(List.of(), kinds, List.of());
-        for (int second = 1; second < branches.size(); second++) {
-            for (int first = 0; first < second; first++) {
-                if (!isEmpty(values.and(List.of(branches.get(first), branches.get(second)), schema), 0)) {
+    /**
+     * The same for the usual records of a writer: objects that have some of its declared fields, and no others. Without that restriction,
+     * an open object could never become one of several event types, which Confluent's registry allows.
+     */
+    Optional<String> findLikely(JsonNode branches, WrittenValues written) {
+        return search(branches, written.kinds(), values -> isUnlikely(values, written, 0));
+    }
+
+    private Optional<String> search(JsonNode branches, Set<JsonKind> kinds, Predicate<WrittenValues> excluded) {
+        var all = new WrittenValues(List.of(), kinds, List.of());
+        List<Integer> earlier = new ArrayList<>();
+        for (int second = 0; second < branches.size(); second++) {
+            WrittenValues values = all.and(List.of(branches.get(second)), schema);
+            if (excluded.test(values)) {
+                continue;
+            }
+            for (int first : earlier) {
+                if (!excluded.test(values.and(List.of(branches.get(first)), schema))) {
                     return Optional.of((first + 1) + " and " + (second + 1));
                 }
             }
+            earlier.add(second);
         }
         return Optional.empty();
+    }
+
+    /** A new keyword that cannot be judged is assumed to exclude the writer's values. */
+    private boolean isUnlikely(WrittenValues read, WrittenValues written, int depth) {
+        // Has parts of two schemas, so its references cannot be followed.
+        var both = new WrittenValues(
+                Stream.concat(read.parts().stream(), written.parts().stream()).toList(),
+                read.kinds().stream().filter(written.kinds()::contains).collect(Collectors.toSet()),
+                List.of());
+        budget.charge(1L + both.parts().size());
+        return lacksCommonConstant(both)
+                || UNJUDGED.stream().anyMatch(keyword -> !written.all(keyword).containsAll(read.all(keyword)))
+                || both.kinds().stream()
+                        .allMatch(kind -> JsonBoundRules.excludeAll(both.parts(), kind)
+                                || (kind == JsonKind.OBJECT
+                                        && depth < DEPTH_MAX
+                                        && hasUnlikelyFields(read, written, depth)));
+    }
+
+    private boolean hasUnlikelyFields(WrittenValues read, WrittenValues written, int depth) {
+        Set<String> declared = new HashSet<>(written.required());
+        written.all("properties").forEach(fields -> fields.fieldNames().forEachRemaining(declared::add));
+        Set<String> needed = read.required();
+        budget.charge((long) declared.size() + needed.size());
+        Predicate<String> unlikely =
+                name -> isUnlikely(read.field(name, schema, budget), written.field(name, writer, budget), depth + 1);
+        return (!declared.isEmpty()
+                        && (!declared.containsAll(needed) || declared.stream().allMatch(unlikely)))
+                || Stream.concat(needed.stream(), written.required().stream()).anyMatch(unlikely);
     }
 
     private boolean isEmpty(WrittenValues values, int depth) {
@@ -69,8 +120,6 @@ final class JsonOverlap {
     }
 
     private boolean requiresImpossibleField(WrittenValues objects, int depth) {
-        return objects.all("required").stream()
-                .flatMap(JsonNode::valueStream)
-                .anyMatch(name -> isEmpty(objects.field(name.textValue(), schema, budget), depth + 1));
+        return objects.required().stream().anyMatch(name -> isEmpty(objects.field(name, schema, budget), depth + 1));
     }
 }

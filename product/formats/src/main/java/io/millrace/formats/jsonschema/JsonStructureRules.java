@@ -2,6 +2,7 @@ package io.millrace.formats.jsonschema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.ValuePath;
@@ -104,9 +105,19 @@ final class JsonStructureRules {
             }
         }
         if (read.has("propertyNames")) {
-            WrittenValues names = WrittenValues.ANY.only(JsonKind.STRING).and(written.all("propertyNames"), writer);
+            List<JsonNode> limits = new ArrayList<>(written.all("propertyNames"));
+            written.closedProperties().map(this::enumOfNames).ifPresent(limits::add);
+            WrittenValues names = WrittenValues.ANY.only(JsonKind.STRING).and(limits, writer);
             problems.addAll(comparison.compare(read.path("propertyNames"), names, path.then("(propertyNames)")));
         }
+    }
+
+    private JsonNode enumOfNames(JsonNode properties) {
+        budget.charge(properties.size());
+        var schema = JsonNodeFactory.instance.objectNode();
+        var keys = schema.putArray("enum");
+        properties.fieldNames().forEachRemaining(name -> keys.add(JsonValues.key(schema.textNode(name))));
+        return schema;
     }
 
     private List<JsonNode> otherFieldSchemas(JsonNode object, JsonNode excludedPatterns) {
@@ -198,10 +209,7 @@ final class JsonStructureRules {
                         .mapToInt(JsonNode::size)
                         .max()
                         .orElse(0));
-        int count = written.all("maxItems").stream()
-                .mapToInt(JsonNode::intValue)
-                .min()
-                .orElse(Integer.MAX_VALUE);
+        int count = written.itemsMax();
         for (int i = 0; i <= rest && i < count; i++) {
             int index = i;
             WrittenValues values = values(written.parts().stream()

@@ -3,11 +3,13 @@ package io.millrace.formats.jsonschema;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -71,6 +73,31 @@ record WrittenValues(List<JsonNode> parts, Set<JsonKind> kinds, List<JsonNode> d
                 .filter(part -> part.has(keyword))
                 .map(part -> part.path(keyword))
                 .toList();
+    }
+
+    Set<String> required() {
+        return all("required").stream()
+                .flatMap(JsonNode::valueStream)
+                .map(JsonNode::textValue)
+                .collect(Collectors.toSet());
+    }
+
+    /** The {@code properties} of a part that allows no other fields. */
+    Optional<JsonNode> closedProperties() {
+        return parts.stream()
+                .filter(part -> part.path("additionalProperties").equals(BooleanNode.FALSE)
+                        && part.path("patternProperties").isEmpty())
+                .map(part -> part.path("properties"))
+                .min(Comparator.comparingInt(JsonNode::size));
+    }
+
+    /** The greatest length of arrays, by {@code maxItems} or the end of a closed tuple. */
+    int itemsMax() {
+        Stream<Integer> tuples = parts.stream()
+                .filter(part -> part.path("items").equals(BooleanNode.FALSE))
+                .map(part -> part.path("prefixItems").size());
+        return Stream.concat(tuples, all("maxItems").stream().map(JsonNode::intValue))
+                .reduce(Integer.MAX_VALUE, Math::min);
     }
 
     /** The {@link JsonValues#key keys} of the possible values, if they can be listed. Other keywords may exclude some of them. */

@@ -81,6 +81,28 @@ class JsonCompatibilityTest {
             {'type':'number','oneOf':[{'maximum':0},{'minimum':0}]} | {'type':'number','anyOf':[{'maximum':0},{'minimum':0}]} | branches 1 and 2
             {'oneOf':[{'type':'integer'},{'type':'number'}]} | {'anyOf':[{'type':'integer'},{'type':'number'}]} | branches 1 and 2 of the reader's oneOf
             {'oneOf':[{'type':'integer'},{'type':'string'}]} | {'anyOf':[{'type':'integer'},{'type':'string'}]} |
+            {'oneOf':[{'type':'integer'},{'type':'number'}]} | {'type':'integer'} | branches 1 and 2
+            {'oneOf':[{'type':'string'},{'maxLength':3}]} | {'type':'string'} | branches 1 and 2
+            {'oneOf':[{'maximum':9},{'minimum':7}]} | {'type':'integer','maximum':5} |
+            {'oneOf':[{'pattern':'^a'},{'pattern':'^b'}]} | {'type':'string','pattern':'^a'} |
+            {'oneOf':[{'pattern':'^a'},{}]} | {'type':'string','pattern':'^a'} | branches 1 and 2
+            {'oneOf':[OPEN{'a':{}}},OPEN{'b':{}}}]} | OPEN{'a':{}}} | branches 1 and 2
+            {'oneOf':[OPEN{'a':{}}},OPEN{'b':{}},'required':['b']}]} | OPEN{'a':{}}} |
+            {'oneOf':[CLOSED{'a':{}}},CLOSED{'b':{}}}]} | CLOSED{'a':{}}} |
+            {'oneOf':[CLOSED{'a':{}}},CLOSED{'a':{},'b':{}}}]} | CLOSED{'a':{}}} | branches 1 and 2
+            {'oneOf':[OPEN{'k':{'const':1}}},OPEN{'k':{'const':2}}}]} | OPEN{'k':{'const':1},'a':{}},'required':['k']} |
+            {'maxProperties':2} | CLOSED{'a':{},'b':{}}} |
+            {'maxProperties':1} | CLOSED{'a':{},'b':{}}} | maxProperties 1
+            {'maxProperties':1} | {@2020,'allOf':[OPEN{'a':{}}}],SEALED |
+            {'maxProperties':1} | CLOSED{},'patternProperties':{'a':{}}} | maxProperties 1
+            {'minProperties':1} | {'required':['a']} |
+            {'minProperties':2} | {'required':['a']} | minProperties 2
+            {'propertyNames':{'pattern':'^a'}} | CLOSED{'a':{},'ab':{}}} |
+            {'propertyNames':{'pattern':'^a'}} | CLOSED{'a':{},'b':{}}} | does not allow "b"
+            {'propertyNames':false} | CLOSED{}} |
+            {'uniqueItems':true} | {'maxItems':1} |
+            {'uniqueItems':true} | {'maxItems':2} | uniqueItems
+            {'uniqueItems':true,'maxItems':1} | {'items':[{}],'additionalItems':false} |
             """)
     void comparesSchemas(String reader, String writer, String problem) throws Exception {
         List<String> problems = parse(expand(reader)).problemsReading(parse(expand(writer)));

@@ -119,7 +119,7 @@ public final class ProtobufSchema implements ParsedSchema {
     }
 
     @Override
-    public ParsedSchema withoutEntryIndexes() throws InvalidSchemaException {
+    public ProtobufSchema withoutEntryIndexes() throws InvalidSchemaException {
         if (!MapEntries.shiftIndexes(file)) {
             return this;
         }
@@ -135,20 +135,14 @@ public final class ProtobufSchema implements ParsedSchema {
     }
 
     @Override
-    public Optional<String> messageMisreadBy(ParsedSchema reader) {
-        FileDescriptor read = ((ProtobufSchema) reader).file;
-        // The Java client would decode a record as an entry that the text has as a block.
-        boolean hasEntryBlocks = MapEntries.shiftIndexes(read);
-        for (Descriptor message : likelyRecords()) {
-            List<Integer> indexes = indexesOf(message);
-            Descriptor found = find(read, indexes);
-            if (found == null
-                    || !found.getFullName().equals(message.getFullName())
-                    || (hasEntryBlocks && !indexesOf(found).equals(indexes))) {
-                return Optional.of(message.getFullName());
-            }
+    public Optional<ParsedSchema> withOtherIndexes() throws InvalidSchemaException {
+        if (!MapEntries.shiftIndexes(origin.compiled())) {
+            return Optional.empty();
         }
-        return Optional.empty();
+        ProtobufSchema other = MapEntries.shiftIndexes(file)
+                ? withoutEntryIndexes()
+                : new ProtobufSchema(origin, origin.compiled(), MapEntries.BLOCKS);
+        return recordIndexes().equals(other.recordIndexes()) ? Optional.empty() : Optional.of(other);
     }
 
     @Override
@@ -162,7 +156,7 @@ public final class ProtobufSchema implements ParsedSchema {
     }
 
     /** Leaves out the types of fields. They are nearly always parts of a record, so their indexes are never written. */
-    private List<Descriptor> likelyRecords() {
+    private Map<String, List<Integer>> recordIndexes() {
         Set<Descriptor> parts = Names.messages(file).stream()
                 .flatMap(message -> message.getFields().stream())
                 .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
@@ -170,7 +164,7 @@ public final class ProtobufSchema implements ParsedSchema {
                 .collect(Collectors.toSet());
         return declaredMessages().stream()
                 .filter(message -> !parts.contains(message))
-                .toList();
+                .collect(Collectors.toMap(Descriptor::getFullName, ProtobufSchema::indexesOf));
     }
 
     private List<Descriptor> declaredMessages() {

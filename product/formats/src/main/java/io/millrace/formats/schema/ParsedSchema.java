@@ -42,8 +42,8 @@ public interface ParsedSchema {
         return Optional.empty();
     }
 
-    /** Names a message that no field uses, and whose indexes in this schema do not select it in an equivalent one. */
-    default Optional<String> messageMisreadBy(ParsedSchema reader) {
+    /** This schema for clients that count map entries in the other way, if that changes the indexes of a message that no field uses. */
+    default Optional<ParsedSchema> withOtherIndexes() throws InvalidSchemaException {
         return Optional.empty();
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.registry.rest;
 
 import io.millrace.registry.state.Changes;
+import io.millrace.registry.state.Companions;
 import io.millrace.registry.state.ErrorCode;
 import io.millrace.registry.state.RegistryException;
 import io.millrace.registry.state.RegistryState;
@@ -85,14 +86,14 @@ final class Call {
     }
 
     boolean mayRead(String subject) {
-        return caller.mayAccess(AclOperation.READ, subject);
+        return caller.mayAccess(AclOperation.READ, Companions.owner(subject));
     }
 
     /** @param subject {@link Settings#GLOBAL} needs the permission on the cluster */
     void require(AclOperation operation, String subject) {
         if (subject.equals(Settings.GLOBAL)
                 ? !caller.mayAccessCluster(operation)
-                : !caller.mayAccess(operation, subject)) {
+                : !caller.mayAccess(operation, Companions.owner(subject))) {
             caller.denied(operation, orNull(subject));
             throw new RegistryException(
                     ErrorCode.FORBIDDEN,

@@ -8,6 +8,7 @@ import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.formats.schema.SchemaText;
 import io.millrace.formats.schema.SchemaType;
+import io.millrace.registry.state.Companions;
 import io.millrace.registry.state.ErrorCode;
 import io.millrace.registry.state.RegistryException;
 import io.millrace.registry.state.RegistryState;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
@@ -90,9 +92,7 @@ final class Candidate {
             SchemaContent content = stored.content();
             if (content.type() == submitted.type() && eligible.test(content) && submitted.accepts(content)) {
                 deadline.check(versions, "send the schema in its registered form");
-                ParsedSchema equivalent = parseIfEquivalent(stored);
-                if (equivalent != null) {
-                    requireSameIndexes(version, equivalent);
+                if (isEquivalent(stored)) {
                     return Optional.of(version);
                 }
             }
@@ -100,24 +100,11 @@ final class Candidate {
         return Optional.empty();
     }
 
-    private @Nullable ParsedSchema parseIfEquivalent(StoredSchema stored) {
+    private boolean isEquivalent(StoredSchema stored) {
         try {
-            ParsedSchema schema = parsers.parse(state, stored);
-            return parsed().isEquivalentTo(schema) ? schema : null;
+            return parsed().isEquivalentTo(parsers.parse(state, stored));
         } catch (InvalidSchemaException unparsableImport) {
-            return null; // the submitted schema can be parsed, so it is another one
-        }
-    }
-
-    /** A serializer takes only the id from a look-up, and writes its own message indexes. */
-    private void requireSameIndexes(SubjectVersion version, ParsedSchema stored) {
-        Optional<String> misread = parsed().messageMisreadBy(stored);
-        if (misread.isPresent()) {
-            throw new RegistryException(
-                    ErrorCode.SCHEMA_NOT_FOUND,
-                    "Schema not found: " + version.label() + " counts map entries differently, so consumers would read "
-                            + misread.get() + " as another message. Let this client register the schema once"
-                            + " (auto.register.schemas=true), or declare nested messages before maps in the .proto file.");
+            return false; // the submitted schema can be parsed, so it is another one
         }
     }
 
@@ -136,7 +123,8 @@ final class Candidate {
         return state.schemasWithHash(fingerprint)
                 .filter(schema ->
                         kind.apply(schema.content()).equals(fingerprint) && submitted.accepts(schema.content()))
-                .flatMap(schema -> state.versionsWithIdIn(subject, schema.id()))
+                .flatMap(schema -> Stream.concat(
+                        state.versionsWithIdIn(subject, schema.id()), Companions.ownersOf(state, subject, schema.id())))
                 .filter(version -> deleted || !version.deleted())
                 .max(Comparator.comparing((SubjectVersion version) -> !version.deleted())
                         .thenComparingInt(SubjectVersion::version));
@@ -204,9 +192,23 @@ final class Candidate {
                 parsers, state, state.settings().config(subject).level(), schema);
     }
 
+    /** The content of the new version's companion; null if it needs none. */
+    @Nullable
+    SchemaContent companion() {
+        try {
+            return parsed().withOtherIndexes().map(this::content).orElse(null);
+        } catch (InvalidSchemaException e) {
+            throw invalid(e);
+        }
+    }
+
     /** The content of a new version. It inherits metadata and rules, or a producer that registers it would switch them off. */
     SchemaContent content() {
-        SchemaContent own = submitted.content(parsed(), normalize);
+        return content(parsed());
+    }
+
+    private SchemaContent content(ParsedSchema schema) {
+        SchemaContent own = submitted.content(schema, normalize);
         return state.subject(subject)
                 .newestFirst(false)
                 .findFirst()

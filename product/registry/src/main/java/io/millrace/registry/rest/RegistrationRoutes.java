@@ -3,6 +3,7 @@ package io.millrace.registry.rest;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.registry.state.Changes;
+import io.millrace.registry.state.Companions;
 import io.millrace.registry.state.ErrorCode;
 import io.millrace.registry.state.ImportedVersion;
 import io.millrace.registry.state.Mode;
@@ -91,6 +92,12 @@ record RegistrationRoutes(Parsers parsers, SchemaResponses json) {
         if (id > 0) {
             throw notInImportMode(subject);
         }
+        if (!Companions.owner(subject).equals(subject)) {
+            throw new RegistryException(
+                    ErrorCode.INVALID_SUBJECT,
+                    "The suffix " + Companions.SUFFIX + " is reserved. Register the schema in subject '"
+                            + Companions.owner(subject) + "'.");
+        }
         CompatibilityCheck check = candidate.check();
         List<String> problems = check.problems(state.subject(subject));
         if (!problems.isEmpty()) {
@@ -99,7 +106,7 @@ record RegistrationRoutes(Parsers parsers, SchemaResponses json) {
                     "Schema being registered is incompatible with an earlier schema of subject '" + subject
                             + "', whose compatibility level is " + check.level() + ". " + String.join("; ", problems));
         }
-        return new Plan(null, new Registration(state, subject, candidate.content(), version));
+        return new Plan(null, new Registration(state, subject, candidate.content(), candidate.companion(), version));
     }
 
     private Registered registerWithId(Call call, String subject, JsonFields fields) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.formats.registry.RegistryResponse;
+import io.millrace.registry.state.Companions;
 import io.millrace.registry.state.Deletions;
 import io.millrace.registry.state.ErrorCode;
 import io.millrace.registry.state.RegistryException;
@@ -72,10 +73,10 @@ record SubjectRoutes(SchemaResponses json) {
                 .put("mode", settings.mode(subject.name()).name());
     }
 
-    /** The ids of the versions that are not deleted, for the validation of records. An unknown subject has none. */
+    /** The ids of the versions that are not deleted, with their companions, for the validation of records. An unknown subject has none. */
     RegistryResponse ids(Call call) {
         return Responses.array(call.target()
-                .page(subject(call).oldestFirst(false))
+                .page(subject(call).oldestFirst(false).flatMap(version -> Companions.with(call.state(), version)))
                 .map(version -> Responses.object()
                         .put("version", version.version())
                         .put("id", version.id())

@@ -62,14 +62,17 @@ public final class Deletions {
         return version.version();
     }
 
-    private static void delete(Changes changes, String name, List<SubjectVersion> versions, boolean permanent) {
+    private static void delete(Changes changes, String name, List<SubjectVersion> named, boolean permanent) {
         RegistryState before = changes.state();
-        before.settings().requireWritable(name);
+        before.settings().requireWritable(Companions.owner(name));
+        List<SubjectVersion> versions = named.stream()
+                .flatMap(version -> Companions.with(before, version))
+                .toList();
         Set<SubjectVersion> deleted = Set.copyOf(versions);
         versions.forEach(version -> requireUnreferenced(before, version, deleted, permanent));
         for (SubjectVersion version : versions) {
             if (permanent) {
-                changes.add(new VersionRemoved(name, version.version()));
+                changes.add(new VersionRemoved(version.subject(), version.version()));
                 retireIfUnused(changes, before.schemaOf(version));
             } else {
                 changes.add(new VersionSet(version.softDeleted()));

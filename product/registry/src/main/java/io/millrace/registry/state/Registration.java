@@ -5,14 +5,21 @@ import io.millrace.registry.state.RegistryRecord.SchemaAdded;
 import io.millrace.registry.state.RegistryRecord.VersionSet;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds a version to a subject, after its schema was checked against a snapshot.
  *
  * @param checked the state in which references were resolved and compatibility was checked
+ * @param companion null unless the version needs one; see {@link Companions}
  * @param version the number that the client expects; 0 for any
  */
-public record Registration(RegistryState checked, String subject, SchemaContent content, int version) {
+public record Registration(
+        RegistryState checked,
+        String subject,
+        SchemaContent content,
+        @Nullable SchemaContent companion,
+        int version) {
     /** @return empty if something that the check has read has changed. Nothing is added then */
     public Optional<SubjectVersion> apply(Changes changes) {
         RegistryState state = changes.state();
@@ -27,12 +34,11 @@ public record Registration(RegistryState checked, String subject, SchemaContent 
                     "The next version of subject '" + subject + "' is " + number + ", not " + version
                             + ". Leave out the field 'version'.");
         }
-        int id = state.schemasWithHash(content.fingerprint())
-                .filter(schema -> schema.content().isSameAs(content))
-                .findFirst()
-                .map(StoredSchema::id)
-                .orElseGet(() -> addSchema(changes));
-        SubjectVersion added = new SubjectVersion(subject, number, id, false, changes.nowMs());
+        SubjectVersion added = new SubjectVersion(subject, number, id(changes, content), false, changes.nowMs());
+        if (companion != null) {
+            changes.add(new VersionSet(new SubjectVersion(
+                    subject + Companions.SUFFIX, number, id(changes, companion), false, changes.nowMs())));
+        }
         changes.add(new VersionSet(added));
         return Optional.of(added);
     }
@@ -61,7 +67,16 @@ public record Registration(RegistryState checked, String subject, SchemaContent 
                 .equals(state.subject(reference.subject()).versions().get(reference.version()));
     }
 
-    private int addSchema(Changes changes) {
+    private static int id(Changes changes, SchemaContent content) {
+        return changes.state()
+                .schemasWithHash(content.fingerprint())
+                .filter(schema -> schema.content().isSameAs(content))
+                .findFirst()
+                .map(StoredSchema::id)
+                .orElseGet(() -> addSchema(changes, content));
+    }
+
+    private static int addSchema(Changes changes, SchemaContent content) {
         StoredSchema schema = new StoredSchema(changes.nextId(), guid(changes.state(), content), content);
         changes.add(new SchemaAdded(schema));
         return schema.id();

@@ -24,6 +24,8 @@ class ClientFormsTest {
     private static final long SEED = Long.getLong("seed", 1);
     private static final int ROUNDS = Integer.getInteger("rounds", 12);
     private static final String PROTOBUF = "'schemaType':'PROTOBUF'";
+    private static final String EVENTS =
+            "syntax = \"proto3\"; message Order { map<string, string> labels = 1; message Paid {} }";
     private static final String NORMALIZE = "?normalize=true";
 
     private final Random random = new Random(SEED);
@@ -101,28 +103,20 @@ class ClientFormsTest {
     }
 
     @Test
-    void everyFormOfAProtobufSchemaFindsItUnlessItsRecordsWouldBeMisread() throws Exception {
+    void everyFormOfAProtobufSchemaFindsItsVersionAndAnIdWithItsOwnIndexes() throws Exception {
         for (int i = 0; i < ROUNDS; i++) {
             String subject = "s" + i;
             var file = new RandomProtoFile(random, subject);
             List<Form> forms = forms(file);
-            int id = post(subject + "/versions", forms.getFirst());
+            post(subject + "/versions", forms.getFirst());
 
-            ParsedSchema stored = parse(served("" + id));
             for (Form form : forms) {
                 Rest.Reply reply = rest.post("/subjects/" + subject + form.query(), form.text(), PROTOBUF);
-                if (reply.status() == 200) {
-                    assertThat(reply.id()).isEqualTo(id);
-                    form.indexes()
-                            .forEach((name, indexes) -> assertThat(
-                                            stored.recordName(indexes).orElseThrow())
-                                    .as("seed %d: %s", SEED, form)
-                                    .endsWith(name));
-                } else {
-                    reply.fails(40403);
-                    assertThat(reply.toString()).contains("counts map entries differently");
-                    assertThat(form.indexes()).isNotEqualTo(forms.getFirst().indexes());
-                }
+                reply.has("{'subject':'" + subject + "','version':1}");
+                assertThat(blockIndexes(served("" + reply.id())))
+                        .as("seed %d: %s", SEED, form)
+                        .isEqualTo(form.indexes());
+                assertIndexes(reply.id(), form.indexes());
             }
             rest.post("/subjects/" + subject, file.source() + " message More {}", PROTOBUF)
                     .fails(40403);
@@ -176,13 +170,47 @@ class ClientFormsTest {
     }
 
     @Test
-    void generatedCodeFindsAFileWithOneNestedMessageAfterAMap() throws Exception {
-        String source = "syntax = \"proto3\"; message Order { map<string, string> labels = 1; message Paid {} }";
-        String descriptor = parse(parse(source).formerText(false).orElseThrow()).serialized();
-        int id = rest.register("s", source, PROTOBUF).id();
+    void companionSharesTheNumberPermissionsAndValidationOfItsVersion() throws Exception {
+        var user = new Rest(request -> registry.send(request, new TestCaller(permission -> permission.endsWith(" s"))));
+        user.register("s", EVENTS, PROTOBUF).has("{'id':1,'version':1}");
 
-        assertThat(rest.post("/subjects/s", descriptor, PROTOBUF).id()).isEqualTo(id);
-        assertThat(parse(served("" + id)).recordName(List.of(0, 1))).contains("Order.Paid");
+        user.register("s", compiled(EVENTS), PROTOBUF).has("{'id':2,'version':1}");
+        user.get("/schemas/ids/2").has("{'id':2}");
+        user.get("/subjects/s/versions/latest").has("{'id':1,'version':1}");
+        assertThat(user.get("/millrace/subjects/s/ids").json().findValuesAsText("id"))
+                .containsExactly("2", "1");
+        user.register("s~map-entries", EVENTS + " message More {}", PROTOBUF).fails(42208, "reserved");
+        var denied =
+                new Rest(request -> registry.send(request, new TestCaller(permission -> !permission.endsWith(" s"))));
+        denied.get("/schemas/ids/2").fails(40301);
+    }
+
+    @Test
+    void companionIsExportedAndDeletedWithItsVersion() throws Exception {
+        rest.register("s", EVENTS, PROTOBUF).json();
+        try (var target = new MemoryRegistry()) {
+            var copy = new Rest(target::send);
+            rest.export().forEach(page -> copy.importPage(page).json());
+            copy.post("/subjects/s", compiled(EVENTS), PROTOBUF).has("{'id':2,'version':1}");
+        }
+
+        rest.delete("/subjects/s/versions/1").is("1");
+        rest.get("/subjects").is("[]");
+        rest.get("/schemas/ids/2").has("{'id':2}");
+        rest.delete("/subjects/s?permanent=true").is("[1]");
+        rest.get("/schemas/ids/2").fails(40403);
+    }
+
+    @Test
+    void generatedCodeFindsAnImportedFile() throws Exception {
+        String source = EVENTS.replace("message Paid", "message Refunded {} message Paid");
+        store(1, source);
+
+        rest.post("/subjects/s1", compiled(source), PROTOBUF).has("{'id':1}");
+    }
+
+    private static String compiled(String source) throws Exception {
+        return parse(parse(source).formerText(false).orElseThrow()).serialized();
     }
 
     @Test
@@ -196,7 +224,7 @@ class ClientFormsTest {
           Address address = 2;
         }
         """;
-        String descriptor = parse(parse(source).formerText(false).orElseThrow()).serialized();
+        String descriptor = compiled(source);
         int id = rest.register("s", source, PROTOBUF).id();
 
         assertThat(rest.post("/subjects/s", descriptor, PROTOBUF).id()).isEqualTo(id);

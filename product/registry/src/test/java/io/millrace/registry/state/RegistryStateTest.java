@@ -24,7 +24,7 @@ class RegistryStateTest {
     }
 
     private SubjectVersion register(String subject, String text) {
-        return new Registration(changes.state(), subject, content(text), 0)
+        return new Registration(changes.state(), subject, content(text), null, 0)
                 .apply(changes)
                 .orElseThrow();
     }

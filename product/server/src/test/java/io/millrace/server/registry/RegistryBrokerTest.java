@@ -85,7 +85,7 @@ class RegistryBrokerTest {
             RegistryCalls node = calls.with("Confluent-Client-Version", "javascript/1.10.1");
 
             assertThat(calls.send("POST", "/subjects/s/versions", body)).startsWith("200 {'id':1");
-            assertThat(node.send("POST", "/subjects/s", body)).contains("40403", "Order.Paid");
+            assertThat(node.send("POST", "/subjects/s", body)).contains("'version':1,'id':2");
             assertThat(node.send("POST", "/subjects/s/versions?normalize=false", body))
                     .startsWith("200 {'id':2");
             assertThat(calls.with("User-Agent", "axios/1.7.3").send("POST", "/subjects/s", body))

@@ -8,6 +8,7 @@ import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.SchemaCache;
 import io.millrace.formats.registry.SchemaEncoder;
 import io.millrace.formats.registry.ScriptedRegistry;
+import io.millrace.formats.schema.InputNotation;
 import io.millrace.formats.schema.SchemaType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -85,6 +86,23 @@ class RecordDecodingTest {
         assertThat(decoded.problem()).isNull();
         assertThat(decoded.format()).startsWith(format);
         assertThat(decoded.content()).hasToString(content);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            AVRO     | {"type":"record","name":"R","fields":[{"name":"n","type":"int"}]}
+            PROTOBUF | syntax = "proto3"; message R { int32 n = 1; }
+            JSON     | {"properties":{"n":{"type":"integer"}},"additionalProperties":false}
+            """)
+    void suggestsIgnoringUnknownFieldsOnlyIfOneIsTheFault(SchemaType type, String schema) throws Exception {
+        var encoder = SchemaEncoder.of(registry.with("r", 5, type, schema).client(), "r", RegistryClient.LATEST, null);
+        var notation = new InputNotation(InputNotation.Options.NONE);
+        String shortenedInMessages = "x".repeat(400);
+
+        assertThatThrownBy(() -> encoder.encode("{\"n\":1,\"" + shortenedInMessages + "\":1}", notation))
+                .hasMessageEndingWith("--ignore-unknown-fields");
+        assertThatThrownBy(() -> encoder.encode("{\"n\":[]}", notation))
+                .hasMessageNotContaining("--ignore-unknown-fields");
     }
 
     /** Without their ids, the payloads would pass for Protobuf, text and MessagePack. */

@@ -3,6 +3,7 @@ package io.millrace.formats.avro;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.SchemaLimits;
+import io.millrace.formats.schema.SchemaMismatchException;
 import io.millrace.formats.schema.ValuePath;
 import java.util.ArrayDeque;
 
@@ -45,6 +46,11 @@ final class AvroMismatch extends Exception {
 
     int depth() {
         return steps.size();
+    }
+
+    /** @param advice further sentences, or nothing */
+    SchemaMismatchException ofRecord(String advice) {
+        return new SchemaMismatchException(describe() + advice, steps.peek(), this);
     }
 
     String describe() {

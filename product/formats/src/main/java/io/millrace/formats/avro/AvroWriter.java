@@ -76,7 +76,7 @@ final class AvroWriter {
             failure = e;
         }
         if (input.options().jsonEncoding() != null) {
-            throw new SchemaMismatchException(failure.describe(), failure);
+            throw failure.ofRecord("");
         }
         return new AvroWriter(input, STEPS_MAX)
                 .inOtherEncoding(schema, json, expectsAvro ? Notation.PLAIN : Notation.AVRO_JSON, failure);
@@ -88,20 +88,15 @@ final class AvroWriter {
         try {
             payload = payload(schema, json, notation);
         } catch (AvroMismatch e) {
-            throw new SchemaMismatchException(
-                    foundBranchName ? e.describe() : failure.describe() + (foundReadableDecimal ? bytesAdvice() : ""),
-                    e);
+            throw foundBranchName ? e.ofRecord("") : failure.ofRecord(foundReadableDecimal ? bytesAdvice() : "");
         }
         if (dependsOnEncoding && input.jsonEncoding() != null) {
-            throw new SchemaMismatchException(
-                    failure.describe()
-                            + input.advice("Earlier records were read as with --json-encoding " + input.jsonEncoding()
-                                    + ". If that is wrong, send them again with the other encoding"),
-                    failure);
+            throw failure.ofRecord(input.advice("Earlier records were read as with --json-encoding "
+                    + input.jsonEncoding() + ". If that is wrong, send them again with the other encoding"));
         }
         // A mistyped number such as "$5" must not pass as the bytes of a decimal.
         if (foundReadableDecimal && !foundBranchName && !input.hasDecimalsAsBytes()) {
-            throw new SchemaMismatchException(failure.describe() + bytesAdvice(), failure);
+            throw failure.ofRecord(bytesAdvice());
         }
         input.observe(JsonEncoding.avro);
         return payload;

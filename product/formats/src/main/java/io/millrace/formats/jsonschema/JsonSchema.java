@@ -113,7 +113,9 @@ public final class JsonSchema implements ParsedSchema {
                 validator.check(JsonValues.readExact(payload), payload.remaining());
         if (violation.isPresent()) {
             throw new SchemaMismatchException(
-                    violation.get().path().subject() + ": " + violation.get().reason());
+                    violation.get().path().subject() + ": " + violation.get().reason(),
+                    violation.get().field(),
+                    null);
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Validates JSON against a linked schema with networknt's validator, in time that is linear in the sizes of both. */
 final class JsonValidator {
@@ -41,7 +42,8 @@ final class JsonValidator {
     private final LinkedSchema schema;
     private final List<Schema> targets = new ArrayList<>();
 
-    record Violation(ValuePath path, String reason) {}
+    /** @param field the top-level field that has the fault */
+    record Violation(ValuePath path, @Nullable String field, String reason) {}
 
     JsonValidator(LinkedSchema schema) throws InvalidSchemaException {
         this.schema = schema;
@@ -66,6 +68,7 @@ final class JsonValidator {
         } catch (StepBudget.Exhausted e) {
             return Optional.of(new Violation(
                     ValuePath.ROOT,
+                    null,
                     "its validation takes " + e.getMessage() + ". Simplify the schema's combinations and patterns"));
         }
     }
@@ -100,7 +103,8 @@ final class JsonValidator {
             Object step = location.getElement(i);
             path = path.then(step instanceof Integer ? "[" + step + "]" : step.toString());
         }
-        return new Violation(path, SchemaJson.excerpt(chosen.getMessage(), REASON_LENGTH_MAX));
+        String field = location.getNameCount() == 0 ? chosen.getProperty() : path.firstStep();
+        return new Violation(path, field, SchemaJson.excerpt(chosen.getMessage(), REASON_LENGTH_MAX));
     }
 
     private static int relevance(Error error) {

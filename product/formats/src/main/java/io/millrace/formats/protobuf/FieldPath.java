@@ -21,6 +21,6 @@ record FieldPath(ValuePath path, int depth) {
 
     /** @param predicate continues a sentence whose subject is the field */
     SchemaMismatchException mismatch(String predicate) {
-        return new SchemaMismatchException(path.subject() + " " + predicate);
+        return new SchemaMismatchException(path.subject() + " " + predicate, path.firstStep(), null);
     }
 }

@@ -99,15 +99,15 @@ public final class SchemaEncoder {
         try {
             return FramedBytes.withPrefix(version.id(), messageIndexes, schema.encode(json, messageIndexes, notation));
         } catch (SchemaMismatchException e) {
-            String reason = String.valueOf(e.getMessage());
             if (fields.isEmpty()
-                    || json.propertyStream()
-                            .map(Map.Entry::getKey)
-                            .noneMatch(name -> !fields.contains(name) && reason.contains("'" + name + "'"))) {
+                    || e.field()
+                            .filter(name -> json.has(name) && !fields.contains(name))
+                            .isEmpty()) {
                 throw e;
             }
             throw new SchemaMismatchException(
-                    reason + notation.advice("To leave out fields that the schema lacks, add --ignore-unknown-fields"),
+                    e.getMessage()
+                            + notation.advice("To leave out fields that the schema lacks, add --ignore-unknown-fields"),
                     e);
         }
     }

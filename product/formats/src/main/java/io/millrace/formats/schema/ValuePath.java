@@ -22,6 +22,15 @@ public final class ValuePath {
         return new ValuePath(this, step);
     }
 
+    /** The top-level field or position; null for the root. */
+    public @Nullable String firstStep() {
+        String first = null;
+        for (ValuePath path = this; path.parent != null; path = path.parent) {
+            first = path.step;
+        }
+        return first;
+    }
+
     /** The start of a message: "Field 'a.b'", or "The record" for the root. */
     public String subject() {
         return subject("The record");

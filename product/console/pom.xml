@@ -16,7 +16,11 @@
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-registry</artifactId>
+      <artifactId>millrace-monitoring</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-formats</artifactId>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -47,9 +47,9 @@ class LayersTest {
             entry("http", List.of("security")),
             entry("formats", List.of()),
             entry("monitoring", List.of("network", "http")),
-            entry("registry", List.of("monitoring", "formats")),
-            entry("console", List.of("registry")),
-            entry("server", List.of("console")),
+            entry("registry", List.of("broker", "http", "formats")),
+            entry("console", List.of("monitoring", "formats")),
+            entry("server", List.of("console", "registry")),
             entry("migration", List.of("remote", "formats")),
             entry("cli", List.of("server", "migration")));
 
@@ -159,7 +159,13 @@ class LayersTest {
                 .that()
                 .resideOutsideOfPackage(packages("http"))
                 .should()
-                .dependOnClassesThat(nameMatching("com\\.sun\\.net\\.httpserver\\.Https?Server"))
+                .dependOnClassesThat()
+                .resideInAPackage("io.netty.handler.codec.http..")
+                .check(CLASSES);
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("com.sun.net.httpserver..")
                 .check(CLASSES);
     }
 
@@ -182,9 +188,9 @@ class LayersTest {
     }
 
     @Test
-    void onlyNetworkAndCliUseSockets() {
+    void onlyNetworkHttpAndCliUseSockets() {
         noClasses()
-                .that(resideOutsideOfPackages(packages("network"), packages("cli")))
+                .that(resideOutsideOfPackages(packages("network"), packages("http"), packages("cli")))
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.netty.channel..", "io.netty.bootstrap..", "io.netty.handler..")

@@ -12,6 +12,7 @@ import io.millrace.http.HttpCall;
 import io.millrace.http.HttpLogins;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers the requests below {@code /api/} for their users. Created at the first one. Safe for any thread. */
 final class ConsoleApi implements AutoCloseable {
+    static final String BUSY = "The console has too many requests. Try again in a moment";
+
     private static final int CONCURRENT_REQUESTS_MAX = 16;
     private static final int BODY_BYTES_MAX = 4 << 20;
     private static final int LOGIN_BYTES_MAX = 16 << 10;
@@ -47,30 +50,33 @@ final class ConsoleApi implements AutoCloseable {
         background.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** Returns null if there is no such request. */
-    @Nullable
-    JsonObject answer(HttpCall call, InetAddress client, String name) throws ConsoleException, IOException {
+    /** Completes with null if there is no such request. */
+    CompletableFuture<@Nullable JsonObject> answer(HttpCall call, InetAddress client, String name) {
         boolean change = call.method().equals("POST");
         if (change && name.equals("login")) {
-            return logIn(client, body(call, LOGIN_BYTES_MAX));
+            return call.wholeBody(LOGIN_BYTES_MAX).thenCompose(body -> call.blocking(() -> logIn(client, parse(body))));
         }
         if (change && name.equals("logout")) {
             logins.logOut(call);
-            return new JsonObject();
+            return CompletableFuture.completedFuture(new JsonObject());
         }
-        UserGateway gateway = new UserGateway(sources, waits, blocking, eventLoop, logins.principal(call), client);
+        return call.blocking(() -> logins.principal(call))
+                .thenCompose(user ->
+                        serve(call, name, change, new UserGateway(sources, waits, blocking, eventLoop, user, client)));
+    }
+
+    private CompletableFuture<@Nullable JsonObject> serve(
+            HttpCall call, String name, boolean change, UserGateway gateway) {
         if (!permits.tryAcquire()) {
-            throw new IOException("The console has too many requests. Try again in a moment");
+            return CompletableFuture.failedFuture(new IOException(BUSY));
         }
-        try {
-            ConsoleRequest request = change
-                    ? body(call, BODY_BYTES_MAX)
-                    : ConsoleRequest.ofQuery(call.exchange().getRequestURI().getRawQuery());
-            return gateway.serve(
-                    view -> change ? routes.change(name, view, request) : routes.read(name, view, request));
-        } finally {
-            permits.release();
-        }
+        return call.wholeBody(BODY_BYTES_MAX)
+                .thenCompose(body -> call.blocking(() -> {
+                    ConsoleRequest request = change ? parse(body) : ConsoleRequest.ofQuery(call.query());
+                    return gateway.serve(
+                            view -> change ? routes.change(name, view, request) : routes.read(name, view, request));
+                }))
+                .whenComplete((_, _) -> permits.release());
     }
 
     private JsonObject logIn(InetAddress client, ConsoleRequest request) throws ConsoleException, IOException {
@@ -80,11 +86,7 @@ final class ConsoleApi implements AutoCloseable {
         return new JsonObject().put("token", logins.logIn(client, request.text("user"), request.text("password")));
     }
 
-    private static ConsoleRequest body(HttpCall call, int bytesMax) throws ConsoleException, IOException {
-        byte[] body = call.exchange().getRequestBody().readNBytes(bytesMax + 1);
-        if (body.length > bytesMax) {
-            throw new ConsoleException("The request is larger than " + bytesMax + " bytes");
-        }
+    private static ConsoleRequest parse(byte[] body) throws ConsoleException {
         return new ConsoleRequest(JsonObject.parse(Utils.utf8(body)));
     }
 

@@ -7,13 +7,13 @@ import io.millrace.console.view.JsonObject;
 import io.millrace.console.view.ThrottledException;
 import io.millrace.http.HttpAnswer;
 import io.millrace.http.HttpCall;
+import io.millrace.http.HttpLogins;
 import io.millrace.http.HttpPort;
+import io.millrace.http.HttpRefusalException;
 import io.millrace.http.HttpRoutes;
-import io.millrace.http.HttpSecurity;
-import io.millrace.http.ProxySettings;
 import io.millrace.http.PublicUrl;
 import io.millrace.http.RequestGuard;
-import io.millrace.registry.http.RegistryService;
+import io.millrace.security.tls.ListenerTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -52,29 +52,32 @@ public final class ConsoleServer implements AutoCloseable {
     private final InetSocketAddress configured;
     private final RequestGuard guard;
     private final ConsoleSources sources;
-    private final HttpSecurity security;
-    private final RegistryService.Parts registry;
+    private final @Nullable ListenerTls tls;
+    private final HttpLogins logins;
+    private final HttpRoutes.Handler registry;
     private final LagSampler lag;
     private final CompletableFuture<Optional<InetSocketAddress>> address = new CompletableFuture<>();
-    private final HttpPort port = new HttpPort("console");
+    private final HttpPort port;
     /** Guarded by this object, as the field below. */
     private @Nullable ConsoleApi api;
 
     private boolean closed;
 
-    /** @param hostName the host in {@code console.listen} */
+    /** @param tls null for plain HTTP */
     public ConsoleServer(
             InetSocketAddress address,
-            String hostName,
+            RequestGuard guard,
             ConsoleSources sources,
-            HttpSecurity security,
-            ProxySettings proxy,
-            RegistryService.Parts registry) {
+            @Nullable ListenerTls tls,
+            HttpLogins logins,
+            HttpRoutes.Handler registry) {
         this.registry = registry;
         this.configured = address;
-        this.guard = new RequestGuard(hostName, security.tls() != null, proxy);
+        this.port = new HttpPort("console", address);
+        this.guard = guard;
         this.sources = sources;
-        this.security = security;
+        this.tls = tls;
+        this.logins = logins;
         this.lag = new LagSampler(sources);
     }
 
@@ -100,18 +103,16 @@ public final class ConsoleServer implements AutoCloseable {
             HttpRoutes routes = new HttpRoutes()
                     .on("GET", API + "(?<name>.*)", this::call)
                     .on("POST", API + "(?<name>.*)", this::call)
-                    .on("GET", ".*", this::page)
-                    .on("POST", ".*", _ -> noPage());
+                    .on("GET", ".*", call -> call.blocking(() -> page(call)))
+                    .on("POST", ".*", _ -> noPage().now());
             HttpRoutes.Handler pages = withPages
                     ? call -> guarded(call, routes)
-                    : _ -> error(404, "The console is off: its login needs SCRAM or PLAIN in sasl.enabled.mechanisms");
-            RegistryService endpoint = new RegistryService(registry, guard);
-            InetSocketAddress bound = port.listen(configured, security.tls(), call -> {
-                String path = withinConsole(call.exchange().getRequestURI().getRawPath());
-                return (path + '/').startsWith(REGISTRY + '/')
-                        ? endpoint.answer(call, path.substring(REGISTRY.length()))
-                        : pages.answer(call).with(HEADERS);
-            });
+                    : _ -> error(404, "The console is off: its login needs SCRAM or PLAIN in sasl.enabled.mechanisms")
+                            .now();
+            HttpRoutes services = new HttpRoutes()
+                    .mount(REGISTRY, registry)
+                    .mount("", call -> pages.answer(call).thenApply(answer -> answer.with(HEADERS)));
+            InetSocketAddress bound = port.listen(tls, call -> services.answer(call.at(withinConsole(call.path()))));
             if (withPages) {
                 port.threads().execute(lag);
             }
@@ -131,14 +132,14 @@ public final class ConsoleServer implements AutoCloseable {
         return url == null ? path : url.withinConsole(path);
     }
 
-    private HttpAnswer guarded(HttpCall call, HttpRoutes routes) throws IOException {
-        String path = withinConsole(call.path());
+    private CompletableFuture<HttpAnswer> guarded(HttpCall call, HttpRoutes routes) {
         boolean change = call.method().equals("POST");
         if (!change && !call.method().equals("GET")) {
-            return error(405, "Only GET and POST are allowed");
+            return error(405, "Only GET and POST are allowed").now();
         }
-        Optional<String> rejection = guard.rejection(RequestGuard.Sender.of(call), path.startsWith(API), change);
-        return rejection.isPresent() ? error(403, rejection.get()) : routes.answer(call.at(path));
+        Optional<String> rejection =
+                guard.rejection(RequestGuard.Sender.of(call), call.path().startsWith(API), change);
+        return rejection.isPresent() ? error(403, rejection.get()).now() : routes.answer(call);
     }
 
     private HttpAnswer page(HttpCall call) throws IOException {
@@ -151,31 +152,34 @@ public final class ConsoleServer implements AutoCloseable {
         return error(404, "There is no such page");
     }
 
-    private HttpAnswer call(HttpCall call) {
+    private CompletableFuture<HttpAnswer> call(HttpCall call) {
         String name = call.parameter("name");
-        InetAddress client = guard.clientAddress(
-                RequestGuard.Sender.of(call), call.exchange().getRemoteAddress().getAddress());
-        try {
-            JsonObject json = api().answer(call, client, name);
-            return json == null ? error(404, "There is no such request") : json(200, json);
-        } catch (AuthenticationException e) {
-            return error(401, e.getMessage()).with(Map.of("WWW-Authenticate", "Bearer"));
-        } catch (AuthorizationException e) {
-            return error(403, e.getMessage() + " Ask an administrator for an ACL.");
-        } catch (ConsoleException | ApiException e) {
-            return error(400, e.getMessage());
-        } catch (ThrottledException e) {
-            return error(429, e.getMessage()).with(Map.of("Retry-After", Long.toString(e.seconds())));
-        } catch (IOException e) {
-            return error(503, e.getMessage());
-        } catch (RuntimeException e) {
-            LOG.error("The console cannot answer {}", name, e);
-            return error(500, "This failed unexpectedly. The log of the broker has the details");
-        }
+        InetAddress client = guard.clientAddress(RequestGuard.Sender.of(call), call.peer());
+        return call.blocking(this::api)
+                .thenCompose(created -> created.answer(call, client, name))
+                .thenApply(json -> json == null ? error(404, "There is no such request") : json(200, json))
+                .exceptionally(failure -> failed(name, HttpCall.cause(failure)));
+    }
+
+    private static HttpAnswer failed(String name, Throwable failure) {
+        String message = failure.getMessage();
+        return switch (failure) {
+            case AuthenticationException _ -> error(401, message).with(Map.of("WWW-Authenticate", "Bearer"));
+            case AuthorizationException _ -> error(403, message + " Ask an administrator for an ACL.");
+            case ConsoleException _, ApiException _ -> error(400, message);
+            case ThrottledException e -> error(429, message).with(Map.of("Retry-After", Long.toString(e.seconds())));
+            case HttpRefusalException e -> error(e.status(), message);
+            case IOException _ -> error(503, message);
+            default -> {
+                LOG.error("The console cannot answer {}", name, failure);
+                yield error(500, "This failed unexpectedly. The log of the broker has the details");
+            }
+        };
     }
 
     private static HttpAnswer json(int status, JsonObject json) {
-        return new HttpAnswer(status, "application/json; charset=utf-8", Utils.utf8(json.toString()));
+        return new HttpAnswer(status, "application/json; charset=utf-8", Utils.utf8(json.toString()))
+                .orIfBusy(() -> error(503, ConsoleApi.BUSY).with(HEADERS));
     }
 
     private static HttpAnswer error(int status, @Nullable String message) {
@@ -187,7 +191,7 @@ public final class ConsoleServer implements AutoCloseable {
             throw new IOException("The broker is shutting down");
         }
         if (api == null) {
-            api = new ConsoleApi(sources, registry.logins(), lag.history(), port.threads());
+            api = new ConsoleApi(sources, logins, lag.history(), port.threads());
         }
         return api;
     }

@@ -1,19 +1,24 @@
 package io.millrace.http;
 
-import com.sun.net.httpserver.HttpExchange;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
 /** The response to an HTTP request. */
 public final class HttpAnswer {
-    /** The JDK keeps a buffer of twice the largest write for each connection. */
-    private static final int WRITE_BYTES_MAX = 16 << 10;
+    static final String BUSY = "This port has too many large requests and responses in progress. Try again in a moment";
 
-    private final int status;
-    private final byte[] body;
-    private final Map<String, String> headers = new HashMap<>();
-    private Runnable whenSent = () -> {};
+    final int status;
+    final byte[] body;
+    final Map<String, String> headers = new HashMap<>();
+
+    @Nullable
+    HttpBody stream;
+
+    Supplier<HttpAnswer> ifBusy = () -> text(503, BUSY).with(Map.of("Retry-After", "1"));
 
     /** A response without a body. */
     public HttpAnswer(int status) {
@@ -27,35 +32,30 @@ public final class HttpAnswer {
         headers.put("Content-Type", contentType);
     }
 
+    /** A response that is sent piece by piece, until the stream ends or the client closes its side. {@link HttpCall#ended} reports both. */
+    public HttpAnswer(int status, String contentType, HttpBody stream) {
+        this(status, contentType, new byte[0]);
+        this.stream = stream;
+    }
+
+    public static HttpAnswer text(int status, @Nullable String text) {
+        return new HttpAnswer(status, "text/plain; charset=utf-8", Utils.utf8(text + '\n'));
+    }
+
     /** Adds headers, and returns this response. */
     public HttpAnswer with(Map<String, String> more) {
         headers.putAll(more);
         return this;
     }
 
-    /** Sets an action that runs when sending has succeeded or failed, and returns this response. */
-    public HttpAnswer whenSent(Runnable action) {
-        whenSent = action;
+    /** Sets the small response that replaces this one above {@link HttpLimits#largeBodyBytes}, and returns this response. */
+    public HttpAnswer orIfBusy(Supplier<HttpAnswer> replacement) {
+        ifBusy = replacement;
         return this;
     }
 
-    void send(HttpExchange exchange) throws IOException {
-        try {
-            write(exchange);
-        } finally {
-            whenSent.run();
-        }
-    }
-
-    private void write(HttpExchange exchange) throws IOException {
-        headers.forEach(exchange.getResponseHeaders()::set);
-        if (body.length == 0 || exchange.getRequestMethod().equals("HEAD")) {
-            exchange.sendResponseHeaders(status, -1);
-        } else {
-            exchange.sendResponseHeaders(status, body.length);
-            for (int start = 0; start < body.length; start += WRITE_BYTES_MAX) {
-                exchange.getResponseBody().write(body, start, Math.min(WRITE_BYTES_MAX, body.length - start));
-            }
-        }
+    /** This response as the result of a handler that does not wait. */
+    public CompletableFuture<HttpAnswer> now() {
+        return CompletableFuture.completedFuture(this);
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.http;
 
-import com.sun.net.httpserver.HttpsExchange;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.security.tls.ListenerTls;
 import java.io.IOException;
@@ -108,9 +107,7 @@ public final class HttpLogins {
     public synchronized KafkaPrincipal principal(HttpCall call) throws IOException {
         if (!areRequired()) {
             ListenerTls tls = security.tls();
-            return tls == null
-                    ? KafkaPrincipal.ANONYMOUS
-                    : tls.principal(((HttpsExchange) call.exchange()).getSSLSession());
+            return tls == null ? KafkaPrincipal.ANONYMOUS : tls.principal(call.tlsSession());
         }
         Session session = sessions.get(token(call));
         if (session == null || hasEnded(session)) {
@@ -176,7 +173,7 @@ public final class HttpLogins {
     }
 
     private static String authorization(HttpCall call, String scheme) {
-        String header = call.exchange().getRequestHeaders().getFirst("Authorization");
+        String header = call.header("Authorization");
         return header != null && header.regionMatches(true, 0, scheme, 0, scheme.length())
                 ? header.substring(scheme.length()).trim()
                 : "";

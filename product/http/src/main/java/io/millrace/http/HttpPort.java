@@ -1,48 +1,63 @@
 package io.millrace.http;
 
-import com.sun.net.httpserver.HttpServer;
 import io.millrace.security.tls.ListenerTls;
 import io.millrace.system.BlockingPool;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** One HTTP or HTTPS port, and the pool in which its requests run. Safe for any thread. */
+/** One HTTP or HTTPS port, with one event loop, and a pool for work that blocks. Its public methods are safe for any thread. */
 public final class HttpPort implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
+
     /** Connections that wait to be accepted. Many clients of the schema registry can start at the same time. */
     private static final int BACKLOG = 1024;
 
-    private static final String CONNECTIONS = "jdk.httpserver.maxConnections";
-    private static final String IDLE_CONNECTIONS = "sun.net.httpserver.maxIdleConnections";
-    private static final int IDLE_CONNECTIONS_OF_JDK = 200;
+    final HttpLimits limits;
 
+    private final String name;
+    private final InetSocketAddress address;
     private final ExecutorService threads;
+
     /** Guarded by this object. */
-    private @Nullable HttpServer server;
+    private @Nullable EventLoopGroup eventLoop;
+
+    /** Owned by the event loop, as the field below. */
+    private int connections;
+
+    private long largeBodyBytes;
 
     /** @param name of the threads */
-    public HttpPort(String name) {
+    public HttpPort(String name, InetSocketAddress address) {
+        this(name, address, HttpLimits.of(address));
+    }
+
+    HttpPort(String name, InetSocketAddress address, HttpLimits limits) {
+        this.name = name;
+        this.address = address;
+        this.limits = limits;
         this.threads = new BlockingPool(name, BlockingPool.MANY_TASKS);
-    }
-
-    /** Limits the connections, and the seconds for sending a request. The JDK reads this when its first HTTP server starts. */
-    public static void limitConnections() {
-        int connections = Math.clamp(Runtime.getRuntime().maxMemory() >> 20, 256, 2048);
-        System.getProperties().putIfAbsent(CONNECTIONS, Integer.toString(connections));
-        System.getProperties().putIfAbsent(IDLE_CONNECTIONS, Integer.toString(connections / 4 * 3));
-        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "30");
-    }
-
-    /** The idle connections that a port keeps. It closes further ones without notice to their clients. */
-    public static int idleConnectionsMax() {
-        return Integer.getInteger(IDLE_CONNECTIONS, IDLE_CONNECTIONS_OF_JDK);
-    }
-
-    /** The requests that one service may have in progress. Threads and connections remain for the others of its port. */
-    public static int requestsOfServiceMax() {
-        return Math.min(Integer.getInteger(CONNECTIONS, Integer.MAX_VALUE) / 8 * 3, BlockingPool.MANY_TASKS / 4 * 3);
     }
 
     /** Runs tasks that may block, until the port is closed. */
@@ -55,27 +70,67 @@ public final class HttpPort implements AutoCloseable {
      *
      * @param tls null for plain HTTP
      */
-    public synchronized InetSocketAddress listen(
-            InetSocketAddress address, @Nullable ListenerTls tls, HttpRoutes.Handler handler) throws IOException {
-        // Otherwise the end of a response waits for the client's delayed acknowledgement.
-        System.getProperties().putIfAbsent("sun.net.httpserver.nodelay", "true");
-        HttpServer opened = tls == null ? HttpServer.create(address, BACKLOG) : HttpTls.server(address, BACKLOG, tls);
-        opened.setExecutor(threads);
-        opened.createContext("/", exchange -> {
-            try (exchange) {
-                handler.answer(new HttpCall(exchange)).send(exchange);
+    public synchronized InetSocketAddress listen(@Nullable ListenerTls tls, HttpRoutes.Handler handler)
+            throws IOException {
+        eventLoop = new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory(name + "-io", true), NioIoHandler.newFactory());
+        ChannelFuture bound = new ServerBootstrap()
+                .group(eventLoop)
+                .channel(NioServerSocketChannel.class)
+                .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(1))
+                .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+                .childOption(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new AdaptiveRecvByteBufAllocator(1024, 2048, HttpLimits.PIECE_BYTES))
+                .childOption(ChannelOption.AUTO_READ, false)
+                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        new HttpConnection(HttpPort.this, channel, tls, handler).install();
+                    }
+                })
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            close();
+            throw bound.cause() instanceof IOException e ? e : new IOException(bound.cause());
+        }
+        bound.channel().pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+                LOG.warn(
+                        "Cannot accept HTTP connections on {}: {}. Trying again in a second",
+                        address,
+                        failure.getMessage());
             }
         });
-        opened.start();
-        server = opened;
-        return opened.getAddress();
+        return (InetSocketAddress) bound.channel().localAddress();
+    }
+
+    void addConnections(Channel listener, int change) {
+        connections += change;
+        listener.config().setAutoRead(connections < limits.connections());
+    }
+
+    /** Idle connections must leave room for new clients. Closing one without notice would fail the next request of its client. */
+    boolean keepsConnections() {
+        return connections <= limits.connections() / 2;
+    }
+
+    boolean tryResizeBody(int fromBytes, int toBytes) {
+        long others = largeBodyBytes - fromBytes;
+        boolean fits = toBytes == 0 || others == 0 || others + toBytes <= limits.largeBodyBytes();
+        largeBodyBytes = others + (fits ? toBytes : fromBytes);
+        return fits;
     }
 
     /** Interrupts no thread: that would close the segment file that it reads. */
     @Override
     public synchronized void close() {
-        if (server != null) {
-            server.stop(0);
+        if (eventLoop != null) {
+            var _ = eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         }
         threads.shutdown();
     }

@@ -1,6 +1,6 @@
 package io.millrace.http;
 
-import com.sun.net.httpserver.Headers;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
@@ -43,17 +43,17 @@ public record RequestGuard(String hostName, boolean tls, ProxySettings proxy) {
             @Nullable String contentType,
             boolean proxied) {
         public static Sender of(HttpCall call) {
-            return of(call.exchange().getRequestHeaders(), call.exchange().getProtocol());
+            return of(call.head().headers(), call.head().protocolVersion().text());
         }
 
         /** Browsers do not use HTTP/1.0. Many versions of nginx do by default, and add no header. */
-        static Sender of(Headers headers, String protocol) {
+        static Sender of(HttpHeaders headers, String protocol) {
             return new Sender(
-                    headers.getFirst("Host"),
-                    headers.getFirst("Origin"),
-                    headers.getFirst("Sec-Fetch-Site"),
-                    headers.getFirst("Content-Type"),
-                    protocol.equals("HTTP/1.0") || PROXY_HEADERS.stream().anyMatch(headers::containsKey));
+                    headers.get("Host"),
+                    headers.get("Origin"),
+                    headers.get("Sec-Fetch-Site"),
+                    headers.get("Content-Type"),
+                    protocol.equals("HTTP/1.0") || PROXY_HEADERS.stream().anyMatch(headers::contains));
         }
     }
 

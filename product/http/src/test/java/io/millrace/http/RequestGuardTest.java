@@ -3,8 +3,9 @@ package io.millrace.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.Headers;
 import io.millrace.http.RequestGuard.Sender;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -77,8 +78,9 @@ class RequestGuardTest {
     @ParameterizedTest
     @ValueSource(strings = {"Forwarded", "via", "X-Forwarded-For", "x-real-ip"})
     void rejectsProxiesUnlessUsersLogInOrInsecureIsSet(String header) {
-        Headers headers = Headers.of("Host", HOST, header, "10.0.0.7");
-        for (Sender sender : List.of(Sender.of(headers, "HTTP/1.1"), Sender.of(Headers.of("Host", HOST), "HTTP/1.0"))) {
+        HttpHeaders direct = new DefaultHttpHeaders().add("Host", HOST);
+        HttpHeaders headers = direct.copy().add(header, "10.0.0.7");
+        for (Sender sender : List.of(Sender.of(headers, "HTTP/1.1"), Sender.of(direct, "HTTP/1.0"))) {
             assertThat(guard.rejection(sender, true, false).orElseThrow()).contains("without a login");
             for (boolean login : List.of(true, false)) {
                 assertThat(new RequestGuard("", false, ProxySettings.of("", login, !login))

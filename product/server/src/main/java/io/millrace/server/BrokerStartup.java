@@ -135,7 +135,6 @@ final class BrokerStartup {
     private Started start() throws IOException {
         UpgradableMetadataLog.repairIdentityFiles(config.metadataDirectory());
         LogDirIds.requireNoLogsWithoutMetadata(config.metadataDirectory(), config.directories());
-        HttpSetup.limitConnections(config);
         Network network = openNetwork();
         Metadata metadata = openMetadata(network);
         remote = RemoteStorageSetup.open(config, metadata, opened);

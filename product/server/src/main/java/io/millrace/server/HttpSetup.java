@@ -5,8 +5,11 @@ import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.console.ConsoleServer;
 import io.millrace.console.gateway.ConsoleSources;
-import io.millrace.http.HttpPort;
+import io.millrace.http.HttpLimits;
+import io.millrace.http.RequestGuard;
 import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.registry.http.RegistryService;
+import io.millrace.security.tls.ListenerTls;
 import io.millrace.server.StartupStages.Brokers;
 import io.millrace.server.StartupStages.Metadata;
 import io.millrace.server.StartupStages.Network;
@@ -14,7 +17,6 @@ import io.millrace.server.StartupStages.Storage;
 import io.millrace.server.settings.ConsoleRegistrySettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -23,15 +25,6 @@ import org.slf4j.LoggerFactory;
 /** Opens the HTTP ports of the console and the schema registry. */
 record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources opened) {
     private static final Logger LOG = LoggerFactory.getLogger(HttpSetup.class);
-
-    /** To be called before any HTTP port is opened. */
-    static void limitConnections(BrokerConfig config) throws IOException {
-        for (Optional<ListenerConfig> port : List.of(config.console(), config.registry())) {
-            if (port.isPresent() && !port.get().isLoopback()) {
-                HttpPort.limitConnections();
-            }
-        }
-    }
 
     void startRegistry() throws IOException {
         if (config.registry().isPresent()) {
@@ -67,16 +60,14 @@ record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources op
                 leaders,
                 activity,
                 metadata.node()::controllerId,
-                registry.router(),
+                registry.router()::transport,
                 ConsoleRegistrySettings.transport(EffectiveConfig.staticValues(config.properties()))
                         .map(transport -> opened.add(transport)));
+        ListenerTls tls = network.listeners().firstSecurity().tls();
+        RequestGuard guard = new RequestGuard(address.host(), tls != null, config.consoleProxy());
+        RegistryService schemas = new RegistryService(registry.http(), guard, HttpLimits.of(address.address()));
         ConsoleServer console = opened.add(new ConsoleServer(
-                address.address(),
-                address.host(),
-                sources,
-                network.listeners().firstSecurity(),
-                config.consoleProxy(),
-                registry.http()));
+                address.address(), guard, sources, tls, registry.http().logins(), schemas));
         console.start(config.hasConsolePages());
         return console.address();
     }

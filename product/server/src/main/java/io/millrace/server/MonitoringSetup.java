@@ -23,13 +23,13 @@ import io.millrace.monitoring.metrics.BrokerHealth;
 import io.millrace.monitoring.metrics.BrokerMetrics;
 import io.millrace.monitoring.metrics.MetricFamilies;
 import io.millrace.monitoring.metrics.MetricFamily;
+import io.millrace.monitoring.metrics.RegistryMetrics;
 import io.millrace.monitoring.metrics.export.MetricsServer;
 import io.millrace.monitoring.metrics.export.OtlpExporter;
 import io.millrace.monitoring.metrics.export.OtlpSettings;
 import io.millrace.monitoring.telemetry.PushedMetrics;
 import io.millrace.network.NetworkServer;
 import io.millrace.protocol.BrokerRequests;
-import io.millrace.registry.route.RegistryMetrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -170,8 +170,8 @@ final class MonitoringSetup {
         if (config.metrics().isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(opened.add(new MetricsServer(all))
-                .listen(config.metrics().get().address(), health::notLive, health::notReady, this::damage));
+        return Optional.of(opened.add(new MetricsServer(config.metrics().get().address(), all))
+                .listen(health::notLive, health::notReady, this::damage));
     }
 
     private List<String> damage() {

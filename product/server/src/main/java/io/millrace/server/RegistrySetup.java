@@ -2,23 +2,25 @@ package io.millrace.server;
 
 import io.millrace.broker.groups.ShardElections;
 import io.millrace.broker.topics.AutoTopics;
+import io.millrace.http.HttpLimits;
 import io.millrace.http.HttpLogins;
+import io.millrace.http.HttpPort;
 import io.millrace.http.ProxySettings;
 import io.millrace.http.RequestGuard;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.monitoring.metrics.RegistryMetrics;
 import io.millrace.network.NetworkServer;
 import io.millrace.network.peer.BrokerConnections;
-import io.millrace.registry.http.RegistryPort;
 import io.millrace.registry.http.RegistryService;
 import io.millrace.registry.route.LazyRegistry;
-import io.millrace.registry.route.RegistryMetrics;
 import io.millrace.registry.route.RegistryRouter;
 import io.millrace.security.tls.ListenerTls;
 import io.millrace.server.settings.HandlerSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the schema registry to the metadata, the other brokers and the HTTP ports. Safe for any thread. */
@@ -34,7 +36,7 @@ final class RegistrySetup implements AutoCloseable {
     /** Guarded by this object, as the fields below. */
     private RegistryService.@Nullable Parts http;
 
-    private @Nullable RegistryPort port;
+    private @Nullable HttpPort port;
     private @Nullable InetSocketAddress address;
 
     RegistrySetup(
@@ -48,7 +50,9 @@ final class RegistrySetup implements AutoCloseable {
         this.network = ports.server();
         this.listeners = ports.listeners();
         this.local = local;
-        this.metrics = new RegistryMetrics(local);
+        this.metrics = new RegistryMetrics(
+                () -> local.counts().map(size -> size.schemas()).orElse(0),
+                () -> local.counts().map(size -> size.subjects()).orElse(0));
         AutoTopics topics =
                 new AutoTopics(metadata, HandlerSettings.of(config.values()).topicDefaults());
         this.router = new RegistryRouter(new RegistryRouter.Parts(
@@ -101,8 +105,16 @@ final class RegistrySetup implements AutoCloseable {
                     listener.host(),
                     tls != null,
                     new ProxySettings(null, config.consoleProxy().allowed()));
-            port = new RegistryPort();
-            address = port.listen(listener.address(), tls, new RegistryService(http(), guard));
+            InetSocketAddress wanted = listener.address();
+            port = new HttpPort("registry-http", wanted);
+            try {
+                address = port.listen(tls, new RegistryService(http(), guard, HttpLimits.of(wanted)));
+            } catch (IOException e) {
+                throw new IOException(
+                        "Cannot listen on " + Utils.formatAddress(wanted.getHostString(), wanted.getPort())
+                                + " for the schema registry. Set schema.registry.listen to a free port",
+                        e);
+            }
         }
         return address;
     }

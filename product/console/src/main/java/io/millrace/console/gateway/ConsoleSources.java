@@ -7,8 +7,9 @@ import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.network.NetworkServer;
 import io.millrace.network.peer.BrokerConnections;
-import io.millrace.registry.route.RegistryRouter;
+import io.millrace.security.acl.ClientAccess;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /**
@@ -16,6 +17,7 @@ import java.util.function.IntSupplier;
  *
  * @param listenerName that of the first listener
  * @param controller finds the broker id of the active controller; it may wait
+ * @param registry reaches the cluster's registry as a user
  * @param externalRegistry takes the place of the cluster's registry, and checks no ACL
  */
 public record ConsoleSources(
@@ -28,5 +30,5 @@ public record ConsoleSources(
         LeaderLogs leaders,
         ClusterActivity activity,
         IntSupplier controller,
-        RegistryRouter registry,
+        Function<ClientAccess, RegistryTransport> registry,
         Optional<RegistryTransport> externalRegistry) {}

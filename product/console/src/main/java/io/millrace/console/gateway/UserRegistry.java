@@ -29,7 +29,7 @@ record UserRegistry(ConsoleSources sources, ClientAccess access) {
     }
 
     private RegistryResponse sendToCluster(RegistryRequest request) throws IOException {
-        RegistryResponse response = sources.registry().transport(access).send(request);
+        RegistryResponse response = sources.registry().apply(access).send(request);
         if (response.status() == THROTTLED) {
             throw new ThrottledException("request_percentage", 1);
         }

@@ -5,9 +5,10 @@ import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.http.HttpAnswer;
 import io.millrace.http.HttpCall;
+import io.millrace.http.HttpLimits;
 import io.millrace.http.HttpLogins;
-import io.millrace.http.HttpPort;
-import io.millrace.http.KeptConnections;
+import io.millrace.http.HttpRefusalException;
+import io.millrace.http.HttpRoutes;
 import io.millrace.http.RequestGuard;
 import io.millrace.registry.route.RegistryErrors;
 import io.millrace.registry.route.RegistryRouter;
@@ -16,19 +17,22 @@ import io.millrace.security.acl.ClientAccess;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntConsumer;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.utils.Utils;
-import org.jspecify.annotations.Nullable;
 
-/** Answers the HTTP requests of the schema registry on one port. Every error has the registry's JSON body. Safe for any thread; it blocks. */
-public final class RegistryService {
+/** Answers the HTTP requests of the schema registry on one port. Every error has the registry's JSON body. Safe for any thread. */
+public final class RegistryService implements HttpRoutes.Handler {
     /** The client id of its users, for quotas and the audit log. */
     public static final String CLIENT_ID = "schema-registry";
 
@@ -47,11 +51,9 @@ public final class RegistryService {
 
     private final Parts parts;
     private final RequestGuard guard;
-    private final KeptConnections kept = new KeptConnections(HttpPort.idleConnectionsMax() / 3 * 2);
-    private final LargeBodies bodies = new LargeBodies(Runtime.getRuntime().maxMemory() / 16);
 
     /** Taken after authentication, so that clients without a login cannot use them up. */
-    private final Semaphore permits = new Semaphore(HttpPort.requestsOfServiceMax());
+    private final Semaphore permits;
 
     /** @param refused gets the status of each request that does not reach the router */
     public record Parts(
@@ -61,69 +63,77 @@ public final class RegistryService {
             ClientQuotas quotas,
             IntConsumer refused) {}
 
-    public RegistryService(Parts parts, RequestGuard guard) {
+    public RegistryService(Parts parts, RequestGuard guard, HttpLimits limits) {
         this.parts = parts;
         this.guard = guard;
+        this.permits = new Semaphore(limits.requestsOfService());
     }
 
-    /** @param path within the registry, percent-encoded */
-    public HttpAnswer answer(HttpCall call, String path) throws IOException {
-        RegistryResponse response;
-        try {
-            response = respond(call, path);
-        } catch (AuthenticationException e) {
-            response = refused(RegistryErrors.of(401, String.valueOf(e.getMessage())));
-        } catch (RuntimeException e) {
-            response = refused(RegistryRouter.unexpected(e));
-        }
-        LargeBodies.skipRest(call);
-        return answer(call, response);
+    @Override
+    public CompletableFuture<HttpAnswer> answer(HttpCall call) {
+        return call.blocking(() -> authenticate(call))
+                .thenCompose(user -> admit(call, user))
+                .exceptionally(failure -> refused(failed(HttpCall.cause(failure))))
+                .thenApply(response -> encode(call, response));
     }
 
-    private RegistryResponse respond(HttpCall call, String path) throws IOException {
+    private static RegistryResponse failed(Throwable failure) {
+        String message = String.valueOf(failure.getMessage());
+        return switch (failure) {
+            case AuthenticationException _ -> RegistryErrors.of(401, message);
+            case HttpRefusalException e when e.status() == 413 -> RegistryRouter.tooLarge();
+            case HttpRefusalException e
+            when e.status() != RegistryErrors.UNAVAILABLE -> RegistryErrors.of(e.status(), message);
+            case IOException _ -> RegistryErrors.unavailable(message);
+            default -> RegistryRouter.unexpected(failure);
+        };
+    }
+
+    private ClientAccess authenticate(HttpCall call) throws IOException {
         RequestGuard.Sender sender = RequestGuard.Sender.of(call);
-        Optional<String> rejection = guard.rejectionOfProgram(sender, header(call, "User-Agent"));
+        Optional<String> rejection = guard.rejectionOfProgram(sender, call.header("User-Agent"));
         if (rejection.isPresent()) {
-            return refused(RegistryErrors.of(403, rejection.get()));
+            throw new HttpRefusalException(403, rejection.get());
         }
         String type = RequestGuard.mediaType(sender);
         if (call.method().equals("POST") && FORM_TYPES.contains(type)) {
-            return refused(RegistryErrors.of(
-                    415, "The content type " + type + " is not supported. Send the header Content-Type: " + JSON));
+            throw new HttpRefusalException(
+                    415, "The content type " + type + " is not supported. Send the header Content-Type: " + JSON);
         }
-        InetAddress client =
-                guard.clientAddress(sender, call.exchange().getRemoteAddress().getAddress());
-        KafkaPrincipal principal;
+        InetAddress client = guard.clientAddress(sender, call.peer());
         try {
-            principal = parts.logins().principalOfProgram(call, client);
+            KafkaPrincipal principal = parts.logins().principalOfProgram(call, client);
+            return new ClientAccess(parts.authorizer(), principal, client.getHostAddress()).withClientId(CLIENT_ID);
         } catch (IOException e) {
-            return refused(RegistryErrors.unavailable("The login cannot be checked now: " + e.getMessage()));
-        }
-        if (!permits.tryAcquire()) {
-            return refused(RegistryRouter.busy());
-        }
-        try {
-            return submit(
-                    call,
-                    path,
-                    new ClientAccess(parts.authorizer(), principal, client.getHostAddress()).withClientId(CLIENT_ID));
-        } finally {
-            permits.release();
+            throw new IOException("The login cannot be checked now: " + e.getMessage(), e);
         }
     }
 
-    private RegistryResponse submit(HttpCall call, String path, ClientAccess user) throws IOException {
-        String query = call.exchange().getRequestURI().getRawQuery();
+    private CompletableFuture<RegistryResponse> admit(HttpCall call, ClientAccess user) {
+        if (!permits.tryAcquire()) {
+            return CompletableFuture.completedFuture(refused(RegistryRouter.busy()));
+        }
+        return call.wholeBody(RegistryRouter.BODY_BYTES_MAX)
+                .thenCompose(body -> submit(call, user, body))
+                .whenComplete((_, _) -> permits.release());
+    }
+
+    private CompletableFuture<RegistryResponse> submit(HttpCall call, ClientAccess user, byte[] body) {
+        String query = call.query();
         if (call.method().equals("POST") && isNodeClient(call)) {
             query = (query == null ? "" : query + '&') + "skipMapEntries=true";
         }
-        String target = '/' + path.replaceFirst("^/+", "") + (query == null ? "" : '?' + query);
+        String target = '/' + call.path().replaceFirst("^/+", "") + (query == null ? "" : '?' + query);
         boolean isMeasured = parts.quotas().measuresTime();
         long startNanos = isMeasured ? cpuNanos() : 0;
         try {
-            return parts.router().transport(user).send(new RegistryRequest(call.method(), target, bodies.read(call)));
-        } catch (LargeBodies.RefusedBodyException e) {
-            return refused(e.response());
+            String text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(body))
+                    .toString();
+            return parts.router().submit(user, new RegistryRequest(call.method(), target, text));
+        } catch (CharacterCodingException _) {
+            return CompletableFuture.failedFuture(new HttpRefusalException(400, "The body is not valid UTF-8"));
         } finally {
             if (isMeasured) {
                 RegistryRouter.charge(parts.quotas(), user, cpuNanos() - startNanos);
@@ -133,10 +143,9 @@ public final class RegistryService {
 
     /** Confluent's Node client sends the same descriptors as others, but does not count map entries. It uses axios for HTTP. */
     private static boolean isNodeClient(HttpCall call) {
-        var headers = call.exchange().getRequestHeaders();
-        String client = headers.getFirst("Confluent-Client-Version");
+        String client = call.header("Confluent-Client-Version");
         return client == null
-                ? String.valueOf(headers.getFirst("User-Agent")).startsWith("axios/")
+                ? String.valueOf(call.header("User-Agent")).startsWith("axios/")
                 : client.startsWith("javascript/");
     }
 
@@ -149,15 +158,10 @@ public final class RegistryService {
         return response;
     }
 
-    private HttpAnswer answer(HttpCall call, RegistryResponse response) {
-        byte[] body = Utils.utf8(response.body());
-        if (!bodies.tryReserve(body.length)) {
-            return answer(call, RegistryRouter.busy());
-        }
-        String accepted = Objects.requireNonNullElse(header(call, "Accept"), "");
+    private static HttpAnswer encode(HttpCall call, RegistryResponse response) {
+        String accepted = Objects.requireNonNullElse(call.header("Accept"), "");
         String type = accepted.contains(JSON) && !accepted.contains(REGISTRY_JSON) ? JSON : REGISTRY_JSON;
-        int bytes = body.length;
-        return new HttpAnswer(response.status(), type, body)
+        return new HttpAnswer(response.status(), type, Utils.utf8(response.body()))
                 .with(HEADERS)
                 .with(
                         switch (response.status()) {
@@ -166,14 +170,6 @@ public final class RegistryService {
                             case RegistryErrors.THROTTLED, RegistryErrors.UNAVAILABLE -> Map.of("Retry-After", "1");
                             default -> Map.of();
                         })
-                .with(
-                        "close".equalsIgnoreCase(header(call, "Connection"))
-                                ? Map.of()
-                                : kept.headers(call.exchange().getRemoteAddress(), System.nanoTime()))
-                .whenSent(() -> bodies.release(bytes));
-    }
-
-    private static @Nullable String header(HttpCall call, String name) {
-        return call.exchange().getRequestHeaders().getFirst(name);
+                .orIfBusy(() -> encode(call, RegistryRouter.busy()));
     }
 }

@@ -60,7 +60,7 @@ public final class LazyRegistry implements LocalRegistry, ShardElectionListener,
     }
 
     /** The size of the registry; empty unless this broker leads it. */
-    Optional<RegistryCoordinator.Counts> counts() {
+    public Optional<RegistryCoordinator.Counts> counts() {
         return leads(0)
                 ? Optional.ofNullable(created)
                         .map(registry -> registry.coordinator().counts())

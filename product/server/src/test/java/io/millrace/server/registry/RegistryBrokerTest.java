@@ -3,22 +3,15 @@ package io.millrace.server.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.http.HttpPort;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.local.LocalMetadataLog;
 import io.millrace.registry.route.RegistryRouter;
 import io.millrace.server.BrokerServer;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -35,7 +28,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -251,33 +243,6 @@ class RegistryBrokerTest {
                 .hasMessageContainingAll(taken, "schema.registry.listen");
         assertThatThrownBy(() -> RegistryCalls.startBroker(data, Map.of("schema.registry.listen", "0.0.0.0:0")))
                 .hasMessageContainingAll("schema.registry.listen", "without TLS");
-    }
-
-    @Test
-    void tellsClientsAboveTheLimitThatTheirConnectionIsClosed() throws Exception {
-        int port = URI.create(console()).getPort();
-        List<Socket> clients = new ArrayList<>();
-        int closed = 0;
-        try {
-            while (clients.size() < HttpPort.idleConnectionsMax()) {
-                clients.add(new Socket(InetAddress.getLoopbackAddress(), port));
-                clients.getLast()
-                        .getOutputStream()
-                        .write(Utils.utf8("GET /registry/subjects HTTP/1.1\r\nHost: localhost\r\n\r\n"));
-                var lines = new BufferedReader(
-                        new InputStreamReader(clients.getLast().getInputStream(), StandardCharsets.UTF_8));
-                List<String> head =
-                        lines.lines().takeWhile(line -> !line.isEmpty()).toList();
-                assertThat(head.getFirst()).contains("200");
-                closed += head.contains("Connection: close") ? 1 : 0;
-            }
-            assertThat(closed).isBetween(1, clients.size() - 1);
-            assertThat(registry.at(console()).get("/api/topics")).startsWith("200");
-        } finally {
-            for (Socket client : clients) {
-                client.close();
-            }
-        }
     }
 
     @Test

@@ -9,7 +9,6 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,40 +20,38 @@ public final class MetricsServer implements AutoCloseable {
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
 
-    private final HttpPort port = new HttpPort("metrics");
+    private final HttpPort port;
+    private final InetSocketAddress address;
     /** The health pages need none: slow scrapes must not make the broker look dead. */
     private final Semaphore permits = new Semaphore(CONCURRENT_SCRAPES_MAX);
 
     private final Supplier<List<MetricFamily>> metrics;
     private @Nullable PrometheusExposition exposition;
 
-    public MetricsServer(Supplier<List<MetricFamily>> metrics) {
+    public MetricsServer(InetSocketAddress address, Supplier<List<MetricFamily>> metrics) {
+        this.address = address;
+        this.port = new HttpPort("metrics", address);
         this.metrics = metrics;
     }
 
     /** Opens the port and returns its address. The suppliers return the reasons why the broker is not live or ready, and its damaged records. */
     public InetSocketAddress listen(
-            InetSocketAddress address,
-            Supplier<List<String>> notLive,
-            Supplier<List<String>> notReady,
-            Supplier<List<String>> damage)
+            Supplier<List<String>> notLive, Supplier<List<String>> notReady, Supplier<List<String>> damage)
             throws IOException {
         HttpRoutes routes = new HttpRoutes()
-                .on("GET", "/metrics", _ -> scrape())
-                .on("GET", "/health/live", _ -> health(notLive.get()))
-                .on("GET", "/health/ready", _ -> health(notReady.get()))
-                .on("GET", "/health/records", _ -> health(damage.get()));
+                .on("GET", "/metrics", call -> call.blocking(this::scrape))
+                .on("GET", "/health/live", call -> call.blocking(() -> health(notLive.get())))
+                .on("GET", "/health/ready", call -> call.blocking(() -> health(notReady.get())))
+                .on("GET", "/health/records", call -> call.blocking(() -> health(damage.get())));
         try {
-            return port.listen(address, null, routes::answer);
+            return port.listen(null, routes::answer);
         } catch (IOException e) {
             throw new IOException("Cannot listen on " + address + " for metrics. Check metrics.listen", e);
         }
     }
 
     private static HttpAnswer health(List<String> reasons) {
-        String text = reasons.isEmpty() ? "ok" : String.join("\n", reasons);
-        return new HttpAnswer(
-                reasons.isEmpty() ? OK : UNAVAILABLE, "text/plain; charset=utf-8", Utils.utf8(text + '\n'));
+        return reasons.isEmpty() ? HttpAnswer.text(OK, "ok") : HttpAnswer.text(UNAVAILABLE, String.join("\n", reasons));
     }
 
     private HttpAnswer scrape() throws IOException {

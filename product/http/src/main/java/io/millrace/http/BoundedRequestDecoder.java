@@ -1,0 +1,96 @@
+package io.millrace.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.util.AsciiString;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.Queue;
+import java.util.regex.Pattern;
+
+/**
+ * Netty's decoder of requests, which decodes only on demand and limits the number of headers. Tiny requests, chunks or headers take many times
+ * their size once they are decoded. Owned by the event loop.
+ */
+final class BoundedRequestDecoder extends HttpRequestDecoder {
+    private static final Pattern LEADING_SLASHES = Pattern.compile("^//+");
+
+    private final Queue<HttpObject> decoded;
+    private int headers;
+
+    /** @param decoded where the next handler keeps the parts of requests. Decoding pauses while it has any */
+    BoundedRequestDecoder(Queue<HttpObject> decoded) {
+        super(new HttpDecoderConfig()
+                .setMaxInitialLineLength(HttpLimits.LINE_BYTES)
+                .setMaxHeaderSize(HttpLimits.HEADER_BYTES)
+                .setMaxChunkSize(HttpLimits.PIECE_BYTES));
+        this.decoded = decoded;
+    }
+
+    /** Returns the target of a valid request. */
+    static URI check(HttpRequest head) throws HttpRefusalException {
+        Throwable failure = head.decoderResult().cause();
+        if (failure != null) {
+            int status = switch (failure) {
+                case TooLongHttpLineException _ -> 414;
+                case TooLongHttpHeaderException _ -> 431;
+                default -> 400;
+            };
+            throw new HttpRefusalException(status, "Invalid request: " + failure.getMessage());
+        }
+        List<String> encodings = head.headers().getAll("Transfer-Encoding");
+        if (!encodings.isEmpty() && !String.join(",", encodings).equalsIgnoreCase("chunked")) {
+            throw new HttpRefusalException(501, "The only supported Transfer-Encoding is chunked");
+        }
+        try {
+            // A base URL that ends with a slash gives //subjects, which would parse as a host.
+            URI target = new URI(LEADING_SLASHES.matcher(head.uri()).replaceFirst("/"));
+            if (target.isOpaque() || !target.getRawPath().startsWith("/")) {
+                throw new HttpRefusalException(400, "Invalid URL: the path must start with /");
+            }
+            return target;
+        } catch (URISyntaxException e) {
+            throw new HttpRefusalException(400, "Invalid URL: " + e.getReason() + " at index " + e.getIndex());
+        }
+    }
+
+    /** Decodes the next part from the bytes that have arrived already. */
+    void resume(Channel channel) {
+        if (decoded.isEmpty() && actualReadableBytes() > 0) {
+            channel.pipeline().context(HttpResponseEncoder.class).fireChannelRead(Unpooled.EMPTY_BUFFER);
+        }
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) throws Exception {
+        if (decoded.isEmpty()) {
+            super.decode(context, bytes, out);
+            headers = out.isEmpty() ? headers : 0;
+        }
+    }
+
+    @Override
+    protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+        if (++headers > HttpLimits.HEADERS) {
+            throw new TooLongHttpHeaderException("it has more than " + HttpLimits.HEADERS + " headers");
+        }
+        return super.splitHeaderName(line, start, length);
+    }
+
+    /** Netty would read more from the socket whenever nothing was decoded. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        discardSomeReadBytes();
+        context.fireChannelReadComplete();
+    }
+}

@@ -1,0 +1,122 @@
+package io.millrace.http;
+
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.DateFormatter;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.time.Instant;
+import java.util.Date;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the response to one request. It writes a piece only when the socket has taken the previous one. Owned by the event loop. */
+final class OutgoingAnswer {
+    /** Clients should drop an idle connection this long before the port does. */
+    private static final int KEEP_ALIVE_MARGIN_SECONDS = 5;
+
+    final CompletableFuture<?> ended = new CompletableFuture<>();
+
+    private final HttpConnection connection;
+    private final HttpRequest request;
+    private @Nullable HttpBody stream;
+    private boolean keepsAlive;
+    private boolean writing;
+
+    OutgoingAnswer(HttpConnection connection, HttpRequest request) {
+        this.connection = connection;
+        this.request = request;
+    }
+
+    boolean keepsAlive() {
+        return keepsAlive;
+    }
+
+    boolean isWriting() {
+        return writing;
+    }
+
+    boolean isStream() {
+        return stream != null;
+    }
+
+    void send(HttpAnswer answer, boolean mayKeepAlive) {
+        boolean isHead = request.method().equals(HttpMethod.HEAD);
+        boolean knowsChunks = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+        stream = isHead ? null : answer.stream;
+        keepsAlive = mayKeepAlive && HttpUtil.isKeepAlive(request) && (stream == null || knowsChunks);
+        var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status));
+        HttpHeaders headers = head.headers()
+                .set("Date", DateFormatter.format(Date.from(Instant.now())))
+                .set("Connection", keepsAlive ? "keep-alive" : "close");
+        answer.headers.forEach(headers::set);
+        if (keepsAlive) {
+            headers.set(
+                    "Keep-Alive",
+                    "timeout=" + (connection.port.limits.clientWaitMs() / 1000 - KEEP_ALIVE_MARGIN_SECONDS));
+        }
+        if (answer.stream == null) {
+            headers.set("Content-Length", answer.body.length);
+        } else if (knowsChunks && !isHead) {
+            headers.set("Transfer-Encoding", "chunked");
+        }
+        if (stream != null) {
+            write(head, this::pull);
+        } else {
+            var _ = connection.channel.write(head);
+            writeFrom(answer.body, isHead ? answer.body.length : 0, this::finish);
+        }
+    }
+
+    private void pull() {
+        var _ = CompletableFuture.completedFuture(Objects.requireNonNull(stream))
+                .thenCompose(HttpBody::next)
+                .thenAcceptAsync(
+                        piece -> writeFrom(piece, 0, piece.length == 0 ? this::finish : this::pull),
+                        connection::execute)
+                .whenCompleteAsync((_, failure) -> abortIf(failure), connection::execute);
+    }
+
+    private void writeFrom(byte[] bytes, int start, Runnable then) {
+        int length = Math.min(bytes.length - start, HttpLimits.PIECE_BYTES);
+        if (length == 0) {
+            then.run();
+        } else {
+            connection.progressed(length);
+            write(
+                    new DefaultHttpContent(Unpooled.wrappedBuffer(bytes, start, length)),
+                    () -> writeFrom(bytes, start + length, then));
+        }
+    }
+
+    private void finish() {
+        write(LastHttpContent.EMPTY_LAST_CONTENT, () -> ended.complete(null));
+    }
+
+    private void write(HttpObject part, Runnable then) {
+        writing = true;
+        var _ = connection.channel.writeAndFlush(part).addListener(written -> {
+            writing = false;
+            if (written.isSuccess()) {
+                then.run();
+            }
+            abortIf(written.cause());
+        });
+    }
+
+    /** Closes the connection without the end of the response, so that the client does not take it for complete. */
+    void abortIf(@Nullable Throwable failure) {
+        if (failure != null) {
+            connection.close(HttpCall.cause(failure));
+            ended.complete(null);
+        }
+    }
+}

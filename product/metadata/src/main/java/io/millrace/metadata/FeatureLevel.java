@@ -43,6 +43,9 @@ public final class FeatureLevel {
     /** Replicas that have lost records, or have a full disk, give up their leadership. Unknown logs can be adopted. */
     public static final int DISK_FAULTS = 9;
 
+    /** The controller executes the plans of drains and rebalances. A changed reassignment remembers its original replicas. */
+    public static final int REQUESTED_MOVES = DISK_FAULTS;
+
     /**
      * The highest level that this version supports. {@code -Dmillrace.feature.level=N} lowers it, so that older versions can join a new
      * cluster.

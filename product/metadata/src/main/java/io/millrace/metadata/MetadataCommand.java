@@ -9,6 +9,7 @@ import io.millrace.metadata.remote.RestoreOrigin;
 import io.millrace.metadata.remote.RestorePoints;
 import io.millrace.metadata.repair.AutomaticMove;
 import io.millrace.metadata.repair.MoveKind;
+import io.millrace.metadata.repair.MovePlan;
 import io.millrace.metadata.repair.Outage;
 import java.util.List;
 import java.util.Map;
@@ -228,7 +229,7 @@ public sealed interface MetadataCommand {
 
     /**
      * Starts, changes and cancels automatic moves: reassignments that the controller has decided itself. They never change a
-     * reassignment of a user, and do not make replicas or their number explicit. A {@link MoveKind#BALANCE} that only changes the
+     * reassignment of a user, and do not make replicas or their number explicit. A {@linkplain MoveKind#isPlanned planned} move that only changes the
      * order of replicas also elects the new preferred leader. The result is {@link CommandResult.PartitionResults}.
      *
      * @param reason for operators: what the moves do and why, such as "rebuilding replicas, because broker 3 is absent"
@@ -240,6 +241,15 @@ public sealed interface MetadataCommand {
      * @param replicas the new replicas, preferred leader first; {@link AutomaticMove#original} to cancel a move
      */
     record PartitionMove(Uuid topicId, int partition, int partitionEpoch, List<Integer> replicas) {}
+
+    /** Stores a plan for the controller. It replaces the waiting steps of a plan with the same purpose, and takes over its active ones. */
+    record RequestMoves(MovePlan plan) implements MetadataCommand {}
+
+    /** Starts the steps of a request below an index, and skips those that are no longer possible. */
+    record AdvanceMoves(long requestId, int until) implements MetadataCommand {}
+
+    /** Records the result of a request, and moves the partitions of its active steps back. */
+    record EndMoves(long requestId, boolean cancelled) implements MetadataCommand {}
 
     /** Replaces the recorded outages, from which the next controller continues. */
     record RecordOutages(List<Outage> outages) implements MetadataCommand {}

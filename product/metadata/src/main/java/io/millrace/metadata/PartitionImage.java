@@ -60,8 +60,8 @@ public record PartitionImage(
     /** Whether all replicas that a reassignment adds are in sync, and none of those that it removes is known to have all committed records. */
     public boolean hasReplacementsInSync() {
         return hasLeader()
-                && !reassignment.adding.isEmpty()
-                && inSync.containsAll(reassignment.adding)
+                && !reassignment.newTargets().isEmpty()
+                && inSync.containsAll(reassignment.newTargets())
                 && reassignment.removing.stream()
                         .noneMatch(id -> inSync.contains(id) || recovery.eligible.contains(id));
     }
@@ -105,7 +105,7 @@ public record PartitionImage(
     /**
      * A reassignment in progress (KIP-455).
      *
-     * @param adding replicas that are being added
+     * @param adding replicas that a cancellation removes. Those that only an earlier target had are in both lists
      * @param removing replicas to remove when all others are in sync
      */
     public record Reassignment(List<Integer> adding, List<Integer> removing) {
@@ -114,6 +114,11 @@ public record PartitionImage(
         public Reassignment {
             adding = List.copyOf(adding);
             removing = List.copyOf(removing);
+        }
+
+        /** The added replicas that stay when the reassignment completes. */
+        public List<Integer> newTargets() {
+            return PartitionChangeBuilder.without(adding, removing);
         }
     }
 }

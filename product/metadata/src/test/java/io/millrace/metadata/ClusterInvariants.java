@@ -114,9 +114,9 @@ final class ClusterInvariants {
                 .as("replicas in reassignment")
                 .containsAll(adding)
                 .containsAll(removing);
-        assertThat(Collections.disjoint(adding, removing))
-                .as("no replica is both added and removed")
-                .isTrue();
+        assertThat(adding)
+                .as("a cancellation leaves replicas")
+                .hasSizeLessThan(partition.replicas().size());
         if (partition.isReassigning()) {
             assertThat(partition.inSync().containsAll(partition.targetReplicas()))
                     .as("a reassignment is complete when all target replicas are in sync")

@@ -1,5 +1,6 @@
 package io.millrace.metadata.balance;
 
+import io.millrace.metadata.repair.MovePlan;
 import java.util.List;
 
 /**
@@ -18,6 +19,10 @@ public record ReplicaMove(PlacedPartition partition, List<Integer> replicas) {
         return (int) replicas.stream()
                 .filter(id -> !partition.replicas().contains(id))
                 .count();
+    }
+
+    public MovePlan.Step toStep() {
+        return new MovePlan.Step(partition.topic(), partition.partition(), partition.replicas(), replicas, bytes());
     }
 
     /** Number of bytes to copy. */

@@ -1,6 +1,7 @@
 package io.millrace.metadata.codec;
 
 import static io.millrace.metadata.codec.CommandFormatV1.ADMIT_BROKER;
+import static io.millrace.metadata.codec.CommandFormatV1.ADVANCE_MOVES;
 import static io.millrace.metadata.codec.CommandFormatV1.ALLOCATE_PRODUCER_IDS;
 import static io.millrace.metadata.codec.CommandFormatV1.ALTER_CLIENT_QUOTAS;
 import static io.millrace.metadata.codec.CommandFormatV1.ALTER_PARTITIONS;
@@ -20,6 +21,7 @@ import static io.millrace.metadata.codec.CommandFormatV1.DELETE_DELEGATION_TOKEN
 import static io.millrace.metadata.codec.CommandFormatV1.DELETE_SCRAM_CREDENTIAL;
 import static io.millrace.metadata.codec.CommandFormatV1.DELETE_TOPIC;
 import static io.millrace.metadata.codec.CommandFormatV1.ELECT_LEADERS;
+import static io.millrace.metadata.codec.CommandFormatV1.END_MOVES;
 import static io.millrace.metadata.codec.CommandFormatV1.EXPIRE_DELETED_TOPICS;
 import static io.millrace.metadata.codec.CommandFormatV1.FORGET_REMOTE_FOLDER;
 import static io.millrace.metadata.codec.CommandFormatV1.FREE_DELETED_REPLICAS;
@@ -37,6 +39,7 @@ import static io.millrace.metadata.codec.CommandFormatV1.RECORD_REMOTE_SWEEPS;
 import static io.millrace.metadata.codec.CommandFormatV1.RECORD_TRANSACTION_OUTCOME;
 import static io.millrace.metadata.codec.CommandFormatV1.REGISTER_BROKER;
 import static io.millrace.metadata.codec.CommandFormatV1.REPORT_DAMAGE;
+import static io.millrace.metadata.codec.CommandFormatV1.REQUEST_MOVES;
 import static io.millrace.metadata.codec.CommandFormatV1.RESTORE_TOPIC;
 import static io.millrace.metadata.codec.CommandFormatV1.SET_DELEGATION_TOKEN;
 import static io.millrace.metadata.codec.CommandFormatV1.SET_FEATURE_VERSIONS;
@@ -48,6 +51,7 @@ import static io.millrace.metadata.codec.CommandFormatV1.VERSION;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
 import io.millrace.metadata.MetadataCommand.AdoptTopic;
+import io.millrace.metadata.MetadataCommand.AdvanceMoves;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
 import io.millrace.metadata.MetadataCommand.AlterClientQuotas;
 import io.millrace.metadata.MetadataCommand.AlterPartitions;
@@ -68,6 +72,7 @@ import io.millrace.metadata.MetadataCommand.DeleteDelegationTokens;
 import io.millrace.metadata.MetadataCommand.DeleteScramCredential;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.metadata.MetadataCommand.ElectLeaders;
+import io.millrace.metadata.MetadataCommand.EndMoves;
 import io.millrace.metadata.MetadataCommand.ExpireDeletedTopics;
 import io.millrace.metadata.MetadataCommand.ForgetRemoteFolder;
 import io.millrace.metadata.MetadataCommand.FreeDeletedReplicas;
@@ -83,6 +88,7 @@ import io.millrace.metadata.MetadataCommand.RecordRemoteSweeps;
 import io.millrace.metadata.MetadataCommand.RecordTransactionOutcome;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.ReportDamage;
+import io.millrace.metadata.MetadataCommand.RequestMoves;
 import io.millrace.metadata.MetadataCommand.RestoreTopic;
 import io.millrace.metadata.MetadataCommand.SetDelegationToken;
 import io.millrace.metadata.MetadataCommand.SetFeatureVersions;
@@ -115,19 +121,11 @@ public final class CommandCodec {
                 ClusterCommandFields.write(header(out, ALTER_REASSIGNMENTS, alter.pins()), alter);
             case RaiseFeatureLevel raise -> header(out, RAISE_FEATURE_LEVEL).int32(raise.level());
             case AdmitBroker admit -> ClusterCommandFields.write(header(out, ADMIT_BROKER), admit);
-            case ChangeVoterEligibility change ->
-                header(out, CHANGE_VOTER_ELIGIBILITY)
-                        .int32(change.brokerId())
-                        .uuid(change.directory())
-                        .bool(change.mayVote());
+            case ChangeVoterEligibility change -> write(header(out, CHANGE_VOTER_ELIGIBILITY), change);
             case CreateTopic create -> write(header(out, CREATE_TOPIC), create);
             case AdoptTopic adopt -> write(header(out, CommandFormatV1.ADOPT_TOPIC), adopt);
             case DeleteTopic delete -> header(out, DELETE_TOPIC).uuid(delete.id());
-            case CreatePartitions create ->
-                header(out, CREATE_PARTITIONS, create.pins())
-                        .uuid(create.topicId())
-                        .int32(create.firstNew())
-                        .list(create.assignment(), out::ints);
+            case CreatePartitions create -> write(header(out, CREATE_PARTITIONS, create.pins()), create);
             case ChangeConfigs change -> header(out, CHANGE_CONFIGS).list(change.changes(), each -> write(out, each));
             case AllocateProducerIds allocate ->
                 header(out, ALLOCATE_PRODUCER_IDS).int32(allocate.brokerId()).int32(allocate.count());
@@ -141,6 +139,10 @@ public final class CommandCodec {
                 header(out, DELETE_DELEGATION_TOKENS).list(delete.ids(), out::string);
             case SetFeatureVersions set -> FeatureFields.write(header(out, SET_FEATURE_VERSIONS), set.versions());
             case MoveReplicas move -> RepairFields.write(header(out, MOVE_REPLICAS), move);
+            case RequestMoves request -> RepairFields.write(header(out, REQUEST_MOVES), request.plan());
+            case AdvanceMoves advance ->
+                header(out, ADVANCE_MOVES).int64(advance.requestId()).int32(advance.until());
+            case EndMoves end -> header(out, END_MOVES).int64(end.requestId()).bool(end.cancelled());
             case RecordOutages outages -> RepairFields.writeOutages(header(out, RECORD_OUTAGES), outages.outages());
             case ReportDamage report -> ClusterCommandFields.write(header(out, REPORT_DAMAGE), report);
             case SetMaintenance set -> RepairFields.write(header(out, SET_MAINTENANCE), set);
@@ -215,6 +217,9 @@ public final class CommandCodec {
             case DELETE_DELEGATION_TOKENS -> new DeleteDelegationTokens(in.list(Integer.BYTES, in::string));
             case SET_FEATURE_VERSIONS -> new SetFeatureVersions(FeatureFields.read(in));
             case MOVE_REPLICAS -> RepairFields.moveReplicas(in);
+            case REQUEST_MOVES -> new RequestMoves(RepairFields.plan(in));
+            case ADVANCE_MOVES -> new AdvanceMoves(in.int64(), in.int32());
+            case END_MOVES -> new EndMoves(in.int64(), in.bool());
             case RECORD_OUTAGES -> new RecordOutages(RepairFields.outages(in));
             case REPORT_DAMAGE -> ClusterCommandFields.reportDamage(in);
             case SET_MAINTENANCE -> RepairFields.setMaintenance(in);
@@ -247,6 +252,14 @@ public final class CommandCodec {
                 .uuid(create.id())
                 .list(create.assignment(), out::ints)
                 .strings(create.configs());
+    }
+
+    private static void write(MetadataWriter out, CreatePartitions create) {
+        out.uuid(create.topicId()).int32(create.firstNew()).list(create.assignment(), out::ints);
+    }
+
+    private static void write(MetadataWriter out, ChangeVoterEligibility change) {
+        out.int32(change.brokerId()).uuid(change.directory()).bool(change.mayVote());
     }
 
     private static void write(MetadataWriter out, AdoptTopic adopt) {

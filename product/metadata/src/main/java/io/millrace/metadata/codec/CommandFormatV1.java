@@ -53,6 +53,9 @@ import io.millrace.metadata.FeatureLevelRange;
  * BeginRestorePoint      = no fields
  * KeepRestorePoints      = begun int64, [keptPoint] (see {@link ImageFormatV6})
  * RecordOrigin           = origin (see {@link ImageFormatV6})
+ * RequestMoves           = plan (see {@link ImageFormatV7})
+ * AdvanceMoves           = requestId int64, until int32
+ * EndMoves               = requestId int64, cancelled int8
  * AdoptTopic             = the fields of CreateTopic, firstNew int32, leaderEpoch int32, nextProducerId int64
  *
  * broker                 = id int32, incarnation uuid, epoch int64, [endpoint], rack string, fenced int8
@@ -108,6 +111,9 @@ final class CommandFormatV1 {
     static final int BEGIN_RESTORE_POINT = 39;
     static final int KEEP_RESTORE_POINTS = 40;
     static final int RECORD_ORIGIN = 41;
+    static final int REQUEST_MOVES = 42;
+    static final int ADVANCE_MOVES = 43;
+    static final int END_MOVES = 44;
     static final int ADOPT_TOPIC = 65;
 
     /** Feature levels that are supported by brokers which write version 1 of a registration. */

@@ -63,13 +63,14 @@ public final class ImageCodec {
         }
         if (format >= ImageFormatV7.VERSION) {
             out.list(image.deleted().discarded(), out::uuid);
+            RepairFields.writeRequests(out, image.repair().requests());
         }
         return out.toBytes();
     }
 
     /** The oldest format that can hold the image. */
     private static int format(ClusterImage image) {
-        if (!image.deleted().discarded().isEmpty()) {
+        if (!image.deleted().discarded().isEmpty() || !image.repair().requests().isEmpty()) {
             return ImageFormatV7.VERSION;
         }
         if (!image.remote().equals(RemoteImage.EMPTY)) {
@@ -122,6 +123,7 @@ public final class ImageCodec {
         }
         if (format >= ImageFormatV7.VERSION) {
             image = image.withDeleted(image.deleted().withDiscarded(in.list(CommandFormatV1.UUID_BYTES, in::uuid)));
+            image = image.withRepair(image.repair().withRequests(RepairFields.requests(in)));
         }
         in.requireEnd();
         return image;

@@ -6,20 +6,27 @@ import io.millrace.metadata.MetadataCommand.SetMaintenance;
 import io.millrace.metadata.repair.AutomaticMove;
 import io.millrace.metadata.repair.MoveBatch;
 import io.millrace.metadata.repair.MoveKind;
+import io.millrace.metadata.repair.MovePlan;
+import io.millrace.metadata.repair.MovePlan.Step;
+import io.millrace.metadata.repair.MoveRequest;
+import io.millrace.metadata.repair.MoveRequest.Progress;
+import io.millrace.metadata.repair.MoveRequest.State;
 import io.millrace.metadata.repair.Outage;
 import io.millrace.metadata.repair.RepairImage;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
 
-/** Writes and reads automatic moves, outages and maintenance, as {@link ImageFormatV5} and {@link CommandFormatV1} define them. */
+/** Writes and reads automatic moves, outages and maintenance, as {@link ImageFormatV5}, {@link ImageFormatV7} and {@link CommandFormatV1} define them. */
 final class RepairFields {
     // A constant is stored as its index in these lists, so new ones go last.
-    private static final List<MoveKind> KINDS = List.of(MoveKind.REPAIR, MoveKind.GROWTH, MoveKind.BALANCE);
+    private static final List<MoveKind> KINDS =
+            List.of(MoveKind.REPAIR, MoveKind.GROWTH, MoveKind.BALANCE, MoveKind.REQUESTED);
     private static final List<Outage.Cause> CAUSES = List.of(Outage.Cause.ABSENT_BROKER, Outage.Cause.FAILED_DISK);
     private static final List<Outage.State> STATES = List.of(
             Outage.State.DELAY,
@@ -114,13 +121,62 @@ final class RepairFields {
         PMap<Integer, Long> maintenance =
                 map(in.list(ImageFormatV5.MAINTENANCE_BYTES, () -> Map.entry(in.int32(), in.int64())));
         return new RepairImage(
-                onByDefault, moves, batches.stream().findFirst(), outages, maintenance, HashTreePSet.from(in.ints()));
+                onByDefault,
+                moves,
+                batches.stream().findFirst(),
+                outages,
+                maintenance,
+                HashTreePSet.from(in.ints()),
+                HashTreePMap.empty());
     }
 
     private static PMap<Integer, AutomaticMove> moves(MetadataReader in) {
         return map(in.list(
                 ImageFormatV5.MIN_MOVE_BYTES,
                 () -> Map.entry(in.int32(), new AutomaticMove(constant(in, KINDS), in.ints()))));
+    }
+
+    static MetadataWriter write(MetadataWriter out, MovePlan plan) {
+        return out.int32(plan.broker())
+                .int32(plan.atOnce())
+                .int64(plan.bytesPerSecond())
+                .list(
+                        plan.steps(),
+                        step -> out.string(step.topic())
+                                .int32(step.partition())
+                                .ints(step.from())
+                                .ints(step.to())
+                                .int64(step.bytes()));
+    }
+
+    static MovePlan plan(MetadataReader in) {
+        Supplier<Step> step = () -> new Step(in.string(), in.int32(), in.ints(), in.ints(), in.int64());
+        return new MovePlan(in.int32(), in.int32(), in.int64(), in.list(ImageFormatV7.MIN_STEP_BYTES, step));
+    }
+
+    static void writeRequests(MetadataWriter out, Map<Integer, MoveRequest> requests) {
+        out.list(new TreeMap<>(requests).values(), request -> {
+            write(out.int64(request.id()), request.plan()).int32(request.started());
+            out.list(
+                    request.result().stream().toList(),
+                    result -> out.bool(result.state() == State.CANCELLED)
+                            .int32(result.total())
+                            .int32(result.done())
+                            .int64(result.bytes()));
+        });
+    }
+
+    static PMap<Integer, MoveRequest> requests(MetadataReader in) {
+        Supplier<Progress> result =
+                () -> new Progress(in.bool() ? State.CANCELLED : State.ENDED, in.int32(), in.int32(), in.int64());
+        return map(in.list(ImageFormatV7.MIN_REQUEST_BYTES, () -> {
+            var request = new MoveRequest(
+                    in.int64(),
+                    plan(in),
+                    in.int32(),
+                    in.list(ImageFormatV7.RESULT_BYTES, result).stream().findFirst());
+            return Map.entry(request.plan().broker(), request);
+        }));
     }
 
     private static <K, V> PMap<K, V> map(List<Map.Entry<K, V>> entries) {

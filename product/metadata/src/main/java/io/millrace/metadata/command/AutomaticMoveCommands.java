@@ -40,7 +40,12 @@ final class AutomaticMoveCommands {
 
     static Applied move(ClusterImage image, MoveReplicas command) {
         FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
-        ImageBuilder next = ImageBuilder.of(image);
+        return move(ImageBuilder.of(image), command);
+    }
+
+    /** Adds the moves to other changes of one command. */
+    static Applied move(ImageBuilder next, MoveReplicas command) {
+        ClusterImage image = next.image();
         List<PartitionResult> results = new ArrayList<>();
         int changed = 0;
         for (PartitionMove move : command.moves()) {
@@ -54,7 +59,7 @@ final class AutomaticMoveCommands {
             }
         }
         if (changed > 0) {
-            MoveBatch batch = new MoveBatch(image.version() + 1, command.kind(), command.reason(), changed);
+            MoveBatch batch = new MoveBatch(image.version(), command.kind(), command.reason(), changed);
             next.repair(repair -> repair.withLatestBatch(batch));
         }
         return next.doneIfChanged(new PartitionResults(results));
@@ -74,18 +79,18 @@ final class AutomaticMoveCommands {
         if (before.isReassigning() && running.isEmpty()) {
             throw new RefusedCommandException(Errors.REASSIGNMENT_IN_PROGRESS, "A user is reassigning the partition");
         }
-        requireValid(image, before, move);
+        requireValid(image, before, kind, move);
         List<Integer> original = running.map(AutomaticMove::original).orElse(before.replicas());
         PartitionChangeBuilder change =
                 new PartitionChangeBuilder(before, ElectionSettings.of(image, topic.name()), image.brokers());
-        if (kind == MoveKind.REPAIR
+        if (kind.replacesLostReplicas()
                 && move.replicas().equals(before.targetReplicas())
                 && before.hasReplacementsInSync()) {
             change.reassign(move.replicas(), Reassignment.NONE);
         } else {
-            reassign(change, before, original, move.replicas());
+            reassign(image, change, before, original, move.replicas());
         }
-        if (kind == MoveKind.BALANCE && Set.copyOf(move.replicas()).equals(Set.copyOf(before.replicas()))) {
+        if (kind.isPlanned() && Set.copyOf(move.replicas()).equals(Set.copyOf(before.replicas()))) {
             change.electPreferred();
         }
         PartitionImage after = change.build();
@@ -96,7 +101,7 @@ final class AutomaticMoveCommands {
         return after;
     }
 
-    private static void requireValid(ClusterImage image, PartitionImage partition, PartitionMove move) {
+    private static void requireValid(ClusterImage image, PartitionImage partition, MoveKind kind, PartitionMove move) {
         if (partition.partitionEpoch() != move.partitionEpoch()) {
             throw new RefusedCommandException(
                     Errors.INVALID_UPDATE_VERSION,
@@ -105,8 +110,8 @@ final class AutomaticMoveCommands {
         }
         List<Integer> target = move.replicas();
         boolean areNewBrokersUsable = without(target, partition.replicas()).stream()
-                .allMatch(id ->
-                        BrokerCommands.isActive(image, id) && image.repair().acceptsMoves(id));
+                .allMatch(id -> BrokerCommands.isActive(image, id)
+                        && (kind == MoveKind.REQUESTED || image.repair().acceptsMoves(id)));
         if (target.isEmpty() || Set.copyOf(target).size() < target.size() || !areNewBrokersUsable) {
             throw new RefusedCommandException(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
@@ -116,14 +121,22 @@ final class AutomaticMoveCommands {
     }
 
     /** Unfinished copies that are no longer a target are dropped at once. */
-    static void reassign(
-            PartitionChangeBuilder change, PartitionImage before, List<Integer> original, List<Integer> target) {
+    private static void reassign(
+            ClusterImage image,
+            PartitionChangeBuilder change,
+            PartitionImage before,
+            List<Integer> original,
+            List<Integer> target) {
         List<Integer> removing = without(before.replicas(), target).stream()
                 .filter(id -> original.contains(id) || mayBeComplete(before, id))
                 .sorted()
                 .toList();
-        List<Integer> adding = without(target, original).stream().sorted().toList();
-        change.reassign(Stream.concat(target.stream(), removing.stream()).toList(), new Reassignment(adding, removing));
+        List<Integer> merged = Stream.concat(target.stream(), removing.stream()).toList();
+        List<Integer> adding =
+                without(image.featureLevel() >= FeatureLevel.REQUESTED_MOVES ? merged : target, original).stream()
+                        .sorted()
+                        .toList();
+        change.reassign(merged, new Reassignment(adding, removing));
     }
 
     private static boolean mayBeComplete(PartitionImage partition, int brokerId) {

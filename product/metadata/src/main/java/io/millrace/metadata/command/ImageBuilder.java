@@ -105,7 +105,9 @@ final class ImageBuilder {
         changedBrokers.add(brokerId);
         members = members.minus(brokerId);
         brokers = brokers.minus(brokerId);
-        repair = repair.withMaintenance(repair.maintenance().minus(brokerId)).withDisk(brokerId, false);
+        repair = repair.withMaintenance(repair.maintenance().minus(brokerId))
+                .withDisk(brokerId, false)
+                .withRequests(repair.requests().minus(brokerId));
         return this;
     }
 

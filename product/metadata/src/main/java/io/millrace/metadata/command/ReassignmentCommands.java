@@ -10,7 +10,6 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.MetadataLog.Applied;
-import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.PartitionChangeBuilder;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.PartitionImage.Reassignment;
@@ -85,7 +84,7 @@ final class ReassignmentCommands {
             cancel(before, change, settings, target);
         } else {
             requireValid(image, before, target.replicas(), allowFactorChange);
-            start(before, change, settings, target.replicas());
+            start(image, before, change, target.replicas());
         }
         PartitionImage after = change.build();
         next.partition(topic.name(), target.partition(), after);
@@ -110,24 +109,15 @@ final class ReassignmentCommands {
     }
 
     private static void start(
-            PartitionImage before, PartitionChangeBuilder change, ElectionSettings settings, List<Integer> target) {
-        int minimumWithCopies = MinInSyncDefault.forReplicas(before.replicas().size());
-        if (settings.minInSync() == MinInSyncDefault.BY_REPLICAS
-                && minimumWithCopies
-                        > Math.max(before.inSync().size(), MinInSyncDefault.resolve(settings.minInSync(), before))) {
-            // As ordinary replicas, the unfinished copies of the previous reassignment would stop all writes.
-            AutomaticMoveCommands.reassign(
-                    change,
-                    before,
-                    without(before.replicas(), before.reassignment().adding()),
-                    target);
-            return;
-        }
+            ClusterImage image, PartitionImage before, PartitionChangeBuilder change, List<Integer> target) {
         List<Integer> removing =
                 without(before.replicas(), target).stream().sorted().toList();
-        List<Integer> adding =
-                without(target, before.replicas()).stream().sorted().toList();
         List<Integer> merged = Stream.concat(target.stream(), removing.stream()).toList();
+        // The copies of a replaced reassignment remain copies. As ordinary replicas they would survive a cancellation.
+        List<Integer> original = image.featureLevel() >= FeatureLevel.REQUESTED_MOVES
+                ? without(before.replicas(), before.reassignment().adding())
+                : before.replicas();
+        List<Integer> adding = without(merged, original).stream().sorted().toList();
         change.reassign(merged, new Reassignment(adding, removing));
     }
 

@@ -29,9 +29,8 @@ public record CordonedLogDirs(List<String> names) {
      * the cordoned ones: the broker has checked that each of them exists.
      */
     public static boolean coverAll(ClusterImage image, BrokerRegistration broker) {
-        String text = image.configs(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker.id())))
-                .get(BrokerConfigs.CORDONED_LOG_DIRS);
-        if (text == null || text.isBlank()) {
+        String text = dynamicValue(image, broker.id());
+        if (text.isBlank()) {
             return false;
         }
         Set<Path> cordoned = List.of(text.split(",")).stream()
@@ -39,6 +38,16 @@ public record CordonedLogDirs(List<String> names) {
                 .collect(Collectors.toSet());
         return cordoned.contains(normalize(ALL))
                 || cordoned.size() >= Math.max(1, broker.directories().size());
+    }
+
+    /** Whether a broker is cordoned as a drain does it. This resolves no paths, so metadata commands can depend on it. */
+    public static boolean areWildcard(ClusterImage image, int brokerId) {
+        return dynamicValue(image, brokerId).equals(ALL);
+    }
+
+    private static String dynamicValue(ClusterImage image, int brokerId) {
+        return image.configs(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(brokerId)))
+                .getOrDefault(BrokerConfigs.CORDONED_LOG_DIRS, "");
     }
 
     /** The registered brokers that can get new replicas. */

@@ -83,7 +83,7 @@ final class AutoBalancer {
     Optional<MoveReplicas> next(ClusterImage image, boolean enabled, Optional<ClusterLoad> load, long now) {
         nextStep = now + periodNanos / STEPS_PER_PERIOD;
         seenVersion = image.version();
-        Health health = enabled ? health(image) : Health.BUSY;
+        Health health = enabled && image.repair().runningRequests().isEmpty() ? health(image) : Health.BUSY;
         if (isDisturbed(image, health)) {
             queue = new BalanceQueue(List.of());
             trafficUnevenSince = OptionalLong.empty();

@@ -36,7 +36,7 @@ final class MoveRevision {
     }
 
     /**
-     * @param isRepairEnabled if false, only the moves of the balancer are revised
+     * @param isRepairEnabled if false, only the moves of the balancer and of requests are revised
      * @param failed outages that have lasted too long to wait for the target of a copy
      */
     static List<MoveReplicas> plan(ClusterImage image, boolean isRepairEnabled, Set<Unavailable> failed) {
@@ -53,12 +53,12 @@ final class MoveRevision {
     private void revise(Uuid topicId, int index, AutomaticMove move) {
         PartitionImage partition =
                 image.topic(topicId).orElseThrow().partitions().get(index);
-        if (!partition.hasLeader() || (!isRepairEnabled && move.kind() != MoveKind.BALANCE)) {
+        if (!partition.hasLeader() || (!isRepairEnabled && !move.kind().isPlanned())) {
             return;
         }
         List<Integer> target = new ArrayList<>(partition.targetReplicas());
         stopOneCopy(partition, move, target)
-                .or(() -> move.kind() == MoveKind.REPAIR && partition.hasReplacementsInSync()
+                .or(() -> move.kind().replacesLostReplicas() && partition.hasReplacementsInSync()
                         ? Optional.of("removing lost replicas, because their replacements are in sync")
                         : Optional.empty())
                 .ifPresent(reason -> moves.computeIfAbsent(new Purpose(move.kind(), reason), _ -> new ArrayList<>())
@@ -71,7 +71,7 @@ final class MoveRevision {
 
     /** Changes the target if one of its unfinished copies is to be stopped, and returns the reason. */
     private Optional<String> stopOneCopy(PartitionImage partition, AutomaticMove move, List<Integer> target) {
-        List<Integer> unfinished = without(partition.reassignment().adding(), partition.inSync());
+        List<Integer> unfinished = without(partition.reassignment().newTargets(), partition.inSync());
         List<Integer> replaced = without(move.original(), target);
         for (int copy : unfinished) {
             Optional<Unavailable> failure = Unavailable.ofReplica(image, partition, copy).stream()

@@ -48,7 +48,7 @@ final class ReplicaLayout {
                 topic.name(), index, topic.partitions().get(index).replicas(), load.bytes(topic.id(), index));
     }
 
-    /** Number of partitions whose reassignment is copying records, and not only waiting for an inactive broker. */
+    /** Number of partitions whose reassignment is copying records, and not only waiting for an inactive broker or a failed disk. */
     static long countCopying(ClusterImage image) {
         return image.topics().values().stream()
                 .flatMap(topic -> topic.partitions().stream())
@@ -59,11 +59,11 @@ final class ReplicaLayout {
     static boolean isCopying(ClusterImage image, PartitionImage partition) {
         return partition.hasLeader()
                 && partition.targetReplicas().stream()
-                        .anyMatch(id -> !partition.inSync().contains(id) && isActive(image, id));
+                        .anyMatch(id -> !partition.inSync().contains(id) && isAvailable(image, partition, id));
     }
 
-    private static boolean isActive(ClusterImage image, int brokerId) {
+    private static boolean isAvailable(ClusterImage image, PartitionImage partition, int brokerId) {
         BrokerRegistration broker = image.brokers().get(brokerId);
-        return broker != null && broker.active();
+        return broker != null && broker.active() && broker.hasOnlineDir(partition.directory(brokerId));
     }
 }

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the controller restores replica sets by itself (decision 0036). It revises the automatic moves in progress, rebuilds the
- * replicas of absent brokers and failed disks, and adds replicas that are missing because the cluster was smaller, in this order. Times are
- * nanoseconds of a monotonic clock. Not thread-safe.
+ * replicas of absent brokers and failed disks, and adds replicas that are missing because the cluster was smaller, in this order. Then it
+ * advances the {@link RequestedMoves}. Times are nanoseconds of a monotonic clock. Not thread-safe.
  */
 public final class ReplicaRepair {
     /** Maximum number of partitions that are copied at once, because copies compete with clients for disk and network. */
@@ -42,10 +42,11 @@ public final class ReplicaRepair {
     private static final long CHECK_INTERVAL_NANOS = 200_000_000;
 
     /** The target of a copy may restart without losing what it has copied. */
-    private static final long TARGET_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
+    static final long TARGET_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Settings settings;
     private final OutageClock outages = new OutageClock();
+    private final RequestedMoves requested = new RequestedMoves();
 
     /** For lost.replica.replace.after.ms, whose time starts when this controller became active. */
     private final Map<Integer, Long> awaySince = new HashMap<>();
@@ -101,6 +102,7 @@ public final class ReplicaRepair {
         nextCheck = now;
         awaySince.clear();
         outages.reset();
+        requested.reset(now);
         idleWith = null;
     }
 
@@ -126,6 +128,7 @@ public final class ReplicaRepair {
             commands.addAll(moves(image, load, automation.repair(), inputs));
             idleWith = commands.isEmpty() ? inputs : null;
         }
+        commands.addAll(requested.next(image, now));
         if (automation.repair()) {
             outages.toRecord(states, delay).ifPresent(commands::addFirst);
         } else if (!image.repair().outages().isEmpty()) {

@@ -3,7 +3,7 @@ package io.millrace.metadata.repair;
 import java.util.List;
 
 /**
- * A reassignment in progress that the controller has started by itself.
+ * A reassignment in progress that the controller has started by itself, or for a {@link MoveRequest}.
  *
  * @param original the replicas before the move, preferred leader first. A move back to them cancels it
  */

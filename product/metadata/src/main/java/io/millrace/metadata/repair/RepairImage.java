@@ -1,5 +1,6 @@
 package io.millrace.metadata.repair;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -17,6 +18,7 @@ import org.pcollections.PSet;
  * @param outages as the controller has last recorded them
  * @param maintenance start of the maintenance in milliseconds since the epoch, by broker id
  * @param withFailedDisk ids of brokers that have reported a failed log directory since their start
+ * @param requests the latest request for each {@link MovePlan#broker}
  */
 public record RepairImage(
         boolean onByDefault,
@@ -24,12 +26,25 @@ public record RepairImage(
         Optional<MoveBatch> latestBatch,
         List<Outage> outages,
         PMap<Integer, Long> maintenance,
-        PSet<Integer> withFailedDisk) {
+        PSet<Integer> withFailedDisk,
+        PMap<Integer, MoveRequest> requests) {
     public static final RepairImage EMPTY = new RepairImage(
-            false, HashTreePMap.empty(), Optional.empty(), List.of(), HashTreePMap.empty(), HashTreePSet.empty());
+            false,
+            HashTreePMap.empty(),
+            Optional.empty(),
+            List.of(),
+            HashTreePMap.empty(),
+            HashTreePSet.empty(),
+            HashTreePMap.empty());
 
     public static final RepairImage OF_NEW_CLUSTER = new RepairImage(
-            true, HashTreePMap.empty(), Optional.empty(), List.of(), HashTreePMap.empty(), HashTreePSet.empty());
+            true,
+            HashTreePMap.empty(),
+            Optional.empty(),
+            List.of(),
+            HashTreePMap.empty(),
+            HashTreePSet.empty(),
+            HashTreePMap.empty());
 
     public RepairImage {
         outages = List.copyOf(outages);
@@ -63,7 +78,7 @@ public record RepairImage(
 
     public RepairImage withDisk(int brokerId, boolean hasFailed) {
         PSet<Integer> brokers = hasFailed ? withFailedDisk.plus(brokerId) : withFailedDisk.minus(brokerId);
-        return new RepairImage(onByDefault, moves, latestBatch, outages, maintenance, brokers);
+        return new RepairImage(onByDefault, moves, latestBatch, outages, maintenance, brokers, requests);
     }
 
     public RepairImage withMove(Uuid topicId, int partition, AutomaticMove move) {
@@ -83,18 +98,34 @@ public record RepairImage(
     }
 
     private RepairImage withMoves(PMap<Uuid, PMap<Integer, AutomaticMove>> newMoves) {
-        return new RepairImage(onByDefault, newMoves, latestBatch, outages, maintenance, withFailedDisk);
+        return new RepairImage(onByDefault, newMoves, latestBatch, outages, maintenance, withFailedDisk, requests);
+    }
+
+    /** The oldest first. */
+    public List<MoveRequest> runningRequests() {
+        return requests.values().stream()
+                .filter(MoveRequest::isRunning)
+                .sorted(Comparator.comparingLong(MoveRequest::id))
+                .toList();
+    }
+
+    public RepairImage withRequest(MoveRequest request) {
+        return withRequests(requests.plus(request.plan().broker(), request));
+    }
+
+    public RepairImage withRequests(PMap<Integer, MoveRequest> newRequests) {
+        return new RepairImage(onByDefault, moves, latestBatch, outages, maintenance, withFailedDisk, newRequests);
     }
 
     public RepairImage withLatestBatch(MoveBatch batch) {
-        return new RepairImage(onByDefault, moves, Optional.of(batch), outages, maintenance, withFailedDisk);
+        return new RepairImage(onByDefault, moves, Optional.of(batch), outages, maintenance, withFailedDisk, requests);
     }
 
     public RepairImage withOutages(List<Outage> newOutages) {
-        return new RepairImage(onByDefault, moves, latestBatch, newOutages, maintenance, withFailedDisk);
+        return new RepairImage(onByDefault, moves, latestBatch, newOutages, maintenance, withFailedDisk, requests);
     }
 
     public RepairImage withMaintenance(PMap<Integer, Long> newMaintenance) {
-        return new RepairImage(onByDefault, moves, latestBatch, outages, newMaintenance, withFailedDisk);
+        return new RepairImage(onByDefault, moves, latestBatch, outages, newMaintenance, withFailedDisk, requests);
     }
 }

@@ -79,7 +79,11 @@ class ReassignmentCommandsTest {
         cluster.apply(to(2, 3));
         cluster.apply(to(0, 4));
         assertThat(cluster.partition().replicas()).containsExactly(0, 4, 1, 2, 3);
-        assertThat(cluster.partition().reassignment()).isEqualTo(new Reassignment(List.of(4), List.of(1, 2, 3)));
+        assertThat(cluster.partition().reassignment()).isEqualTo(new Reassignment(List.of(2, 3, 4), List.of(1, 2, 3)));
+        assertThat(cluster.partition().reassignment().newTargets()).containsExactly(4);
+
+        cluster.apply(CANCEL);
+        assertThat(cluster.partition().replicas()).containsExactly(0, 1);
     }
 
     @Test

@@ -13,11 +13,13 @@ import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreatePartitions;
+import io.millrace.metadata.MetadataCommand.KeepDeletedTopic;
 import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.MetadataCommand.PartitionMove;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
+import io.millrace.metadata.MetadataCommand.RestoreTopic;
 import io.millrace.metadata.MetadataCommand.SetMaintenance;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.PartitionImage;
@@ -86,6 +88,30 @@ class AutomaticRepairTest {
         cluster.run(2);
 
         assertThat(target()).hasSize(3).contains(0).doesNotContain(1, 2);
+    }
+
+    @Test
+    void deletionDropsTheCopyOfARepairThatAUserHasReplaced() {
+        Uuid topic = cluster.image.topic("t").orElseThrow().id();
+        loseBroker(2);
+        assertThat(target()).containsExactly(0, 1, 5);
+        cluster.apply(new AlterReassignments(List.of(new ReplicaTarget("t", 0, List.of(0, 1, 3))), true));
+
+        cluster.apply(new KeepDeletedTopic(topic, 0, Long.MAX_VALUE));
+        cluster.apply(new RestoreTopic(topic, "t", topic));
+        assertThat(cluster.partition(0).replicas()).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void cancellationDropsTheFinishedCopyOfAnEarlierTarget() {
+        cluster.move(MoveKind.BALANCE, 0, List.of(0, 3, 4));
+        cluster.stop(4);
+        cluster.catchUp(0);
+        cluster.move(MoveKind.BALANCE, 0, List.of(0, 1, 5));
+        assertThat(cluster.partition(0).inSync()).contains(3);
+
+        cluster.apply(new AlterReassignments(List.of(new ReplicaTarget("t", 0, null)), true));
+        assertThat(cluster.partition(0).replicas()).containsExactly(0, 1, 2);
     }
 
     @Test

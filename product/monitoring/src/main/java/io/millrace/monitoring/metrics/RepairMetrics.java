@@ -10,7 +10,7 @@ record RepairMetrics(MetadataLog metadata) implements MetricsSource {
     @Override
     public void addTo(MetricFamilies metrics) {
         RepairImage repair = metadata.image().repair();
-        metrics.gauge("millrace_automatic_moves", "Partitions of the cluster that the controller is moving by itself.");
+        metrics.gauge("millrace_automatic_moves", "Partitions of the cluster that the controller is moving.");
         for (MoveKind kind : MoveKind.values()) {
             metrics.sample("kind", kind.label(), repair.countMoves(kind));
         }

@@ -2,6 +2,8 @@ package io.millrace.replication.throttle;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.repair.MoveKind;
+import io.millrace.metadata.repair.MovePlan;
 import io.millrace.metadata.repair.RepairImage;
 import io.millrace.replication.partition.LeaderAndEpoch;
 import io.millrace.replication.partition.Partition;
@@ -14,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Replication quotas (KIP-73), which protect client traffic while replicas are copied. The replicas that topics list in
  * their configuration share one rate for what this broker sends as leader, and one for what it fetches as follower.
  * Other replicas that a reassignment adds to this broker have a third rate. Those of automatic moves have a fourth, unless
- * the operator has set a lower one. Replicas in sync are never throttled.
+ * the operator has set a lower one. A drain or rebalance with its own rate lowers the first two, and its copies count as
+ * listed. Replicas in sync are never throttled.
  *
  * <p>{@link #changed} runs on the metadata log's thread, everything else on any thread.
  */
@@ -27,6 +30,9 @@ public final class ReplicationThrottle {
     private final ByteRate added = new ByteRate();
     private final ByteRate automatic = new ByteRate();
     private volatile RepairImage repair = RepairImage.EMPTY;
+    private volatile long requestedRate = MovePlan.DEFAULT_RATE;
+    private long leaderRate = Long.MAX_VALUE;
+    private long followerRate = Long.MAX_VALUE;
     /** By topic name; without the topics that throttle nothing. */
     private final Map<String, TopicThrottle> topics = new ConcurrentHashMap<>();
 
@@ -35,15 +41,28 @@ public final class ReplicationThrottle {
     }
 
     /** Sets the rates, in bytes per second. */
-    public void limit(long leaderRate, long followerRate, long addedRate, long automaticRate) {
-        sent.limit(leaderRate);
-        fetched.limit(followerRate);
+    public synchronized void limit(long leaderRate, long followerRate, long addedRate, long automaticRate) {
+        this.leaderRate = leaderRate;
+        this.followerRate = followerRate;
+        limitListed();
         added.limit(addedRate);
         automatic.limit(automaticRate);
     }
 
+    private synchronized void limitListed() {
+        sent.limit(Math.min(leaderRate, requestedRate));
+        fetched.limit(Math.min(followerRate, requestedRate));
+    }
+
     public void changed(ClusterImage image, ImageDelta delta) {
         repair = image.repair();
+        long lowest = repair.runningRequests().stream()
+                .mapToLong(request -> request.plan().bytesPerSecond())
+                .reduce(MovePlan.DEFAULT_RATE, Math::min);
+        if (lowest != requestedRate) {
+            requestedRate = lowest;
+            limitListed();
+        }
         for (ConfigResource resource : delta.configs()) {
             if (resource.type() == ConfigResource.Type.TOPIC) {
                 Map<String, String> configs = image.configs(resource);
@@ -64,10 +83,10 @@ public final class ReplicationThrottle {
      */
     public boolean isThrottledAtLeader(Partition partition, int follower) {
         TopicThrottle throttle = topicThrottle(partition);
-        return throttle != null
+        boolean isListed = throttle != null
                 && throttle.atLeader.contains(
-                        partition.id().partition(), partition.leaderAndEpoch().brokerId())
-                && !isInSync(partition, follower);
+                        partition.id().partition(), partition.leaderAndEpoch().brokerId());
+        return (isListed || hasRequestedRate(partition, follower)) && !isInSync(partition, follower);
     }
 
     /** Rate that limits this broker's fetches of a partition; null if there is none. */
@@ -76,15 +95,26 @@ public final class ReplicationThrottle {
         int self = current.brokerId();
         TopicThrottle throttle = topicThrottle(partition);
         ByteRate rate = null;
-        if (throttle != null && throttle.atFollower.contains(partition.id().partition(), self)) {
+        boolean isRequested = hasRequestedRate(partition, self);
+        if (isRequested
+                || (throttle != null
+                        && throttle.atFollower.contains(partition.id().partition(), self))) {
             rate = fetched;
         } else if (added.isLimited() && current.image().reassignment().adding().contains(self)) {
             rate = added;
         }
-        if (isAddedAutomatically(partition) && (rate == null || automatic.isBelow(rate))) {
+        if (!isRequested && isAddedAutomatically(partition) && (rate == null || automatic.isBelow(rate))) {
             rate = automatic;
         }
         return rate == null || isInSync(partition, self) ? null : rate;
+    }
+
+    private boolean hasRequestedRate(Partition partition, int follower) {
+        return requestedRate != MovePlan.DEFAULT_RATE
+                && partition.leaderAndEpoch().image().reassignment().adding().contains(follower)
+                && repair.move(partition.id().topicId(), partition.id().partition())
+                        .filter(move -> move.kind() == MoveKind.REQUESTED)
+                        .isPresent();
     }
 
     private boolean isAddedAutomatically(Partition partition) {

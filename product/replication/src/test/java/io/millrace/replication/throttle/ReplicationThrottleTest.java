@@ -9,6 +9,8 @@ import io.millrace.metadata.PartitionImage.Reassignment;
 import io.millrace.metadata.PartitionImage.Recovery;
 import io.millrace.metadata.repair.AutomaticMove;
 import io.millrace.metadata.repair.MoveKind;
+import io.millrace.metadata.repair.MovePlan;
+import io.millrace.metadata.repair.MoveRequest;
 import io.millrace.metadata.repair.RepairImage;
 import io.millrace.replication.ModelLog;
 import io.millrace.replication.VirtualTime;
@@ -19,6 +21,8 @@ import io.millrace.replication.partition.TopicSettings;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -70,6 +74,27 @@ class ReplicationThrottleTest {
 
         throttle.limit(Long.MAX_VALUE, Long.MAX_VALUE, 500, 1_000);
         assertThat(throttle.atFollower(added)).isNotNull().doesNotMatch(throttle::countsOnlyBacklog);
+    }
+
+    @Test
+    void appliesTheRateOfARequestAtLeaderAndFollowerUntilItEnds() {
+        ReplicationThrottle throttle = new ReplicationThrottle();
+        Partition added = partition(List.of(1), new Reassignment(List.of(2), List.of()));
+        throttle.limit(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 1_000);
+        RepairImage repair =
+                RepairImage.EMPTY.withMove(new Uuid(1, 1), 0, new AutomaticMove(MoveKind.REQUESTED, List.of(1)));
+        var request = new MoveRequest(1, new MovePlan(1, 1, 5_000, List.of()), 0, Optional.empty());
+
+        throttle.changed(ClusterImage.EMPTY.withRepair(repair.withRequest(request)), ImageDelta.EMPTY);
+        assertThat(throttle.isThrottledAtLeader(added, 2)).isTrue();
+        for (var rate : List.of(throttle.sent(), Objects.requireNonNull(throttle.atFollower(added)))) {
+            rate.take(5_000, 0);
+            assertThat(rate.waitNanos(0)).isEqualTo(TimeUnit.SECONDS.toNanos(1));
+        }
+
+        throttle.changed(ClusterImage.EMPTY.withRepair(repair), ImageDelta.EMPTY);
+        assertThat(throttle.isThrottledAtLeader(added, 2)).isFalse();
+        assertThat(throttle.atFollower(added)).isNotNull().matches(throttle::countsOnlyBacklog);
     }
 
     @Test

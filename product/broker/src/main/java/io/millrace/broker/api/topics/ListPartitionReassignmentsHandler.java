@@ -77,7 +77,7 @@ public final class ListPartitionReassignmentsHandler implements ApiHandler<ListP
         return new OngoingPartitionReassignment()
                 .setPartitionIndex(index)
                 .setReplicas(partition.replicas())
-                .setAddingReplicas(partition.reassignment().adding())
+                .setAddingReplicas(partition.reassignment().newTargets())
                 .setRemovingReplicas(partition.reassignment().removing());
     }
 }
